@@ -103,6 +103,13 @@ groups:
           summary: "Node {{ $labels.node }} is not on the working side"
           description: "It runs no workers. Check the network between it and the other nodes."
 
+      - alert: RosterDatabaseGoneBack
+        expr: max by (job) (roster_store_gone_back) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The database of {{ $labels.job }} has gone back and lost writes"
+          description: "It was restored, or a lagging standby was promoted. All workers have reloaded. Check what callers were told before that."
+
       - alert: RosterDatabaseUnsafe
         expr: max by (job) (roster_store_warnings) > 0
         for: 10m

@@ -102,6 +102,18 @@ tests:
           - {labels: '{alertname="RosterDatabaseUnreachable", node="b"}', value: 1}
           - {labels: '{alertname="RosterNodeNotWorking", node="c"}', value: 1}
 
+  - name: a database that has gone back is reported at once
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1x2}
+      - {series: 'roster_store_gone_back{job="roster", node="a"}', values: 0 1 1}
+      - {series: 'roster_store_gone_back{job="roster-other", node="a"}', values: 0x2}
+    promql_expr_test:
+      - expr: sum by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples:
+          - {labels: '{alertname="RosterDatabaseGoneBack", job="roster"}', value: 1}
+
   - name: an unsafe database is reported once for its cluster
     interval: 1m
     input_series:

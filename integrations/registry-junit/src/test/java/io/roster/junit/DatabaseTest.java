@@ -12,6 +12,7 @@ import io.roster.core.machine.Part;
 import io.roster.core.server.CallFailure;
 import io.roster.core.supervisor.Restart;
 import io.roster.junit.Scripted.Message;
+import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What differs for workers in a database, through the public API. */
@@ -168,6 +170,23 @@ class DatabaseTest {
       var _ = cluster.addNode("a");
 
       assertThat(words.read(cluster.worker(type, "x"))).containsExactly("one");
+    }
+  }
+
+  @Test
+  void with_a_quorum_the_side_that_holds_it_continues_although_it_is_smaller() {
+    var options =
+        Stream.of("a", "b", "c", "d", "e")
+            .map(name -> NodeOptions.loopback(name).withQuorum("a", "b", "c"))
+            .toList();
+    try (var cluster =
+        TestCluster.start(options, TestStore.of(RosterCluster.DATABASE), words.perId)) {
+      cluster.split("a", "b");
+
+      assertThat(cluster.node("a").quorum().isHeld()).isTrue();
+      assertThat(words.read(cluster.node("a").worker(words.perId, "x"))).isEmpty();
+      var refused = words.call(cluster.node("d").worker(words.perId, "x"), Scripted::replyWords);
+      assertThat(Scripted.failureOf(refused)).isInstanceOf(CallFailure.NotSent.class);
     }
   }
 }

@@ -110,6 +110,10 @@ public final class Doctor {
     boolean isDurable = store.warnings().isEmpty();
     return List.of(
         new Check("store", isUp, isUp ? replies : store.outage()),
+        unless(
+            "store history",
+            Optional.of(store.goneBack()).filter(it -> !it.isEmpty()),
+            "no loss of writes was found in the last hour"),
         new Check(
             "store settings",
             isDurable,

@@ -19,9 +19,11 @@ import io.roster.node.internal.metrics.DeadLetterCount;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.metrics.QuorumHealth;
+import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.internal.metrics.WorkerCensus;
 import io.roster.node.internal.metrics.WorkerState;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -173,6 +175,14 @@ final class NodeMetrics implements AutoCloseable {
         "roster.store.warnings",
         "Settings of the database that weaken the guarantees",
         () -> fleet.readStoreStatus().orElseThrow().warnings().size());
+    gauge(
+        "roster.store.gone.back",
+        "1 for an hour after the database has lost writes",
+        () ->
+            StoreHealth.goneBack(fleet.storeStatus().orElseThrow().goneBack(), Instant.now())
+                    .isEmpty()
+                ? 0
+                : 1);
   }
 
   private void installMemoryStore(NodeScans scans) {

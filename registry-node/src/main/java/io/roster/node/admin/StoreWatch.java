@@ -8,6 +8,7 @@ import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.internal.metrics.StoreHealth;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,8 @@ final class StoreWatch {
         names(store.side().stream()),
         outsiders(store),
         store.ids(),
-        store.warnings());
+        store.warnings(),
+        StoreHealth.goneBack(store.goneBack(), Instant.now()));
   }
 
   private synchronized List<String> outsiders(NodeFleet.StoreStatus store) {

@@ -87,6 +87,7 @@ final class Findings {
         store.cutOff(),
         "bad",
         self + " is cut off from the working side, and refuses calls to workers");
+    add(!store.goneBack().isEmpty(), "bad", store.goneBack());
   }
 
   private void addOutsiders(StoreHealth store) {

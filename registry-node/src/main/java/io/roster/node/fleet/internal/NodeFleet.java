@@ -14,6 +14,7 @@ import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.Workers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,7 @@ public interface NodeFleet extends Fleet {
    * @param ids the number of stored ids of each type, as of the last {@link #readStoreStatus}
    * @param warnings settings of the database that weaken the guarantees
    * @param kept how many states are set aside, as of the same time; at most 10,000
+   * @param goneBack when a node last found that the database had lost writes
    */
   record StoreStatus(
       String location,
@@ -44,7 +46,8 @@ public interface NodeFleet extends Fleet {
       Set<NodeId> side,
       Map<String, Long> ids,
       List<String> warnings,
-      long kept) {}
+      long kept,
+      Optional<Instant> goneBack) {}
 
   /**
    * How the store in the nodes' memory is doing.

@@ -12,6 +12,7 @@ import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.worker.WorkerType;
 import java.security.SecureRandom;
@@ -38,6 +39,9 @@ final class PostOffice {
   /** A worker that is slow to start holds up a scan or a publication for so long. */
   private static final Duration POKE_TIMEOUT = Duration.ofSeconds(2);
 
+  /** How far a sender's clock may be ahead of that of the node that found a loss. */
+  private static final Duration CLOCK_MARGIN = Duration.ofSeconds(1);
+
   private final ShardHost host;
   private final SecureRandom random = new SecureRandom();
   private final Set<String> advised = ConcurrentHashMap.newKeySet();
@@ -49,6 +53,18 @@ final class PostOffice {
 
   long random() {
     return random.nextLong();
+  }
+
+  /**
+   * A post or release with this stamp or an earlier one may come from a state that the database has
+   * lost. It would have an effect without a cause. A sender that still has the message repeats it.
+   */
+  long lostUntilMillis() {
+    return host.setup
+        .database()
+        .flatMap(Database::goneBack)
+        .map(it -> it.plus(CLOCK_MARGIN).toEpochMilli())
+        .orElse(Long.MIN_VALUE);
   }
 
   private Parcels.Address addressOf(Addressee to) {

@@ -114,6 +114,7 @@ final class ShardHost implements ShardNode.Host {
   private final Alarms alarms = new Alarms(this);
   private final Membership membership;
   private final Optional<Voters> voters;
+  private final Optional<GoneBackWatch> goneBack;
   private final long startNanos;
 
   private volatile Optional<String> outage = Optional.empty();
@@ -157,6 +158,8 @@ final class ShardHost implements ShardNode.Host {
     parcels = new Parcels(this);
     router = new Router(runtime.system.node(), parcels);
     node = new ShardNode(runtime.system.node(), workers.shardsPerType(), router, this);
+    goneBack =
+        setup.database().map(it -> new GoneBackWatch(it, store, node::onGoneBack, startNanos));
     upgrade = setup.upgrade().map(it -> new Upgrade(it, new UpgradeHost(this)));
     upgrade.ifPresent(it -> setup.partitions().holdWhile(it::isStoreHeld));
     addresses = new ShardAddresses(runtime, node, names.table, workers.shardsPerType(), upgrade);
@@ -220,6 +223,7 @@ final class ShardHost implements ShardNode.Host {
     var _ = timer.cancel();
     admitIfDue();
     memory.ifPresent(MemoryHost::tick);
+    goneBack.ifPresent(it -> it.tick(runtime.now()));
     boolean isBusy = node.tick();
     isBusy |= names.tick();
     timer = runtime.part.after(isBusy ? BUSY_TICK : TICK, this::tickSoon);
@@ -406,6 +410,11 @@ final class ShardHost implements ShardNode.Host {
   @Override
   public Optional<Voters> voters() {
     return voters;
+  }
+
+  @Override
+  public Set<NodeName> voterNames() {
+    return Leases.of(runtime.system).voters();
   }
 
   @Override

@@ -68,6 +68,7 @@ final class StoreLanes implements StoreClient {
   private final Lane<Query<Runnable>, Runnable> queries;
   private final Lane<Query<Runnable>, Runnable> urgent;
   private final Lane<Query<Runnable>, Runnable> searches;
+  private final Lane<Query<Runnable>, Runnable> checks;
   private volatile boolean isClosed;
 
   /** {@code afterReply} runs on the part, after each reply there. */
@@ -88,6 +89,7 @@ final class StoreLanes implements StoreClient {
     urgent = new Lane<>("beat", this::query, StoreLanes::onlyOne);
     searches = new Lane<>("search", this::query, StoreLanes::onlyOne);
     lanes.remove(searches); // a slow search is no outage
+    checks = new Lane<>("verify", this::query, StoreLanes::onlyOne);
   }
 
   /** A shard that was lost and opened again may still write under both leases. */
@@ -154,6 +156,11 @@ final class StoreLanes implements StoreClient {
   /** Runs a query once. The future completes on the part. */
   <T> CompletableFuture<T> ask(Query<T> query) {
     return ask(queries, query);
+  }
+
+  /** Like {@link #ask(Query)}, for the {@link GoneBackWatch}, which other work must not delay. */
+  <T> CompletableFuture<T> check(Query<T> query) {
+    return ask(checks, query);
   }
 
   /** Like {@link #ask(Query)}, for a query that must not delay the opening of shards. */

@@ -246,7 +246,8 @@ final class StoredWorkers implements KeptStates {
         host.node.side.nodes(),
         last.ids,
         last.warnings,
-        last.kept);
+        last.kept,
+        database.goneBack());
   }
 
   @Override

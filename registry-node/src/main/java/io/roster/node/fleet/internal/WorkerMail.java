@@ -163,6 +163,10 @@ final class WorkerMail implements MailDesk.Host {
         }
       }
       case Post post when isFrozen -> answer(post.replyTo().alias(), Answer.BUSY);
+      case Post post when post.stampMillis() <= worker.office.lostUntilMillis() ->
+          answer(
+              post.replyTo().alias(),
+              new Answer(Answer.Kind.STALE, worker.office.lostUntilMillis()));
       case Post post -> {
         if (!desk.admit(post)) {
           return Verdict.ANSWERED;
@@ -176,7 +180,8 @@ final class WorkerMail implements MailDesk.Host {
       case MailMessage.Notice notice -> {
         return worker.row.hasLabel(Labels.topic(notice.topic())) ? Verdict.RUN : Verdict.NOTED;
       }
-      case Release release when !isFrozen -> {
+      case Release release
+          when !isFrozen && release.stampMillis() > worker.office.lostUntilMillis() -> {
         desk.onRelease(release);
         return Verdict.NOTED;
       }

@@ -1,7 +1,11 @@
 package io.roster.node.internal.metrics;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The database as one node sees it, for operators. The components are JSON keys.
@@ -12,6 +16,7 @@ import java.util.Map;
  * @param side the nodes that run the workers, sorted
  * @param outsiders members that are up, but have not been among those for a long time
  * @param ids the number of stored ids of each type
+ * @param goneBack a loss of writes in the last hour, or empty
  */
 public record StoreHealth(
     String location,
@@ -20,7 +25,22 @@ public record StoreHealth(
     List<String> side,
     List<String> outsiders,
     Map<String, Long> ids,
-    List<String> warnings) {
+    List<String> warnings,
+    String goneBack) {
+
+  /** How long a loss of writes counts as a problem. */
+  private static final Duration GONE_BACK_SHOWN = Duration.ofHours(1);
+
+  /** Describes a recent loss of writes, or is empty. */
+  public static String goneBack(Optional<Instant> found, Instant now) {
+    return found
+        .filter(it -> it.plus(GONE_BACK_SHOWN).isAfter(now))
+        .map(
+            it ->
+                "the store has gone back and lost writes; all workers reloaded at "
+                    + it.truncatedTo(ChronoUnit.SECONDS))
+        .orElse("");
+  }
 
   /** Describes the {@link #problem}. */
   public String outage() {

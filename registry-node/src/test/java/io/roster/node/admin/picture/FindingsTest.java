@@ -7,6 +7,7 @@ import io.roster.node.internal.metrics.DeadLetterCount;
 import io.roster.node.internal.metrics.QuorumHealth;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +29,19 @@ class FindingsTest {
           StoredStates.NONE,
           false,
           DeadLetterCount.NONE);
+
+  @ParameterizedTest
+  @CsvSource({"0, bad", "3599, bad", "3600, good"})
+  void a_store_that_has_gone_back_is_shown_for_an_hour(int seconds, String level) {
+    String text = StoreHealth.goneBack(Optional.of(Instant.EPOCH), Instant.ofEpochSecond(seconds));
+    var store =
+        new StoreHealth("db:1", "", false, List.of("a"), List.of(), Map.of(), List.of(), text);
+
+    var verdict =
+        Findings.verdict(from("", QuorumHealth.OFF), List.of(up("a")), RUNNING, Optional.of(store));
+
+    assertThat(verdict.level()).isEqualTo(level);
+  }
 
   @ParameterizedTest
   @CsvSource(
@@ -94,7 +108,8 @@ class FindingsTest {
             List.of("a"),
             List.of(text(row, 2)),
             Map.of(),
-            text(row, 3).lines().toList());
+            text(row, 3).lines().toList(),
+            "");
     var verdict =
         Findings.verdict(
             from("", QuorumHealth.OFF), List.of(up("a"), up("c")), RUNNING, Optional.of(store));

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -75,6 +76,10 @@ final class ShardsSim {
   final Simulation simulation;
   final RandomGenerator random;
   final Plan plan;
+
+  /** With a database: the voters in each node's options. */
+  final Function<NodeName, Set<NodeName>> votersOf;
+
   final InMemoryDatabase database = new InMemoryDatabase("sim", SHARDS);
   final Ledger ledger;
   final List<SimParcel> sent = new ArrayList<>();
@@ -95,6 +100,11 @@ final class ShardsSim {
   private boolean isCalling;
 
   ShardsSim(Simulation simulation, Plan plan) {
+    this(simulation, plan, _ -> Set.of());
+  }
+
+  ShardsSim(Simulation simulation, Plan plan, Function<NodeName, Set<NodeName>> votersOf) {
+    this.votersOf = votersOf;
     this.simulation = simulation;
     this.plan = plan;
     random = simulation.random();

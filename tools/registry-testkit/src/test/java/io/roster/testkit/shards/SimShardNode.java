@@ -251,6 +251,11 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   }
 
   @Override
+  public Set<NodeName> voterNames() {
+    return world.votersOf.apply(id.name());
+  }
+
+  @Override
   public Optional<Voters> voters() {
     return lease.map(Voters.class::cast);
   }

@@ -1,7 +1,10 @@
 package io.roster.testkit.shards;
 
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Splitter;
+import io.roster.core.identity.NodeName;
 import io.roster.core.server.CallFailure;
 import io.roster.node.fleet.internal.shard.Standing;
 import io.roster.node.fleet.internal.store.Header;
@@ -10,8 +13,11 @@ import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Which nodes run the workers when they do not all reach each other and the database. */
@@ -156,6 +162,39 @@ class WorkingSideTest {
     assertThat(backup.headers()).isEmpty();
     assertThat(world.database.headers()).isEqualTo(before);
     assertThat(added.isRefused).isTrue();
+  }
+
+  /** A node without voters decides as one of an older version does. */
+  @ParameterizedTest
+  @CsvSource({
+    "abc abc abc abc abc, 0, 2",
+    "bcd bcd bcd bcd,     2, 4",
+    "ac  ac  ac  ac  ac,  2, 5",
+    "abc abc -   -   -,   2, 5",
+    "-   -   abc abc abc, 2, 5",
+    "abc abc abc abc abcd, 2, 5"
+  })
+  void the_side_with_most_voters_works_if_all_nodes_have_the_same_voters(
+      String voters, int from, int to) {
+    List<String> lists = Splitter.on(' ').omitEmptyStrings().splitToList(voters);
+    Function<NodeName, Set<NodeName>> votersOf =
+        node ->
+            lists
+                .get(node.value().charAt(0) - 'a')
+                .chars()
+                .filter(Character::isLetter)
+                .mapToObj(it -> new NodeName(Character.toString(it)))
+                .collect(toSet());
+    for (long seed = 1; seed <= 5; seed++) {
+      var world =
+          new ShardsSim(new Simulation(seed), new ShardsSim.Plan(lists.size(), true), votersOf);
+
+      Runnable heal = world.split(world.nodes().subList(0, 2));
+
+      assertOnlySide(world, world.nodes().subList(from, to));
+      heal.run();
+      world.awaitCalm();
+    }
   }
 
   private static void assertOnlySide(ShardsSim world, List<SimShardNode> side) {

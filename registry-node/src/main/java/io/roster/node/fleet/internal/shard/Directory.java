@@ -97,6 +97,11 @@ public final class Directory {
     return isKnown;
   }
 
+  /** The store may have lost the stops. */
+  void forgetBuried() {
+    buried.clear();
+  }
+
   boolean isBuried(Header header) {
     return header.shard().isDeclared()
         && Objects.equals(buried.get(header.shard()), header.generation());

@@ -403,6 +403,13 @@ public final class ShardNode {
     onRings(true);
   }
 
+  /** The database has lost writes, and all shards were taken from their owners. */
+  public void onGoneBack() {
+    directory.forgetBuried();
+    readAgain();
+    broadcast(new ShardMessage.Resend()); // a node of any version then reads all headers
+  }
+
   /** Opens nothing until it has read all headers again. */
   void readAgain() {
     hasRead = false;

@@ -1,11 +1,15 @@
 package io.roster.node.fleet.internal.shard;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toSet;
 
 import com.google.common.collect.Sets;
+import com.google.common.hash.Hashing;
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.store.NodeTable.Presence;
 import io.roster.node.fleet.internal.store.NodeTable.Roll;
 import io.roster.node.fleet.internal.store.NodeTable.Side;
@@ -27,6 +31,10 @@ import java.util.function.Predicate;
  * <p>Each node refreshes a row. The largest group of nodes that reach each other and the store
  * works; in a tie, the one with more of the nodes that work already. This only stops two sides from
  * taking shards from each other without end. Terms keep the states safe in any case.
+ *
+ * <p>A group with a majority of the voters beats any other, because only its nodes are ready. That
+ * rule applies only if all contenders have the same voters: with different rules, both sides or
+ * neither would work.
  *
  * <p>A row counts as refreshed when its number of beats has changed, so no two clocks are compared.
  */
@@ -64,15 +72,32 @@ final class Witness {
   }
 
   private final NodeId self;
+  private final Set<NodeName> voters;
+
+  /** Stands for the voters among the nodes that a row reaches, where older versions ignore it. */
+  private final NodeId votersTag;
+
   private final Map<NodeId, Seen> seen = new HashMap<>();
   private Side side = Side.NONE;
   private long rollNanos;
   private boolean hasFailed;
   private boolean isBeaten;
+  private boolean countsVoters;
 
-  Witness(NodeId self, long nowNanos) {
+  Witness(NodeId self, Set<NodeName> voters, long nowNanos) {
     this.self = self;
+    this.voters = voters;
+    int hash =
+        Hashing.murmur3_32_fixed()
+            .hashString(voters.stream().map(NodeName::value).sorted().collect(joining(",")), UTF_8)
+            .asInt();
+    votersTag = new NodeId(new NodeName("voters"), 1 + Integer.toUnsignedLong(hash));
     rollNanos = nowNanos;
+  }
+
+  /** What this node's row lists as reached. */
+  Set<NodeId> toPublish(Set<NodeId> reached) {
+    return Set.copyOf(voters.isEmpty() ? reached : Sets.union(reached, Set.of(votersTag)));
   }
 
   Side side() {
@@ -113,6 +138,8 @@ final class Witness {
     own.add(self);
     Set<NodeId> rivals = select(it -> it.isRival && !it.isStale);
     Set<NodeId> possible = select(it -> mayBeRival(it, nowNanos));
+    countsVoters =
+        select(it -> it.row.reaches().contains(votersTag)).containsAll(Sets.union(own, possible));
     isBeaten = rivals.stream().anyMatch(rival -> !beats(own, groupOf(rival, rivals)));
     boolean isDecided = possible.equals(rivals) || beats(own, possible);
     return !isBeaten && isDecided && !own.equals(side.nodes()) && leaderOf(own).equals(self)
@@ -167,11 +194,17 @@ final class Witness {
   }
 
   private boolean beats(Set<NodeId> own, Set<NodeId> other) {
-    return Comparator.<Set<NodeId>>comparingInt(Set::size)
+    return Comparator.comparing(this::hasQuorum)
+            .thenComparingInt(Set::size)
             .thenComparingInt(group -> Sets.intersection(group, side.nodes()).size())
             .thenComparing(this::leaderOf, OLDEST_FIRST.reversed())
             .compare(own, other)
         > 0;
+  }
+
+  private boolean hasQuorum(Set<NodeId> group) {
+    long votes = group.stream().map(NodeId::name).distinct().filter(voters::contains).count();
+    return countsVoters && 2 * votes > voters.size();
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.shard;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -35,6 +36,11 @@ public final class WorkingSide {
     /** Empty with a database, or without a quorum in the options. */
     default Optional<Voters> voters() {
       return Optional.empty();
+    }
+
+    /** The voters in the options, on any store. */
+    default Set<NodeName> voterNames() {
+      return Set.of();
     }
 
     /** That of the database. Only queries use it. */
@@ -98,7 +104,7 @@ public final class WorkingSide {
   WorkingSide(ShardNode node, ShardNode.Host host) {
     this.node = node;
     this.host = host;
-    witness = new Witness(node.self, host.nowNanos());
+    witness = new Witness(node.self, host.voterNames(), host.nowNanos());
     majority = new StoreMajority(node, host);
     beatNanos = host.nowNanos();
   }
@@ -264,7 +270,7 @@ public final class WorkingSide {
 
   private void beat() {
     beatNanos = host.nowNanos() + Witness.BEAT_NANOS;
-    NodeTable.Presence own = host.presence(Set.copyOf(reached), ++beats);
+    NodeTable.Presence own = host.presence(witness.toPublish(reached), ++beats);
     long askedNanos = host.nowNanos();
     ask(
         _ -> host.nodeTable().beat(own),

@@ -1,6 +1,8 @@
 package io.roster.node.fleet.internal.store;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** A store outside the cluster, as one node has opened it. Thread-safe. */
 public interface Database extends WorkerStore, AutoCloseable {
@@ -16,6 +18,21 @@ public interface Database extends WorkerStore, AutoCloseable {
 
   /** Settings that weaken the guarantees, such as asynchronous commits, one line each. */
   List<String> warnings() throws StoreException;
+
+  /**
+   * Checks that the database has all writes that it has acknowledged to this node, including the
+   * last call of this method. If not, it has gone back, and this node's writes fail until this
+   * method has taken all shards of the cluster from their owners.
+   */
+  default void verify() throws StoreException {}
+
+  /**
+   * When any node last found that the database had gone back. It is current after {@link #verify}
+   * and {@link #open}. Does not block.
+   */
+  default Optional<Instant> goneBack() {
+    return Optional.empty();
+  }
 
   /** The nodes that use it. */
   NodeTable nodes();
