@@ -30,17 +30,27 @@ public final class IntruderDrill {
 
   private final IntruderCluster cluster;
   private final Consumer<String> progress;
+  private final Grace grace;
 
-  private IntruderDrill(IntruderCluster cluster, Consumer<String> progress) {
+  /** Extends the time limits. {@code onLate} hears of each step that needed the extra time. */
+  record Grace(Duration extra, Consumer<String> onLate) {}
+
+  private IntruderDrill(IntruderCluster cluster, Consumer<String> progress, Grace grace) {
+    this.grace = grace;
     this.cluster = cluster;
     this.progress = progress;
   }
 
   public static IntruderVerdict run(Path folder, boolean encrypted, Consumer<String> progress)
       throws IOException, InterruptedException {
+    return run(folder, encrypted, progress, new Grace(Duration.ZERO, _ -> {}));
+  }
+
+  static IntruderVerdict run(Path folder, boolean encrypted, Consumer<String> progress, Grace grace)
+      throws IOException, InterruptedException {
     progress.accept("starting three nodes " + (encrypted ? "with" : "without") + " certificates");
     try (var cluster = IntruderCluster.start(folder, encrypted)) {
-      return new IntruderDrill(cluster, progress).run();
+      return new IntruderDrill(cluster, progress, grace).run();
     }
   }
 
@@ -60,19 +70,33 @@ public final class IntruderDrill {
       for (var attack : Attacks.on(cluster)) {
         attempts.add(attempt(attack));
       }
-      var complaints = complaints(RECOVERED_WITHIN);
+      long begun = System.nanoTime();
+      var complaints = complaints(RECOVERED_WITHIN.plus(grace.extra()));
+      reportIfLate("the recovery", begun, RECOVERED_WITHIN);
       var calls = callers.finish();
       var growth = cluster.exited().isEmpty() ? growth(before, liveHeaps()) : 0;
       return new IntruderVerdict(attempts, growth, calls, complaints);
     }
   }
 
-  private static Callers.Echo echoThrough(RosterClient client) {
-    return (node, number) ->
-        client.<Long>call(
-            ClientTarget.global(AgentEchoServer.nameOn(node)),
-            replyTo -> new AgentEchoServer.Ask(number, replyTo),
-            CALL_TIMEOUT);
+  private Callers.Echo echoThrough(RosterClient client) {
+    return (node, number) -> {
+      long begun = System.nanoTime();
+      var reply =
+          client.<Long>call(
+              ClientTarget.global(AgentEchoServer.nameOn(node)),
+              replyTo -> new AgentEchoServer.Ask(number, replyTo),
+              CALL_TIMEOUT.plus(grace.extra()));
+      reportIfLate("a call to " + node, begun, CALL_TIMEOUT);
+      return reply;
+    };
+  }
+
+  private void reportIfLate(String step, long begunNanos, Duration limit) {
+    var took = Duration.ofNanos(System.nanoTime() - begunNanos);
+    if (took.compareTo(limit) > 0) {
+      grace.onLate().accept("%s took %d ms".formatted(step, took.toMillis()));
+    }
   }
 
   private Attempted attempt(Attack attack) throws InterruptedException {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Ignores missed time limits, because they depend on the load of the machine. */
+/** Only reports missed time limits, because they depend on the load of the machine. */
 @Requires(Requirement.NETNS)
 @Timeout(180)
 @Tag("slow")
@@ -40,6 +40,7 @@ class GossipDrillIT {
 
     assertThat(verdict.complaints())
         .allMatch(complaint -> complaint.contains("expected within"), "only missed time limits");
+    verdict.complaints().forEach(late -> System.out.println("late: " + fault + ", " + late));
     var observers =
         switch (fault) {
           case KILL, STOP, ONEWAY -> 4;

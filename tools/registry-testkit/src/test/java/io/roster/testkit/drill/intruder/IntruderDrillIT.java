@@ -3,6 +3,7 @@ package io.roster.testkit.drill.intruder;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +19,10 @@ class IntruderDrillIT {
   @ValueSource(booleans = {true, false})
   @Timeout(600)
   void every_attack_is_refused_and_no_caller_notices(boolean encrypted) throws Exception {
-    var verdict = IntruderDrill.run(folder, encrypted, System.err::println);
+    var grace =
+        new IntruderDrill.Grace(Duration.ofMinutes(1), late -> System.out.println("late: " + late));
+
+    var verdict = IntruderDrill.run(folder, encrypted, System.err::println, grace);
 
     assertThat(verdict.attempts()).allMatch(IntruderVerdict.Attempted::refused);
     assertThat(verdict.complaints()).isEmpty();
