@@ -11,6 +11,7 @@ import io.roster.core.server.ServerRef;
 import io.roster.node.admin.NodeView;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.config.Preset;
 import io.roster.node.fleet.WorkerStart;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +30,7 @@ class WorkerSurvivalIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path folder;
+  private Preset preset = Preset.LOOPBACK;
 
   @Test
   void acknowledged_state_survives_a_killed_node() throws Exception {
@@ -46,6 +48,7 @@ class WorkerSurvivalIT {
 
   @Test
   void a_paused_node_does_not_override_replacement_workers() throws Exception {
+    preset = Preset.LAN;
     try (var a = start("a");
         var b = start("b", a);
         var failing = app(a)) {
@@ -84,12 +87,12 @@ class WorkerSurvivalIT {
     }
   }
 
-  private static RosterNode start(String name, RosterNode... seeds) throws NodeStartException {
+  private RosterNode start(String name, RosterNode... seeds) throws NodeStartException {
     var addresses =
         List.of(seeds).stream()
             .map(seed -> HostPort.of(seed.gossipAddress()))
             .toArray(HostPort[]::new);
-    return RosterNode.builder(NodeOptions.loopback(name, addresses))
+    return RosterNode.builder(NodeOptions.loopback(name, addresses).withPreset(preset))
         .module(new CounterModule())
         .start();
   }

@@ -10,6 +10,7 @@ import io.roster.net.internal.input.Secrets;
 import io.roster.net.membership.internal.discovery.SeedName;
 import io.roster.node.config.internal.IpAddresses;
 import io.roster.node.config.internal.StoreUrl;
+import io.roster.node.config.internal.TestTimeouts;
 import io.roster.node.names.NamesOptions;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -64,7 +65,7 @@ public final class NodeOptions {
     String storeUser = "";
     String storePassword = "";
     Optional<Path> storePasswordFile = Optional.empty();
-    Duration storeTimeout = Duration.ofSeconds(3);
+    Duration storeTimeout = TestTimeouts.store(Duration.ofSeconds(3));
     int storeShards;
     List<Path> modules = List.of();
     int weight = 1;

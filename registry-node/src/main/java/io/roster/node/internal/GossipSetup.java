@@ -16,6 +16,7 @@ import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.config.GossipKeyFile;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.config.internal.TestTimeouts;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreException;
 import java.io.IOException;
@@ -139,7 +140,7 @@ public final class GossipSetup implements AutoCloseable {
   static GossipOptions timing(NodeOptions options) {
     var preset =
         switch (options.preset()) {
-          case LOOPBACK -> GossipOptions.loopback();
+          case LOOPBACK -> TestTimeouts.gossip(GossipOptions.loopback());
           case LAN -> GossipOptions.lan();
           case WAN -> GossipOptions.wan();
         };

@@ -43,7 +43,10 @@ class OptionsReaderTest {
       assertThat(options.forgetAfter()).isEqualTo(Duration.ofDays(1));
       assertThat(options.withPorts(0, 0, 0))
           .usingRecursiveComparison()
-          .isEqualTo(NodeOptions.loopback("a").withAdmin(options.bind(), 7201));
+          .isEqualTo(
+              NodeOptions.loopback("a")
+                  .withAdmin(options.bind(), 7201)
+                  .withStoreTimeout(Duration.ofSeconds(3)));
       assertThat(options.limits()).isEqualTo(Limits.DEFAULT);
       assertThat(options.dataDirectory()).isEmpty();
     }

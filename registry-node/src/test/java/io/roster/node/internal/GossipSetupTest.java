@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.net.membership.GossipOptions;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.OptionsReader;
+import io.roster.node.config.internal.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -32,7 +33,7 @@ class GossipSetupTest {
 
   private static GossipOptions preset(String preset) {
     return switch (preset) {
-      case "loopback" -> GossipOptions.loopback();
+      case "loopback" -> TestTimeouts.gossip(GossipOptions.loopback());
       case "lan" -> GossipOptions.lan();
       default -> GossipOptions.wan();
     };

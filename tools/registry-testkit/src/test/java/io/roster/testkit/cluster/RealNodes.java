@@ -1,5 +1,6 @@
 package io.roster.testkit.cluster;
 
+import io.roster.node.config.internal.TestTimeouts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -40,7 +41,9 @@ final class RealNodes implements AutoCloseable {
     arguments.add("--gossip-port=" + port);
     arguments.add("--link-port=" + (port + 100));
     arguments.add("--admin-port=" + (port + 200));
-    var node = cluster.start(JvmLaunch.node(name, arguments));
+    var node =
+        cluster.start(
+            JvmLaunch.node(name, arguments).withJvmOptions(List.of(TestTimeouts.jvmOption())));
     addresses.put(name, ReadyLine.parse(node.awaitReady(TIMEOUT)));
     running.put(name, node);
   }

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
@@ -67,6 +68,14 @@ final class OperatedNodes implements AutoCloseable {
   record Response(int status, String body, @Nullable String link) {}
 
   private final List<RosterNode> nodes = new ArrayList<>();
+  private UnaryOperator<NodeOptions> timeouts = options -> options;
+
+  /** For a test that waits until the nodes give up on the store. */
+  static OperatedNodes withShortStoreTimeout() {
+    var nodes = new OperatedNodes();
+    nodes.timeouts = options -> options.withStoreTimeout(Duration.ofSeconds(3));
+    return nodes;
+  }
 
   static String sqlite(Path file) {
     return "jdbc:sqlite:" + file;
@@ -83,7 +92,7 @@ final class OperatedNodes implements AutoCloseable {
   }
 
   RosterNode launch(NodeOptions options, RosterModule... more) throws NodeStartException {
-    var builder = RosterNode.builder(options);
+    var builder = RosterNode.builder(timeouts.apply(options));
     Stream.of(more).forEach(builder::module);
     var node =
         builder

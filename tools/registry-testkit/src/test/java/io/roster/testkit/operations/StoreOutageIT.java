@@ -49,7 +49,7 @@ class StoreOutageIT {
   @Test
   void routes_name_the_outage_and_never_the_password() throws Exception {
     try (var postgres = LocalPostgres.start();
-        var nodes = new OperatedNodes()) {
+        var nodes = OperatedNodes.withShortStoreTimeout()) {
       var a = nodes.start("a", postgres.url());
       use(a, BUSY, 3);
       eventually().until(() -> !run(a, "doctor").contains("WRONG"));
@@ -92,7 +92,7 @@ class StoreOutageIT {
   @Test
   void the_other_nodes_report_a_member_that_has_lost_only_the_store() throws Exception {
     try (var postgres = LocalPostgres.start();
-        var nodes = new OperatedNodes()) {
+        var nodes = OperatedNodes.withShortStoreTimeout()) {
       execute(postgres, "CREATE ROLE b SUPERUSER LOGIN PASSWORD '" + postgres.password() + "'");
       var a = nodes.start("a", postgres.url());
       var b = nodes.start("b", postgres.url().replace("user=" + postgres.user(), "user=b"));
@@ -118,7 +118,7 @@ class StoreOutageIT {
   @Requires(Requirement.CHROMIUM)
   void the_page_shows_the_store_and_its_outage() throws Exception {
     try (var postgres = LocalPostgres.start();
-        var nodes = new OperatedNodes();
+        var nodes = OperatedNodes.withShortStoreTimeout();
         var playwright =
             Playwright.create(
                 new Playwright.CreateOptions()

@@ -7,6 +7,7 @@ import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.CertificateAuthority.Role;
 import io.roster.net.tls.Certificates;
+import io.roster.node.config.internal.TestTimeouts;
 import io.roster.testkit.agent.AgentEchoServer;
 import io.roster.testkit.agent.DrillModule;
 import io.roster.testkit.cluster.JvmCluster;
@@ -81,7 +82,11 @@ final class IntruderCluster implements AutoCloseable {
       arguments.add("--certs=" + issue("authority", name, Role.NODE));
     }
     addresses.forEach(ready -> arguments.add("--seeds=" + ready.gossip()));
-    var node = jvms.start(JvmLaunch.node(name, arguments).withJvmOptions(JVM_OPTIONS));
+    var node =
+        jvms.start(
+            JvmLaunch.node(name, arguments)
+                .withJvmOptions(JVM_OPTIONS)
+                .withJvmOptions(List.of(TestTimeouts.jvmOption())));
     nodes.put(name, node);
     addresses.add(ReadyLine.parse(node.awaitReady(READY_WITHIN)));
   }
