@@ -14,6 +14,7 @@
   <modules>
     <module>integrations/registry-bom</module>
     <module>proto</module>
+    <module>tools/registry-testlog</module>
     <module>registry-core</module>
     <module>tools/registry-fuzz</module>
     <module>registry-net</module>
@@ -93,6 +94,9 @@
     </roster.jvm.node>
     <!-- Tests tagged "slow" run in the profile of that name, and those tagged "compatibility" in .ci/compatibility. -->
     <excludedGroups>slow,compatibility</excludedGroups>
+    <!-- Without a profile: one test on real sockets, and a few seeds and inputs. -->
+    <roster.test.integration>**/ClusterIT.java</roster.test.integration>
+    <roster.test.amount>-Dsim.seeds=5 -Dfuzz.inputs=500</roster.test.amount>
     <!-- The phases of a module's own steps that only tests need. -DskipTests turns them off. -->
     <roster.phase.beforeTests>process-test-classes</roster.phase.beforeTests>
     <roster.phase.test>test</roster.phase.test>
@@ -101,10 +105,11 @@
     <!-- Two JVMs run the tests of a module. Short runs are faster without the optimizing compiler. -->
     <roster.test.forks>2</roster.test.forks>
     <roster.test.jit>-XX:TieredStopAtLevel=1</roster.test.jit>
+    <roster.slow.jit>-XX:TieredStopAtLevel=1</roster.slow.jit>
     <!-- The seconds after which Surefire kills a JVM. -->
     <surefire.timeout>1200</surefire.timeout>
-    <!-- The heap limit leaves room for the nodes that some tests start. -->
-    <roster.test.flags>-Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml -Xmx1536m -XX:+EnableDynamicAgentLoading -Xshare:auto ${roster.test.jit}</roster.test.flags>
+    <!-- The heap limit leaves room for the nodes that some tests start. For roster.patient, see the class TestTimeouts. -->
+    <roster.test.flags>-Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml -Xmx1536m -XX:+EnableDynamicAgentLoading -Xshare:auto -Droster.patient=true ${roster.test.jit} ${roster.test.amount}</roster.test.flags>
     <!-- Each skipped test writes a line here: see Requires in registry-harness. -->
     <roster.leftOut>${maven.multiModuleProjectDirectory}/target/left-out</roster.leftOut>
   </properties>
@@ -383,7 +388,7 @@
           <executions>
             <execution>
               <id>rules</id>
-              <phase>verify</phase>
+              <phase>validate</phase>
               <goals>
                 <goal>check</goal>
               </goals>
@@ -441,6 +446,9 @@
           <configuration>
             <argLine>${roster.jvm.flags} ${roster.test.flags}</argLine>
             <forkCount>${roster.test.forks}</forkCount>
+            <includes>
+              <include>${roster.test.integration}</include>
+            </includes>
             <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
             <properties>
               <configurationParameters>
@@ -491,7 +499,7 @@
             <!-- One site for the API: ./mvnw -DskipTests javadoc:aggregate -->
             <doctitle>Roster ${project.version}</doctitle>
             <windowtitle>Roster</windowtitle>
-            <skippedModules>proto,registry-fuzz,registry-harness,registry-sql,registry-testkit,registry-demo,registry-checks,registry-bench,deploy</skippedModules>
+            <skippedModules>proto,registry-testlog,registry-fuzz,registry-harness,registry-sql,registry-testkit,registry-demo,registry-checks,registry-bench,deploy</skippedModules>
             <!-- The jars have module names, but no descriptors that Javadoc could read. -->
             <legacyMode>true</legacyMode>
             <!-- What users do not need. The tag @hidden alone would leave the pages of nested types. -->
@@ -617,13 +625,13 @@
               <target xmlns:if="ant:if" xmlns:unless="ant:unless">
                 <property name="since" value="target/without-lints-since"/>
                 <available property="marked" file="${since}"/>
-                <touch file="${since}" mkdirs="true" verbose="false" if:true="${skipTests}" unless:set="marked"/>
-                <delete unless:true="${skipTests}" if:set="marked">
-                  <fileset dir="." includes="registry-*/target/classes/**/*.class,*/registry-*/target/classes/**/*.class">
+                <touch file="${since}" mkdirs="true" verbose="false" unless:true="${roster.lints}" unless:set="marked"/>
+                <delete if:true="${roster.lints}" if:set="marked">
+                  <fileset dir="." includes="registry-*/target/*classes/**/*.class,*/registry-*/target/*classes/**/*.class,deploy/target/*classes/**/*.class">
                     <depend targetdir="." granularity="0"><mergemapper to="${since}"/></depend>
                   </fileset>
                 </delete>
-                <delete file="${since}" unless:true="${skipTests}"/>
+                <delete file="${since}" if:true="${roster.lints}"/>
               </target>
             </configuration>
           </execution>
@@ -636,6 +644,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
       <plugin>
         <!-- An editor then shows the Javadoc of installed artifacts. -->
@@ -665,18 +677,39 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <roster.test.amount/>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
     <profile>
-      <!-- Lints and integration tests: active unless -DskipTests is given. -->
-      <id>checks</id>
+      <!-- Only a test that fails shows its log. -P-quiet shows all logs. -->
+      <id>quiet</id>
       <activation>
+        <file>
+          <exists>${basedir}/src/test/java</exists>
+        </file>
         <property>
           <name>skipTests</name>
           <value>!true</value>
         </property>
       </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.roster</groupId>
+          <artifactId>registry-testlog</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- The format check, the lints, and all tests that are not slow. -->
+      <id>full</id>
+      <properties>
+        <roster.lints>true</roster.lints>
+        <roster.test.amount/>
+        <roster.test.integration>**/*IT.java</roster.test.integration>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -718,10 +751,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-checkstyle-plugin</artifactId>
-          </plugin>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
           </plugin>
         </plugins>
       </build>
@@ -783,7 +812,9 @@
         <groups>slow</groups>
         <excludedGroups>alone</excludedGroups>
         <roster.phase.alone>integration-test</roster.phase.alone>
-        <roster.test.jit/>
+        <roster.test.jit>${roster.slow.jit}</roster.test.jit>
+        <roster.test.amount/>
+        <roster.test.integration>**/*IT.java</roster.test.integration>
       </properties>
     </profile>
     <profile>
@@ -791,6 +822,7 @@
       <id>sim</id>
       <properties>
         <excludedGroups/>
+        <roster.test.amount/>
         <roster.test.jit/>
         <sim.seeds>5000</sim.seeds>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
@@ -815,6 +847,7 @@
       <!-- Only the fuzz tests, with many more inputs. -->
       <id>fuzz</id>
       <properties>
+        <roster.test.amount/>
         <roster.test.jit/>
         <fuzz.inputs>2000000</fuzz.inputs>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>

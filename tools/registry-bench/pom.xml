@@ -17,6 +17,8 @@
 
   <properties>
     <roster.module>io.roster.bench</roster.module>
+    <!-- Its slow tests compute for long enough to gain from the optimizing compiler. -->
+    <roster.slow.jit/>
   </properties>
 
   <dependencies>

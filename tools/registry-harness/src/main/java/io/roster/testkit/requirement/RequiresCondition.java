@@ -45,7 +45,7 @@ final class RequiresCondition implements ExecutionCondition {
     if (reasons.isEmpty()) {
       return ConditionEvaluationResult.enabled("available: " + required);
     }
-    System.err.println(banner(test, reasons));
+    System.out.println(banner(test, reasons));
     return ConditionEvaluationResult.disabled(String.join("; ", reasons));
   }
 
