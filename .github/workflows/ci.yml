@@ -31,3 +31,11 @@ jobs:
         run: |
           git config --global --add safe.directory "$PWD"
           bash .ci/run
+      - name: Keep the reports of a failed run
+        if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: reports
+          path: |
+            target/ci-logs
+            target/ci-reports
