@@ -95,11 +95,12 @@
     <!-- Tests tagged "slow" run in the profile of that name, and those tagged "compatibility" in .ci/compatibility. -->
     <excludedGroups>slow,compatibility</excludedGroups>
     <!-- Without a profile: one test on real sockets, and a few seeds and inputs. -->
-    <roster.test.integration>**/ClusterIT.java</roster.test.integration>
-    <roster.test.amount>-Dsim.seeds=5 -Dfuzz.inputs=500</roster.test.amount>
-    <!-- The phases of a module's own steps that only tests need. -DskipTests turns them off. -->
+    <roster.test.integration>**/MissionIT.java</roster.test.integration>
+    <roster.test.amount>-Dsim.seeds=5 -Dcodec.seeds=25 -Dfuzz.inputs=500</roster.test.amount>
+    <!-- The phase of a module's own steps that only tests need. -DskipTests turns them off. -->
     <roster.phase.beforeTests>process-test-classes</roster.phase.beforeTests>
-    <roster.phase.test>test</roster.phase.test>
+    <!-- The phase of the core's second run of tests, on the scheduler of the JDK. -->
+    <roster.phase.jdkScheduler>none</roster.phase.jdkScheduler>
     <!-- The phase of the tests tagged "alone", which are all slow. -->
     <roster.phase.alone>none</roster.phase.alone>
     <!-- Two JVMs run the tests of a module. Short runs are faster without the optimizing compiler. -->
@@ -707,6 +708,7 @@
       <id>full</id>
       <properties>
         <roster.lints>true</roster.lints>
+        <roster.phase.jdkScheduler>test</roster.phase.jdkScheduler>
         <roster.test.amount/>
         <roster.test.integration>**/*IT.java</roster.test.integration>
       </properties>
@@ -766,7 +768,7 @@
       </activation>
       <properties>
         <roster.phase.beforeTests>none</roster.phase.beforeTests>
-        <roster.phase.test>none</roster.phase.test>
+        <roster.phase.jdkScheduler>none</roster.phase.jdkScheduler>
       </properties>
       <build>
         <pluginManagement>

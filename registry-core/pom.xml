@@ -60,7 +60,7 @@
           <execution>
             <!-- Tests the fallback to the JDK's virtual-thread scheduler. -->
             <id>jdk-scheduler</id>
-            <phase>${roster.phase.test}</phase>
+            <phase>${roster.phase.jdkScheduler}</phase>
             <goals>
               <goal>test</goal>
             </goals>

@@ -36,11 +36,13 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whole nodes in one JVM, over real sockets. The only such test in a build without a profile. */
+/** Whole nodes in one JVM, over real sockets. */
 @Timeout(180)
+@Tag("slow")
 class ClusterIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);

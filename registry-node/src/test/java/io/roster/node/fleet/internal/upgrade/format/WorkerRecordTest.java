@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class WorkerRecordTest {
 
   static Stream<Long> seeds() {
-    return LongStream.range(0, 500).boxed();
+    return LongStream.range(0, Long.getLong("codec.seeds", 500)).boxed();
   }
 
   @ParameterizedTest(name = "seed {0}")
