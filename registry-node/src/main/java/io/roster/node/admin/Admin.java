@@ -77,10 +77,11 @@ public final class Admin implements AutoCloseable {
     new OperatorRoutes(parts, messages).install(adapted, view, scans);
     var reports = new WorkerReports(parts.fleet().inspector(), messages);
     new InspectionRoutes(parts.fleet(), reports).install(adapted);
-    new ExportRoutes(parts, options.cluster()).install(routes);
+    var peers = new PeerChannel(parts.transport());
+    new ExportRoutes(parts, options.cluster(), peers).install(routes);
     new ToolboxRoutes(parts, messages).install(routes);
     new KeyRoutes(parts.membership().keyRotation()).install(routes);
-    startPicture();
+    startPicture(peers);
     expiry.watch(part);
     server = AdminServer.start(options, routes);
     port = server.port();
@@ -92,10 +93,9 @@ public final class Admin implements AutoCloseable {
         });
   }
 
-  private void startPicture() {
+  private void startPicture(PeerChannel peers) {
     routes.get(
         "/picture", it -> picture.update(it.number("incarnation", 0), it.number("version", 0)));
-    var peers = new PeerChannel(parts.transport());
     new WorkerTypeRoutes(parts, picture, peers).install(routes);
     var peerRoutes = new PeerRoutes(options.name(), peers);
     peerRoutes.install(routes);

@@ -1,11 +1,18 @@
 package io.roster.node.admin;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
 
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
 import io.roster.net.membership.MemberState;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
+import io.roster.node.admin.picture.AdminFrame;
+import io.roster.node.admin.picture.PeerChannel;
 import io.roster.node.fleet.internal.ExportAccess;
+import io.roster.node.fleet.internal.NameFilter;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.export.Exporter;
@@ -13,9 +20,12 @@ import io.roster.node.internal.export.Importer;
 import io.roster.node.internal.export.wire.BadExportException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
 /** The HTTP routes of {@code roster export}, {@code import} and {@code unfreeze}. Thread-safe. */
@@ -24,13 +34,22 @@ final class ExportRoutes {
   /** Each export and each part of an import holds some states in memory. */
   private static final int TRANSFERS_MAX = 4;
 
+  private static final int HOLDS_MAX = 16;
+
   private static final long START_NANOS = Duration.ofSeconds(5).toNanos();
 
+  /** Nodes ask each other to obey a hold. */
+  static final String APPLY_PATH = "/stored-workers/holds/{name}/{passivate}";
+
+  static final Duration APPLY_TIMEOUT = Duration.ofSeconds(60);
+
   private final NodeParts parts;
+  private final PeerChannel peers;
   private final String cluster;
   private final Semaphore transfers = new Semaphore(TRANSFERS_MAX);
 
-  ExportRoutes(NodeParts parts, String cluster) {
+  ExportRoutes(NodeParts parts, String cluster, PeerChannel peers) {
+    this.peers = peers;
     this.parts = parts;
     this.cluster = cluster;
   }
@@ -39,9 +58,20 @@ final class ExportRoutes {
     routes.get("/stored-workers", (AdminServer.Streaming) this::export);
     routes.post("/stored-workers", (AdminServer.Streaming) this::insert);
     routes.get(
-        "/stored-workers/freeze", _ -> explained(() -> Map.of("frozen", access().isFrozen())));
+        "/stored-workers/freeze",
+        _ -> explained(() -> Map.of("frozen", access().isFrozen(), "holds", access().holds())));
     routes.post("/stored-workers/freeze", _ -> explained(() -> setFrozen(true)));
     routes.delete("/stored-workers/freeze", _ -> explained(() -> setFrozen(false)));
+    routes.post("/stored-workers/holds", (AdminServer.Streaming) this::addHold);
+    routes.delete("/stored-workers/holds/{name}", it -> explained(() -> removeHold(it)));
+    routes.post(
+        APPLY_PATH,
+        it ->
+            explained(
+                () ->
+                    applyHere(
+                        new ProcessName(it.segment("name")),
+                        it.segment("passivate").equals("true"))));
   }
 
   private Object export(Request request, AdminServer.Streams streams) throws Exception {
@@ -61,6 +91,65 @@ final class ExportRoutes {
   private Object insert(Request request, AdminServer.Streams streams) throws Exception {
     boolean replaces = isSet(request, "replace");
     return limited(() -> new Importer(access()).insert(streams.request(), replaces));
+  }
+
+  private Object addHold(Request request, AdminServer.Streams streams) throws Exception {
+    boolean replaces = isSet(request, "replace");
+    return limited(
+        () -> {
+          checkState(
+              access().holds().size() < HOLDS_MAX,
+              "expected fewer than %s incomplete imports, got: more; see 'roster doctor'",
+              HOLDS_MAX);
+          var workers = new NameFilter(streams.request().readNBytes(NameFilter.BYTES_MAX + 1));
+          return applyEverywhere(access().addHold(workers), replaces);
+        });
+  }
+
+  private Object removeHold(Request request) throws StoreException, InterruptedException {
+    var hold = new ProcessName(request.segment("name"));
+    access().removeHold(hold);
+    try {
+      return applyEverywhere(hold, false);
+    } catch (StoreException | IllegalStateException _) {
+      // The import is complete, and must not be repeated. Each node reads the headers regularly.
+      return Map.of("name", hold.value());
+    }
+  }
+
+  /** Asks all nodes at once, so that the workers of an import can start together. */
+  private Object applyEverywhere(ProcessName hold, boolean passivates)
+      throws StoreException, InterruptedException {
+    var segments = Map.of("name", hold.value(), "passivate", String.valueOf(passivates));
+    var replies = new HashMap<NodeName, CompletableFuture<Optional<AdminFrame.Reply>>>();
+    for (NodeId node : access().nodes()) {
+      if (!node.name().equals(parts.system().node().name())) {
+        replies.put(
+            node.name(),
+            CompletableFuture.supplyAsync(
+                () -> peers.ask(node.name(), "POST " + APPLY_PATH, segments, APPLY_TIMEOUT),
+                Thread::startVirtualThread));
+      }
+    }
+    access().applyHold(hold, passivates);
+    boolean hasOldNodes = false;
+    for (var asked : replies.entrySet()) {
+      Optional<AdminFrame.Reply> reply = asked.getValue().join();
+      int status = reply.map(AdminFrame.Reply::status).orElse(0);
+      hasOldNodes |= status == 404;
+      checkState(
+          status == 200 || status == 404,
+          "expected node %s to hold the workers, got: %s",
+          asked.getKey(),
+          reply.map(AdminFrame.Reply::json).orElse("no reply"));
+    }
+    return Map.of("name", hold.value(), "oldNodes", hasOldNodes);
+  }
+
+  private Object applyHere(ProcessName hold, boolean passivates)
+      throws StoreException, InterruptedException {
+    access().applyHold(hold, passivates);
+    return Map.of("name", hold.value());
   }
 
   private Object setFrozen(boolean isOn) throws InterruptedException {

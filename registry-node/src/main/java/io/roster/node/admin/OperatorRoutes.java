@@ -11,6 +11,8 @@ import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.internal.ExportAccess;
+import io.roster.node.fleet.internal.ImportHolds;
 import io.roster.node.fleet.internal.TypeWarnings;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.internal.NodeParts;
@@ -76,6 +78,9 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
       scans.states().map(Doctor::examineMemory).ifPresent(checks::addAll);
     }
     parts.fleet().inspector().countDeadLetters().map(Doctor::examineLetters).ifPresent(checks::add);
+    for (String hold : parts.fleet().exportAccess().map(ExportAccess::holds).orElse(List.of())) {
+      checks.add(new NodeView.Check(hold, false, ImportHolds.describe(hold)));
+    }
     TypeWarnings.of(parts.system())
         .byTitle()
         .forEach((title, it) -> checks.add(new NodeView.Check(title, true, Doctor.WARNING + it)));

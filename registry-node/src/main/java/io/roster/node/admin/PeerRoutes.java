@@ -31,7 +31,9 @@ final class PeerRoutes {
           "GET /names/{name}/process",
           Duration.ofSeconds(3),
           "GET " + WorkerTypeRoutes.IDS_PATH,
-          WorkerTypeRoutes.IDS_TIMEOUT);
+          WorkerTypeRoutes.IDS_TIMEOUT,
+          "POST " + ExportRoutes.APPLY_PATH,
+          ExportRoutes.APPLY_TIMEOUT);
 
   private final NodeName self;
   private final PeerChannel peers;

@@ -1,8 +1,11 @@
 package io.roster.node.cli;
 
 import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.roster.node.admin.Json;
+import io.roster.node.fleet.internal.ImportHolds;
+import io.roster.node.fleet.internal.NameFilter;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.internal.export.Importer;
 import io.roster.node.internal.export.wire.ExportInfo;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,6 +32,7 @@ import picocli.CommandLine.Parameters;
     name = "import",
     description = {
       "Creates the workers of a file from 'roster export' in the cluster.",
+      "None of them starts until the import is complete.",
       "It checks the whole file first, and can be repeated. A worker that exists with another state"
           + " is left as it is. Exits with 1 unless all workers have the states in the file."
     },
@@ -36,6 +41,9 @@ import picocli.CommandLine.Parameters;
 final class ImportCommand implements RosterCommand {
 
   private static final int EXAMPLES_MAX = 10;
+  private static final String HOLDS = "/stored-workers/holds";
+  private static final String OLD_NODES =
+      "warning: nodes of an earlier version can start workers before the import is complete";
 
   @Mixin private AdminConsole admin;
 
@@ -60,23 +68,25 @@ final class ImportCommand implements RosterCommand {
   @Override
   public Integer call() {
     if (!Files.isRegularFile(file)) {
-      // It is read twice, so a pipe will not do.
+      // It is read several times, so a pipe will not do.
       throw CommandFailure.usage(
           Files.exists(file)
               ? "expected a regular file, got: " + file
               : "expected a file that exists, got: " + file);
     }
     AdminClient client = admin.client();
-    if (!onlyChecks) {
-      var _ = client.get(ExportCommand.FREEZE); // a wrong address or token fails at once
-    }
+    // A wrong address or token fails at once.
+    JsonArray holds =
+        onlyChecks
+            ? null
+            : client.get(ExportCommand.FREEZE).getAsJsonObject().getAsJsonArray("holds");
     ExportTally checked;
     try (var channel = FileChannel.open(file)) {
       checked = read(channel, "checking").readAll();
       if (onlyChecks) {
         return admin.print(checked.json(file), _ -> checked.text(file));
       }
-      sendAll(client, channel, checked.workers());
+      sendAll(client, channel, checked.workers(), holds);
     } catch (IOException e) {
       throw CommandFailure.failed(file + ": " + ExportTally.reason(e) + "; nothing was imported");
     }
@@ -88,30 +98,67 @@ final class ImportCommand implements RosterCommand {
     return new ExportTally(reader, admin.err(), activity);
   }
 
-  private void sendAll(AdminClient client, FileChannel channel, long workers) {
+  /** Keeps the file's workers from starting, and returns the name of that hold. */
+  private String hold(AdminClient client, ExportTally source, long workers) throws IOException {
+    var names = NameFilter.withRoomFor(workers);
+    for (var worker = source.next(); worker.isPresent(); worker = source.next()) {
+      names.add(worker.get().name());
+    }
+    var hold =
+        client
+            .upload(HOLDS + "?replace=" + replaces, names.bytes()::writeTo, ExportCommand.TIMEOUT)
+            .getAsJsonObject();
+    if (hold.get("oldNodes").getAsBoolean()) {
+      admin.err().println(OLD_NODES);
+    }
+    return hold.get("name").getAsString();
+  }
+
+  /** {@code holds} are those of earlier imports; null if the node is too old to have any. */
+  private void sendAll(
+      AdminClient client, FileChannel channel, long workers, @Nullable JsonArray holds) {
     try {
-      ExportTally source = read(channel, "importing");
-      var part = new ArrayList<Imported>();
-      long bytes = 0;
-      for (var worker = source.next(); worker.isPresent(); worker = source.next()) {
-        part.add(worker.get());
-        bytes += worker.get().bytes();
-        if (Importer.isFull(part.size(), bytes)) {
-          send(client, source.info(), part);
-          part.clear();
-          bytes = 0;
-        }
+      if (holds == null) {
+        admin.err().println(OLD_NODES);
+        sendParts(client, channel);
+        return;
       }
-      send(client, source.info(), part);
+      String hold = hold(client, read(channel, "preparing"), workers);
+      sendParts(client, channel);
+      if (!replaces || different == 0) {
+        var _ = client.request("DELETE", HOLDS + "/" + hold, "", ExportCommand.TIMEOUT);
+      }
+      holds.asList().stream()
+          .map(JsonElement::getAsString)
+          .filter(other -> !other.equals(hold))
+          .forEach(
+              other ->
+                  admin.err().println("warning: besides this one, " + ImportHolds.describe(other)));
     } catch (IOException | CommandFailure e) {
       throw CommandFailure.failed(
           String.format(
               Locale.ROOT,
-              "the import stopped after %,d of %,d workers, and can be repeated: %s",
+              "the import stopped after %,d of %,d workers, and can be repeated; they wait until then: %s",
               created + same + replaced + different,
               workers,
               e instanceof IOException problem ? ExportTally.reason(problem) : e.getMessage()));
     }
+  }
+
+  private void sendParts(AdminClient client, FileChannel channel) throws IOException {
+    ExportTally source = read(channel, "importing");
+    var part = new ArrayList<Imported>();
+    long bytes = 0;
+    for (var worker = source.next(); worker.isPresent(); worker = source.next()) {
+      part.add(worker.get());
+      bytes += worker.get().bytes();
+      if (Importer.isFull(part.size(), bytes)) {
+        send(client, source.info(), part);
+        part.clear();
+        bytes = 0;
+      }
+    }
+    send(client, source.info(), part);
   }
 
   private void send(AdminClient client, ExportInfo info, List<Imported> part) {
@@ -166,7 +213,7 @@ final class ImportCommand implements RosterCommand {
               String.join(", ", examples),
               different > examples.size() ? ", ..." : "",
               replaces
-                  ? "they did not stop, or a call has started them again; repeat the import"
+                  ? "they did not stop; the workers of the file wait until you repeat the import"
                   : "--replace replaces them"));
     }
     return OK;

@@ -1,16 +1,23 @@
 package io.roster.node.fleet.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.supervisor.Restart;
 import io.roster.net.membership.Member;
+import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -64,10 +71,7 @@ public final class ExportAccess {
     long start = System.nanoTime();
     while (true) {
       var state = host.freeze.state();
-      var nodes = new TreeSet<>(host.node.side.nodes());
-      host.runtime.ports.membership().members().stream()
-          .filter(Member::isUp)
-          .forEach(member -> nodes.add(member.id()));
+      Set<NodeId> nodes = nodes();
       List<NodeId> missing = nodes.stream().filter(it -> !host.freeze.isConfirmedBy(it)).toList();
       if (missing.isEmpty() && state.equals(host.freeze.state())) {
         return new Agreement(state.stamp(), state.isOn(), nodes);
@@ -83,6 +87,73 @@ public final class ExportAccess {
       }
       Thread.sleep(POLL_DELAY);
     }
+  }
+
+  /** The nodes that are up, or may run workers. */
+  public Set<NodeId> nodes() {
+    var nodes = new TreeSet<>(host.node.side.nodes());
+    host.runtime.ports.membership().members().stream()
+        .filter(Member::isUp)
+        .forEach(member -> nodes.add(member.id()));
+    return nodes;
+  }
+
+  /** The names of the {@linkplain ImportHolds holds}. */
+  public List<String> holds() {
+    return host.holds.active().map(ShardId::name).sorted().toList();
+  }
+
+  /** Stores a hold, and returns its name. Each node must then {@link #applyHold}. */
+  public ProcessName addHold(NameFilter workers) throws StoreException, InterruptedException {
+    var hold = ImportHolds.declarationOf(workers, host.nowMicros());
+    var _ = StoreCall.repeat(() -> store().declare(List.of(hold)));
+    return hold.header().shard().key();
+  }
+
+  /** Each node must then {@link #applyHold}. */
+  public void removeHold(ProcessName hold) throws StoreException, InterruptedException {
+    var _ =
+        StoreCall.repeat(
+            () -> {
+              var headers = store().headers(List.of(ShardId.declared(hold)));
+              store().remove(headers.stream().filter(ImportHolds::isHold).toList());
+              return true;
+            });
+  }
+
+  /**
+   * Waits until this node obeys a hold, or its removal.
+   *
+   * @param passivates whether its running workers must end too, unless that would lose their states
+   */
+  public void applyHold(ProcessName name, boolean passivates)
+      throws StoreException, InterruptedException {
+    ShardId hold = ShardId.declared(name);
+    var _ = StoreCall.repeat(() -> host.holds.readHeaders(store()));
+    await(
+        "the store has not confirmed " + name,
+        () -> {
+          notice(List.of(name));
+          return host.holds.isCurrent(hold);
+        });
+    if (passivates) {
+      var asked = new HashSet<Slot>();
+      await(
+          "the workers to replace have not ended",
+          () -> {
+            List<Slot> running =
+                host.slots()
+                    .filter(it -> host.holds.covers(hold, it.name()) && survivesItsEnd(it))
+                    .toList();
+            running.stream().filter(asked::add).forEach(it -> it.requestStop(Slot.PASSIVATED));
+            return running.isEmpty();
+          });
+    }
+  }
+
+  private boolean survivesItsEnd(Slot worker) {
+    var type = requireNonNull(host.runtime.types.get(worker.lease().type()));
+    return type.isMovable() && type.restart() != Restart.TEMPORARY;
   }
 
   /** The types that some node can run. */
@@ -102,11 +173,14 @@ public final class ExportAccess {
 
   /** Waits until the store has deleted the declared workers that this node has stopped. */
   public void awaitStops() throws InterruptedException {
+    await("the store has not deleted the workers", () -> !hasErrands());
+  }
+
+  private static void await(String failure, BooleanSupplier isDone) throws InterruptedException {
     long start = System.nanoTime();
-    while (hasErrands()) {
+    while (!isDone.getAsBoolean()) {
       if (System.nanoTime() - start > WAIT_MAX.toNanos()) {
-        throw new IllegalStateException(
-            "the store has not deleted the workers within %d s".formatted(WAIT_MAX.toSeconds()));
+        throw new IllegalStateException("%s within %d s".formatted(failure, WAIT_MAX.toSeconds()));
       }
       Thread.sleep(POLL_DELAY);
     }

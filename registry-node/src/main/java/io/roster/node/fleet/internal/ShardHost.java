@@ -33,6 +33,7 @@ import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.groups.internal.PublicationTap;
@@ -43,6 +44,7 @@ import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -99,6 +101,7 @@ final class ShardHost implements ShardNode.Host {
   final Declarations starts;
   final ShardDrain drain;
   final Freeze freeze;
+  final ImportHolds holds;
   final OnceCalls once;
   final CallerMeter callerMeter = new CallerMeter(this);
   final PostOffice office = new PostOffice(this);
@@ -166,6 +169,7 @@ final class ShardHost implements ShardNode.Host {
     links = new ShardLinks(this);
     starts = new Declarations(this, options.startTimeout());
     drain = new ShardDrain(this, options.drainTimeout());
+    holds = new ImportHolds(node.directory);
     freeze = new Freeze(this);
     once =
         new OnceCalls(
@@ -471,6 +475,11 @@ final class ShardHost implements ShardNode.Host {
   }
 
   @Override
+  public List<Header> readHeaders(WorkerStore from) throws StoreException {
+    return holds.readHeaders(from);
+  }
+
+  @Override
   public Ring ringOf(Map<NodeName, Integer> weights) {
     return new Ring(weights);
   }
@@ -571,7 +580,7 @@ final class ShardHost implements ShardNode.Host {
         ? Optional.of(
             "the name %s belongs to process %s, which is not a worker"
                 .formatted(worker, other.get()))
-        : running.delay(worker);
+        : holds.refusal(worker).or(() -> running.delay(worker));
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.roster.node.internal.export;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.roster.core.identity.ProcessName;
+import com.google.common.collect.Sets;
 import io.roster.node.fleet.internal.ExportAccess;
 import io.roster.node.fleet.internal.StoreCall;
 import io.roster.node.fleet.internal.store.Imported;
@@ -72,11 +72,13 @@ public final class Importer {
       refused += different.size();
       different = List.of();
     } else if (replaces && !different.isEmpty()) {
-      stop(different);
-      List<Imported.Result> second = insert(different);
-      int refusedNow = select(different, second, Imported.Result.REFUSED).size();
-      different = select(different, second, Imported.Result.DIFFERENT);
+      Set<Imported> unstopped = stop(different);
+      List<Imported> stopped = different.stream().filter(it -> !unstopped.contains(it)).toList();
+      List<Imported.Result> second = stopped.isEmpty() ? List.of() : insert(stopped);
+      int refusedNow = select(stopped, second, Imported.Result.REFUSED).size();
+      different = new ArrayList<>(select(stopped, second, Imported.Result.DIFFERENT));
       replaced = second.size() - refusedNow - different.size();
+      different.addAll(unstopped);
       refused += refusedNow;
     }
     Set<String> types = access.types();
@@ -119,20 +121,26 @@ public final class Importer {
     }
   }
 
-  /** Each is stopped only once: a second stop could arrive after the insert. */
-  private void stop(List<Imported> workers) throws InterruptedException {
+  /**
+   * Each is stopped only once: a second stop could arrive after the insert.
+   *
+   * @return those whose deletion is not confirmed, and may yet happen
+   */
+  private Set<Imported> stop(List<Imported> workers) throws InterruptedException {
+    Set<Imported> unstopped = Sets.newConcurrentHashSet(workers);
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      workers.forEach(worker -> threads.execute(() -> stop(worker.name())));
+      workers.forEach(worker -> threads.execute(() -> stop(worker, unstopped)));
     }
     access.awaitStops();
+    return unstopped;
   }
 
-  /** A worker that is not stopped counts as different. */
-  private void stop(ProcessName worker) {
+  private void stop(Imported worker, Set<Imported> unstopped) {
     try {
-      access.stop(worker);
+      access.stop(worker.name());
+      unstopped.remove(worker);
     } catch (IllegalStateException e) {
-      LOG.debug("import: cannot replace worker {}", worker, e);
+      LOG.debug("import: cannot replace worker {}", worker.name(), e);
     }
   }
 

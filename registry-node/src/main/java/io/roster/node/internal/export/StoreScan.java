@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 import com.google.common.collect.Lists;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.ExportAccess;
+import io.roster.node.fleet.internal.ImportHolds;
 import io.roster.node.fleet.internal.StoreCall;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
@@ -43,7 +44,9 @@ final class StoreScan {
   StoreScan(ExportAccess access) throws StoreException, InterruptedException {
     this.access = access;
     store = access.store();
-    whole(store::headers).forEach(header -> headers.put(header.shard(), header));
+    whole(store::headers).stream()
+        .filter(it -> !ImportHolds.isHold(it))
+        .forEach(header -> headers.put(header.shard(), header));
     counts = whole(store::counts);
   }
 

@@ -73,6 +73,11 @@ public final class ShardNode {
       return false;
     }
 
+    /** The exception: this blocks, on a thread of the store. */
+    default List<Header> readHeaders(WorkerStore store) throws StoreException {
+      return store.headers();
+    }
+
     Ring ringOf(Map<NodeName, Integer> weights);
 
     Type type(String alias);
@@ -160,7 +165,7 @@ public final class ShardNode {
   private final Errands.Kind<ShardId, List<Header>> lookups =
       new Errands.Kind<>(all -> store -> store.headers(all), this::onFound);
   private final Errands.Kind<Boolean, List<Header>> readings =
-      new Errands.Kind<>(_ -> WorkerStore::headers, (_, all) -> onRead(all));
+      new Errands.Kind<>(_ -> this::readHeaders, (_, all) -> onRead(all));
 
   public ShardNode(NodeId self, int shardsPerType, Router router, Host host) {
     this.self = self;
@@ -707,6 +712,10 @@ public final class ShardNode {
       router.suspend(header.shard());
       find(header.shard()).ifPresent(shard -> lose(shard, Slot.STOPPED));
     }
+  }
+
+  private List<Header> readHeaders(WorkerStore store) throws StoreException {
+    return host.readHeaders(store);
   }
 
   private void onRead(List<Header> stored) {
