@@ -7,6 +7,7 @@ import io.roster.node.fleet.internal.store.StoreException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** The connections to one database, and its dialect. Thread-safe. */
@@ -35,6 +36,9 @@ interface Backend extends AutoCloseable {
     }
   }
 
+  /** The result of a write, and the value that the node's mark has after it. */
+  record Marked<T>(T result, long mark) {}
+
   /** A connection during one call. Each request is atomic. */
   interface Session {
 
@@ -49,8 +53,15 @@ interface Backend extends AutoCloseable {
     <T> List<T> batch(SqlRequest request, Reader<T> reader, long cluster, List<List<Object>> items)
         throws SQLException;
 
-    /** Applies all changes, or none if it throws a {@linkplain Backend#isRefusal refusal}. */
-    List<Change.Result> commit(ClusterKey cluster, List<Change> changes) throws SQLException;
+    /** Returns the request's one value, if it has one. */
+    Optional<Long> query(MarkRequest request, MarkRequest.Mark mark) throws SQLException;
+
+    /**
+     * Applies all changes and advances the mark. Does nothing if it throws a {@linkplain
+     * Backend#isRefusal refusal}, or if the mark is missing, and then returns empty.
+     */
+    Optional<Marked<List<Change.Result>>> commit(MarkRequest.Mark mark, List<Change> changes)
+        throws SQLException;
 
     /** Creates the workers that do not exist, all or none. Returns their indexes. */
     List<Integer> insert(ClusterKey cluster, List<Imported> workers, int shardsPerType)

@@ -1,7 +1,5 @@
 package io.roster.sql.internal;
 
-import static io.roster.sql.internal.Backend.Access.WRITE;
-
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.StoreException;
 import java.sql.SQLException;
@@ -23,12 +21,12 @@ final class Commits {
   private static final Logger LOG = LoggerFactory.getLogger(Commits.class);
 
   private final Backend backend;
-  private final ClusterKey cluster;
+  private final WriteMarks marks;
   private final List<Change.Result> results = new ArrayList<>();
 
-  Commits(Backend backend, ClusterKey cluster) {
+  Commits(Backend backend, WriteMarks marks) {
     this.backend = backend;
-    this.cluster = cluster;
+    this.marks = marks;
   }
 
   /** Consecutive parts of up to 4 MiB. A larger item is a part of its own. */
@@ -71,7 +69,7 @@ final class Commits {
       return;
     }
     try {
-      results.addAll(backend.call(WRITE, session -> session.commit(cluster, part)));
+      results.addAll(marks.commit(part));
     } catch (StoreException e) {
       if (!(e.getCause() instanceof SQLException cause && backend.isRefusal(cause))) {
         throw e;

@@ -1,12 +1,15 @@
 package io.roster.sql.internal;
 
+import com.google.common.collect.ObjectArrays;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.sql.internal.Backend.Marked;
 import java.lang.reflect.Array;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Calls functions on one connection. The driver prepares repeated statements on the server. */
@@ -50,14 +53,24 @@ record PostgresSession(
   }
 
   @Override
-  public List<Change.Result> commit(ClusterKey cluster, List<Change> changes) throws SQLException {
+  public Optional<Long> query(MarkRequest request, MarkRequest.Mark mark) throws SQLException {
+    String sql = request.postgresStatement();
+    // While a standby is away, repeats of the other writes queue behind a row lock.
+    sql = request == MarkRequest.CREATE ? transactions.awaitingStandby(sql) : sql;
+    return run(sql, row -> row.getLong(1), mark.parameters()).stream().findAny();
+  }
+
+  @Override
+  public Optional<Marked<List<Change.Result>>> commit(MarkRequest.Mark mark, List<Change> changes)
+      throws SQLException {
     var commit = new PostgresCommit(changes);
     allow(commit.bytes());
-    Backend.Reader<Integer[]> problems = row -> (Integer[]) row.getArray(1).getArray();
-    Object[] parameters = commit.parameters(cluster);
-    // It locks its shards, so even a repeat that changes nothing waits for a synchronous standby.
-    return commit.results(
-        run(call(PostgresCommit.FUNCTION, parameters), problems, parameters).getFirst());
+    Backend.Reader<Marked<List<Change.Result>>> reader =
+        row -> new Marked<>(commit.results((Integer[]) row.getArray(1).getArray()), row.getLong(2));
+    Object[] parameters =
+        ObjectArrays.concat(mark.parameters(), commit.parameters(mark.cluster()), Object.class);
+    // It advances the mark, so even a repeat that changes nothing waits for a synchronous standby.
+    return run(MarkRequest.POSTGRES_COMMIT, reader, parameters).stream().findAny();
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.roster.sql.internal;
 
 import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
 import static io.roster.node.fleet.internal.store.Change.Result.FENCED;
-import static io.roster.sql.internal.Backend.Access.READ;
 import static io.roster.sql.internal.Backend.Access.WRITE;
 
 import com.google.common.collect.Comparators;
@@ -28,6 +27,7 @@ import io.roster.sql.internal.Backend.Session;
 import java.security.SecureRandom;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -58,11 +58,13 @@ final class SqlDatabase implements Database {
   private final Backend backend;
   private final ClusterKey cluster;
   private final int shardsPerType;
+  private final WriteMarks marks;
 
   private SqlDatabase(Backend backend, ClusterKey cluster, int shardsPerType) {
     this.backend = backend;
     this.cluster = cluster;
     this.shardsPerType = shardsPerType;
+    marks = new WriteMarks(backend, cluster);
   }
 
   /** Finds or creates the cluster's row. {@code shards} is zero for the default. */
@@ -76,7 +78,13 @@ final class SqlDatabase implements Database {
     SqlDatabase joined;
     try {
       // A failure ends the node's start, and a busy machine can exceed the limits of one call.
-      joined = StoreCall.repeat(() -> backend.call(WRITE, join)).getFirst();
+      joined =
+          StoreCall.repeat(
+              () -> {
+                SqlDatabase found = backend.call(WRITE, join).getFirst();
+                found.marks.begin();
+                return found;
+              });
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw Failures.notSent(backend.location(), "the start was interrupted");
@@ -106,18 +114,30 @@ final class SqlDatabase implements Database {
   }
 
   @Override
+  public void verify() throws StoreException {
+    marks.verify();
+  }
+
+  @Override
+  public Optional<Instant> goneBack() {
+    return marks.fenced();
+  }
+
+  @Override
   public int shardsPerType() {
     return shardsPerType;
   }
 
   @Override
   public List<Header> headers() throws StoreException {
-    return read(SqlRequest.ALL_HEADERS, Columns::header, cluster.id());
+    // Checked, because a node stops a declared worker for good if its header is missing.
+    return marks.readChecked(
+        session -> session.query(SqlRequest.ALL_HEADERS, Columns::header, cluster.id()));
   }
 
   @Override
   public List<Header> headers(List<ShardId> shards) throws StoreException {
-    return backend.call(READ, session -> headers(session, shards.stream()));
+    return marks.readChecked(session -> headers(session, shards.stream()));
   }
 
   private List<Header> headers(Session session, Stream<ShardId> shards) throws SQLException {
@@ -133,8 +153,7 @@ final class SqlDatabase implements Database {
 
   @Override
   public List<Header> declare(List<Declaration> workers) throws StoreException {
-    return backend.call(
-        WRITE,
+    return marks.write(
         session -> {
           for (var part : Commits.split(workers, worker -> worker.args().size())) {
             session.allow(part.stream().mapToLong(worker -> worker.args().size()).sum());
@@ -151,8 +170,7 @@ final class SqlDatabase implements Database {
 
   @Override
   public void remove(List<Header> workers) throws StoreException {
-    backend.call(
-        WRITE,
+    marks.write(
         session ->
             write(
                 session,
@@ -164,8 +182,7 @@ final class SqlDatabase implements Database {
 
   @Override
   public List<Header> open(List<Opening> openings) throws StoreException {
-    return backend.call(
-        WRITE,
+    return marks.write(
         session -> {
           List<ShardId> shards = Lists.transform(openings, it -> it.next().shard());
           Set<ShardId> stuck = session.stuck(cluster.id(), shards);
@@ -189,7 +206,7 @@ final class SqlDatabase implements Database {
                 it.generation(),
                 it.term(),
                 Columns.owner(it));
-    backend.call(WRITE, session -> write(session, SqlRequest.RELEASE, leases, it -> it, columns));
+    marks.write(session -> write(session, SqlRequest.RELEASE, leases, it -> it, columns));
   }
 
   /** Sorts the items by shard, which is the lock order. */
@@ -223,8 +240,7 @@ final class SqlDatabase implements Database {
 
   @Override
   public List<Row> loadSome(List<Load> loads) throws StoreException {
-    return backend.call(
-        READ,
+    return marks.read(
         session -> {
           List<Found> found = find(session, loads, BATCHED_ROW_BYTES_MAX);
           var rows = new ArrayList<Row>(loads.size());
@@ -288,11 +304,11 @@ final class SqlDatabase implements Database {
   @Override
   public List<Change.Result> commit(List<Change> changes) throws StoreException {
     if (changes.stream().anyMatch(change -> change.kind() != Change.Kind.CONFIRM)) {
-      return new Commits(backend, cluster).apply(changes);
+      return new Commits(backend, marks).apply(changes);
     }
     // A read needs no lock and no log record.
     Stream<ShardId> shards = changes.stream().map(it -> it.lease().shard());
-    var current = new HashSet<>(backend.call(READ, it -> headers(it, SqlRequest.LEASES, shards)));
+    var current = new HashSet<>(marks.read(it -> headers(it, SqlRequest.LEASES, shards)));
     return changes.stream().map(it -> current.contains(it.lease()) ? COMMITTED : FENCED).toList();
   }
 
@@ -310,7 +326,7 @@ final class SqlDatabase implements Database {
   }
 
   private List<Imported.Result> insertPart(List<Imported> workers) throws StoreException {
-    var created = backend.call(WRITE, session -> session.insert(cluster, workers, shardsPerType));
+    var created = marks.write(session -> session.insert(cluster, workers, shardsPerType));
     var results = new ArrayList<>(Collections.nCopies(workers.size(), Imported.Result.DIFFERENT));
     created.forEach(index -> results.set(index, Imported.Result.CREATED));
     var existing = new ArrayList<Integer>();
@@ -367,7 +383,7 @@ final class SqlDatabase implements Database {
     }
     Backend.Reader<Due> reader = row -> new Due(row.getLong(1), row.getString(2));
     List<Due> found =
-        backend.call(READ, session -> session.batch(SqlRequest.DUE, reader, cluster.id(), ranges));
+        marks.read(session -> session.batch(SqlRequest.DUE, reader, cluster.id(), ranges));
     return Due.page(ImmutableSortedSet.copyOf(Due.ORDER, found), untilMillis, limit);
   }
 
@@ -394,8 +410,7 @@ final class SqlDatabase implements Database {
 
   @Override
   public void keep(Kept state) throws StoreException {
-    backend.call(
-        WRITE,
+    marks.write(
         session -> {
           session.allow(state.state().size());
           return session.query(SqlRequest.KEEP, Columns::ignore, Columns.of(cluster, state));
@@ -409,7 +424,7 @@ final class SqlDatabase implements Database {
 
   @Override
   public Optional<Kept> findKept(ProcessName name, String id) throws StoreException {
-    return backend.call(READ, session -> keptOf(session, name, it -> it.id().equals(id))).stream()
+    return marks.read(session -> keptOf(session, name, it -> it.id().equals(id))).stream()
         .findAny();
   }
 
@@ -439,9 +454,8 @@ final class SqlDatabase implements Database {
   @Override
   public boolean discard(ProcessName name, String id) throws StoreException {
     return id.indexOf(0) < 0
-        && !backend
-            .call(
-                WRITE,
+        && !marks
+            .write(
                 session ->
                     session.query(
                         SqlRequest.DISCARD, Columns::ignore, cluster.id(), name.value(), id))
@@ -450,7 +464,7 @@ final class SqlDatabase implements Database {
 
   private <T> List<T> read(SqlRequest request, Backend.Reader<T> reader, Object... parameters)
       throws StoreException {
-    return backend.call(READ, session -> session.query(request, reader, parameters));
+    return marks.read(session -> session.query(request, reader, parameters));
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** One connection to a SQLite file, with its prepared statements. Used by one thread at a time. */
@@ -26,8 +27,19 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
   @Override
   public <T> List<T> query(SqlRequest request, Backend.Reader<T> reader, Object... parameters)
       throws SQLException {
+    return query(request.sqliteStatements(), reader, parameters);
+  }
+
+  @Override
+  public Optional<Long> query(MarkRequest request, MarkRequest.Mark mark) throws SQLException {
+    return query(request.sqliteStatements(), row -> row.getLong(1), mark.parameters()).stream()
+        .findAny();
+  }
+
+  private <T> List<T> query(List<String> steps, Backend.Reader<T> reader, Object[] parameters)
+      throws SQLException {
     List<T> rows = List.of();
-    for (String sql : request.sqliteStatements()) {
+    for (String sql : steps) {
       rows = query(sql, reader, parameters);
     }
     return rows;
@@ -58,8 +70,14 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
   }
 
   @Override
-  public List<Change.Result> commit(ClusterKey cluster, List<Change> changes) throws SQLException {
-    return new SqliteCommit(this, cluster).apply(changes);
+  public Optional<Backend.Marked<List<Change.Result>>> commit(
+      MarkRequest.Mark mark, List<Change> changes) throws SQLException {
+    Optional<Long> value = query(MarkRequest.ADVANCE, mark);
+    return value.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Backend.Marked<>(
+                new SqliteCommit(this, mark.cluster()).apply(changes), value.get()));
   }
 
   @Override

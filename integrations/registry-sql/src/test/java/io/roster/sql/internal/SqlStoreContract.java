@@ -27,6 +27,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -148,6 +149,21 @@ abstract class SqlStoreContract extends StoreContract {
 
     assertThat(commit(put(lease, "x", 0, ""), huge, put(lease, "z", 0, "")))
         .containsExactly(COMMITTED, REFUSED, COMMITTED);
+  }
+
+  @Test
+  void the_first_commit_after_a_loss_changes_nothing() throws Exception {
+    execute(url(), "UPDATE roster_counts SET ids = ids - 1 WHERE cluster = " + marksKey());
+
+    assertThat(failureOf(() -> commit(put(lease, "x", 0, "")))).hasMessageContaining("gone back");
+
+    store.verify();
+    assertThat(store.counts()).isEmpty();
+    assertThat(closeLater(connect(cluster)).goneBack()).isPresent().isEqualTo(store.goneBack());
+  }
+
+  private long marksKey() {
+    return ~HexFormat.fromHexDigitsToLong(store.id());
   }
 
   @Test

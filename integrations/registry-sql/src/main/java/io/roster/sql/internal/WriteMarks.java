@@ -1,0 +1,172 @@
+package io.roster.sql.internal;
+
+import static io.roster.sql.internal.Backend.Access.READ;
+import static io.roster.sql.internal.Backend.Access.WRITE;
+
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.sql.internal.Backend.Marked;
+import io.roster.sql.internal.Backend.Session;
+import io.roster.sql.internal.Backend.Work;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Runs a node's requests only while the database has all writes that it has acknowledged to that
+ * node. Thread-safe.
+ *
+ * <p>Each write raises the node's mark, a number in the database. If the mark is lower than the
+ * last acknowledged one, the database has gone back, and nothing can raise that mark again. A write
+ * with an unknown result only leaves it higher. Heartbeats cannot serve as marks, because they are
+ * not durable, and positions in the log do not show a logical restore.
+ */
+final class WriteMarks {
+
+  /** Enough time to fence some hundred thousand shards. */
+  private static final int FENCE_BYTES = 40 << 20;
+
+  private record Writer(String id, AtomicLong acknowledged) {
+    Writer() {
+      this(UUID.randomUUID().toString(), new AtomicLong());
+    }
+  }
+
+  private static final class MissingMark extends SQLException {
+    MissingMark() {
+      super("it has gone back to an earlier state, or is being restored", "55000");
+    }
+  }
+
+  private final Backend backend;
+  private final ClusterKey cluster;
+  private final AtomicLong fencedMicros = new AtomicLong();
+  private volatile Writer writer = new Writer();
+
+  /** Whether a request has failed since the last check. The server may be another one. */
+  private volatile boolean isInDoubt;
+
+  WriteMarks(Backend backend, ClusterKey cluster) {
+    this.backend = backend;
+    this.cluster = cluster;
+  }
+
+  /** Takes the database as it is, with a new mark. */
+  void begin() throws StoreException {
+    var next = new Writer();
+    setMark(MarkRequest.CREATE, next);
+    writer = next;
+  }
+
+  /** Advances the mark. If it is missing, fences all shards and begins again. */
+  synchronized void verify() throws StoreException {
+    Writer own = writer;
+    try {
+      setMark(MarkRequest.ADVANCE, own);
+    } catch (StoreException e) {
+      if (!(e.getCause() instanceof MissingMark)) {
+        throw e;
+      }
+      call(
+          WRITE,
+          session -> {
+            session.allow(FENCE_BYTES);
+            return ask(session, MarkRequest.FENCE, own);
+          });
+      begin();
+    }
+  }
+
+  private void setMark(MarkRequest request, Writer own) throws StoreException {
+    write(
+        own,
+        session -> {
+          long value = ask(session, request, own);
+          check(session, markOf(own));
+          return new Marked<>(true, value);
+        });
+  }
+
+  /** When a node last fenced all shards. */
+  Optional<Instant> fenced() {
+    long micros = fencedMicros.get();
+    return micros == 0
+        ? Optional.empty()
+        : Optional.of(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
+  }
+
+  /** Checks the mark only after a failure, because that takes a round trip. */
+  <T> T read(Work<T> work) throws StoreException {
+    return isInDoubt ? readChecked(work) : call(READ, work);
+  }
+
+  <T> T readChecked(Work<T> work) throws StoreException {
+    // Taken first, because SQLite reads from the snapshot of the first statement.
+    MarkRequest.Mark mark = markOf(writer);
+    return call(
+        READ,
+        session -> {
+          T result = work.run(session);
+          check(session, mark);
+          return result;
+        });
+  }
+
+  /** Like {@link #write(Work)}, in one round trip. */
+  List<Change.Result> commit(List<Change> changes) throws StoreException {
+    Writer own = writer;
+    return write(
+        own,
+        session -> {
+          if (isInDoubt) {
+            check(session, markOf(own));
+          }
+          return session.commit(markOf(own), changes).orElseThrow(MissingMark::new);
+        });
+  }
+
+  <T> T write(Work<T> work) throws StoreException {
+    Writer own = writer;
+    return write(
+        own,
+        session -> {
+          check(session, markOf(own));
+          return new Marked<>(work.run(session), ask(session, MarkRequest.ADVANCE, own));
+        });
+  }
+
+  /** A mark is durable only when the whole call has succeeded. */
+  private <T> T write(Writer own, Work<Marked<T>> work) throws StoreException {
+    Marked<T> done = call(WRITE, work);
+    own.acknowledged.accumulateAndGet(done.mark(), Math::max);
+    return done.result();
+  }
+
+  private <T> T call(Backend.Access access, Work<T> work) throws StoreException {
+    try {
+      return backend.call(access, work);
+    } catch (StoreException e) {
+      isInDoubt = true;
+      throw e;
+    }
+  }
+
+  private void check(Session session, MarkRequest.Mark mark) throws SQLException {
+    long fenced = session.query(MarkRequest.CHECK, mark).orElseThrow(MissingMark::new);
+    fencedMicros.accumulateAndGet(fenced, Math::max);
+    isInDoubt = false;
+  }
+
+  private long ask(Session session, MarkRequest request, Writer own) throws SQLException {
+    return session.query(request, markOf(own)).orElseThrow(MissingMark::new);
+  }
+
+  private MarkRequest.Mark markOf(Writer own) {
+    long now = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    return new MarkRequest.Mark(cluster, own.id, own.acknowledged.get(), now, fencedMicros.get());
+  }
+}
