@@ -31,6 +31,7 @@ final class FaultArguments {
               + " rolling: every node restarts in turn;"
               + " split: a cut between two sides; link: a cut between two nodes;"
               + " kill-all: kill -9 of all nodes; store-kill: kill -9 of PostgreSQL;"
+              + " store-failover: the same, and its synchronous standby takes over;"
               + " store-cut: a cut between one node and PostgreSQL;"
               + " fill: new ids until the memory store refuses, then kill -9."
               + " Default: all that are possible with the store.")

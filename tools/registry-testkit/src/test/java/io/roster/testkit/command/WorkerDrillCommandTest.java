@@ -14,7 +14,7 @@ class WorkerDrillCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--faults flood|expected one of pause, kill, sigterm, drain-kill, join, rolling, split, link, kill-all, store-kill, store-cut, fill, got: flood",
+        "--faults flood|expected one of pause, kill, sigterm, drain-kill, join, rolling, split, link, kill-all, store-kill, store-failover, store-cut, fill, got: flood",
         "--nodes 2 --faults kill|expected 3 nodes or more, got: 2",
         "--seconds some|expected a whole number, got: some",
         "--faults kill-all|the fault kill-all needs a SQL store",

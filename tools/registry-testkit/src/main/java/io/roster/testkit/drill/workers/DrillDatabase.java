@@ -1,11 +1,15 @@
 package io.roster.testkit.drill.workers;
 
+import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.net.HostAndPort;
 import io.roster.testkit.network.NetnsNetwork;
 import io.roster.testkit.network.PortRelay;
 import io.roster.testkit.postgres.LocalPostgres;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +21,8 @@ final class DrillDatabase implements AutoCloseable {
 
   private Optional<String> url = Optional.empty();
   private @Nullable LocalPostgres server;
-  private @Nullable PortRelay relay;
+  private @Nullable LocalPostgres standby;
+  private final List<PortRelay> relays = new ArrayList<>();
 
   private DrillDatabase() {}
 
@@ -44,8 +49,19 @@ final class DrillDatabase implements AutoCloseable {
     }
     if (store.isServer() && network.isPresent()) {
       var direct = url.flatMap(RelayedUrl::parse).orElseThrow();
-      relay = PortRelay.open(network.get(), options.storeHost(), direct.server(), logs);
+      relays.add(PortRelay.open(network.get(), options.storeHost(), direct.server(), logs));
       url = Optional.of(direct.through(network.get().address(options.storeHost())));
+    }
+    if (options.faults().contains(WorkerFault.STORE_FAILOVER)) {
+      standby = server().startStandby();
+      server().replicateSynchronouslyTo(standby());
+      var direct = RelayedUrl.parse(standby().url()).orElseThrow().server();
+      String host = direct.getHostString();
+      if (network.isPresent()) {
+        relays.add(PortRelay.open(network.get(), options.storeHost(), direct, logs));
+        host = HostAndPort.fromHost(network.get().address(options.storeHost())).toString();
+      }
+      url = Optional.of(server().url(host, standby()));
     }
   }
 
@@ -58,12 +74,32 @@ final class DrillDatabase implements AutoCloseable {
     return requireNonNull(server, "the drill has not started a server");
   }
 
+  LocalPostgres standby() {
+    return requireNonNull(standby, "the drill has not started a standby");
+  }
+
+  /** Promotes the standby, and makes the killed primary its synchronous standby. */
+  void switchRoles() {
+    LocalPostgres promoted = standby();
+    standby = server();
+    server = promoted;
+    promoted.promote();
+    standby().follow(promoted);
+    promoted.replicateSynchronouslyTo(standby());
+  }
+
+  /** No fault loses a write. A node that thinks so records it in a count without a type. */
+  void requireNotGoneBack() {
+    checkState(
+        server == null || server.sql("SELECT ids FROM roster_counts WHERE type = ''").isEmpty(),
+        "a node has reported that the database has gone back");
+  }
+
   @Override
   public void close() {
-    try (var _ = server) {
-      if (relay != null) {
-        relay.close();
-      }
+    try (var _ = server;
+        var _ = standby) {
+      relays.forEach(PortRelay::close);
     }
   }
 }

@@ -77,10 +77,12 @@ final class Nemesis {
       case LINK -> breakLink(victim, nodes.get(1));
       case KILL_ALL -> killAll(nodes);
       case STORE_KILL -> killStore();
+      case STORE_FAILOVER -> failOver();
       case STORE_CUT -> cutStore(victim);
       case FILL -> fillAndKill(victim, nodes.get(1));
     }
     cluster.awaitRecovery();
+    database.requireNotGoneBack();
   }
 
   private void pause(int victim) throws InterruptedException {
@@ -188,6 +190,17 @@ final class Nemesis {
     hold();
     progress.accept("the database starts");
     database.server().restart();
+  }
+
+  /** The stall leaves commits on the primary that the standby never gets. */
+  private void failOver() throws InterruptedException {
+    step(Kind.STORE_FAILOVER, "the standby stalls, then kill -9 of the primary");
+    var _ = database.standby().stall();
+    Thread.sleep(between(Duration.ZERO, Duration.ofSeconds(1)));
+    database.server().kill();
+    hold();
+    progress.accept("promoting the standby");
+    database.switchRoles();
   }
 
   private void cutStore(int victim) throws InterruptedException {

@@ -22,6 +22,7 @@ public record Step(Kind kind, long atNanos) {
     LINK_HEAL("end of the broken link", 5_000),
     KILL_ALL("kill of all nodes"),
     STORE_KILL("kill of the database"),
+    STORE_FAILOVER("failover of the database"),
     STORE_CUT("database cut", 5_000),
     STORE_HEAL("end of the database cut", 3_000),
     FILL("full store");

@@ -47,7 +47,8 @@ public record StoreChoice(String text) {
     if (fault == WorkerFault.FILL && isDatabase()) {
       return Optional.of("needs the memory store");
     }
-    if (fault == WorkerFault.STORE_KILL && !equals(POSTGRES)) {
+    if ((fault == WorkerFault.STORE_KILL || fault == WorkerFault.STORE_FAILOVER)
+        && !equals(POSTGRES)) {
       return Optional.of("needs --store postgres, because the drill kills only its own server");
     }
     if (fault == WorkerFault.STORE_CUT && !isServer()) {

@@ -23,6 +23,8 @@ public enum WorkerFault {
   KILL_ALL,
   /** {@code kill -9} of PostgreSQL, then a restart. */
   STORE_KILL,
+  /** {@code kill -9} of PostgreSQL, then the promotion of its synchronous standby. */
+  STORE_FAILOVER,
   /** One node loses only the database. */
   STORE_CUT,
   /** New ids until the memory store refuses, then {@code kill -9} of a node. */

@@ -21,24 +21,25 @@ class BankDrillIT {
 
   @Test
   void in_memory_every_payment_is_applied_once_though_a_node_is_killed() throws Exception {
-    assertPassesAKill(StoreChoice.MEMORY);
+    assertPasses(StoreChoice.MEMORY, WorkerFault.KILL);
   }
 
   @Test
   @Requires(Requirement.POSTGRES)
-  void in_postgresql_every_payment_is_applied_once_though_a_node_is_killed() throws Exception {
-    assertPassesAKill(StoreChoice.POSTGRES);
+  void in_postgresql_every_payment_is_applied_once_through_a_kill_and_a_failover()
+      throws Exception {
+    assertPasses(StoreChoice.POSTGRES, WorkerFault.KILL, WorkerFault.STORE_FAILOVER);
   }
 
-  private void assertPassesAKill(StoreChoice store) throws InterruptedException {
+  private void assertPasses(StoreChoice store, WorkerFault... faults) throws InterruptedException {
     var options =
         new WorkerDrillOptions(
-            3, List.of(WorkerFault.KILL), Duration.ZERO, Range.singleton(Duration.ZERO), 1, store);
+            3, List.of(faults), Duration.ZERO, Range.singleton(Duration.ZERO), 1, store);
 
     var verdict = BankDrill.run(options, logs, System.err::println);
 
     assertThat(verdict.isPass()).as("%s", verdict.toJson()).isTrue();
-    assertThat(verdict.faults()).isEqualTo(1);
+    assertThat(verdict.faults()).isEqualTo(faults.length);
     assertThat(verdict.ticks()).isPositive();
   }
 }

@@ -13,12 +13,12 @@ class StoreChoiceTest {
       delimiter = '|',
       value = {
         "postgres|[fill]",
-        "memory|[kill-all, store-kill, store-cut]",
-        "jdbc:sqlite:a.db|[store-kill, store-cut, fill]",
-        "jdbc:postgresql://localhost/a?password=hunter2|[store-kill, fill]",
-        "jdbc:postgresql://a,b/c|[split, link, store-kill, store-cut, fill]",
-        "jdbc:postgresql://a/b?sslmode=verify-full|[split, link, store-kill, store-cut, fill]",
-        "jdbc:postgresql://a/b?user=c&host=d|[split, link, store-kill, store-cut, fill]",
+        "memory|[kill-all, store-kill, store-failover, store-cut]",
+        "jdbc:sqlite:a.db|[store-kill, store-failover, store-cut, fill]",
+        "jdbc:postgresql://localhost/a?password=hunter2|[store-kill, store-failover, fill]",
+        "jdbc:postgresql://a,b/c|[split, link, store-kill, store-failover, store-cut, fill]",
+        "jdbc:postgresql://a/b?sslmode=verify-full|[split, link, store-kill, store-failover, store-cut, fill]",
+        "jdbc:postgresql://a/b?user=c&host=d|[split, link, store-kill, store-failover, store-cut, fill]",
       })
   void the_default_faults_omit_those_that_the_store_does_not_allow(String store, String omitted) {
     var choice = new StoreChoice(store);
