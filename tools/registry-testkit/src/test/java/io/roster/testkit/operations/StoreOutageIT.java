@@ -116,7 +116,7 @@ class StoreOutageIT {
 
   @Test
   @Requires(Requirement.CHROMIUM)
-  void the_page_shows_the_store_and_its_outage() throws Exception {
+  void the_page_shows_the_store_a_restore_and_an_outage() throws Exception {
     try (var postgres = LocalPostgres.start();
         var nodes = OperatedNodes.withShortStoreTimeout();
         var playwright =
@@ -145,6 +145,15 @@ class StoreOutageIT {
       page.click("#tabs >> text=Stored workers");
       page.fill("#filter", "brief/299");
       awaitText(page, "#table", "brief/299");
+
+      postgres.run("pg_dump", "--format=custom", "--file=dump");
+      use(a, BUSY, 1);
+      assertThat(metric(a, "roster_store_gone_back")).isZero();
+      postgres.run("pg_restore", "--dbname=postgres", "--clean", "dump");
+      awaitText(page, "#headline", "gone back and lost writes");
+      photograph(page, "store-gone-back");
+      assertThat(metric(a, "roster_store_gone_back")).isOne();
+      assertThat(run(a, "doctor")).containsPattern("store history +WRONG +.*gone back");
 
       postgres.kill();
       awaitText(page, "#headline", "cannot be reached");

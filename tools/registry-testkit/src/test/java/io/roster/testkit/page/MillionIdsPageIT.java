@@ -188,7 +188,8 @@ class MillionIdsPageIT {
     try (var connection = DriverManager.getConnection(store);
         var statement = connection.createStatement()) {
       statement.execute(COPY_THE_ROW);
-      statement.execute("UPDATE roster_counts SET ids = (SELECT count(*) FROM roster_workers)");
+      statement.execute(
+          "UPDATE roster_counts SET ids = (SELECT count(*) FROM roster_workers) WHERE cluster IN (SELECT id FROM roster_clusters)");
     }
   }
 
