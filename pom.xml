@@ -92,15 +92,17 @@
       -XX:MetaspaceSize=256m
       -XX:+ExitOnOutOfMemoryError
     </roster.jvm.node>
-    <!-- Tests tagged "slow" run in the profile of that name, and those tagged "compatibility" in .ci/compatibility. -->
-    <excludedGroups>slow,compatibility</excludedGroups>
+    <!-- Tests tagged "full" or "slow" run in the profile of that name, and those tagged "compatibility" in .ci/compatibility. -->
+    <excludedGroups>full,slow,compatibility</excludedGroups>
     <!-- Without a profile: one test on real sockets, and a few seeds and inputs. -->
     <roster.test.integration>**/MissionIT.java</roster.test.integration>
-    <roster.test.amount>-Dsim.seeds=5 -Dcodec.seeds=25 -Dfuzz.inputs=500</roster.test.amount>
+    <roster.test.amount>-Dsim.seeds=5 -Dcluster.seeds=1 -Dcodec.seeds=25 -Dfuzz.inputs=500</roster.test.amount>
     <!-- The phase of a module's own steps that only tests need. -DskipTests turns them off. -->
     <roster.phase.beforeTests>process-test-classes</roster.phase.beforeTests>
     <!-- The phase of the core's second run of tests, on the scheduler of the JDK. -->
     <roster.phase.jdkScheduler>none</roster.phase.jdkScheduler>
+    <!-- The phase that builds the archive. The profiles that test it need it earlier. -->
+    <roster.phase.archive>install</roster.phase.archive>
     <!-- The phase of the tests tagged "alone", which are all slow. -->
     <roster.phase.alone>none</roster.phase.alone>
     <!-- Two JVMs run the tests of a module. Short runs are faster without the optimizing compiler. -->
@@ -707,7 +709,9 @@
       <!-- The format check, the lints, and all tests that are not slow. -->
       <id>full</id>
       <properties>
+        <excludedGroups>slow,compatibility</excludedGroups>
         <roster.lints>true</roster.lints>
+        <roster.phase.archive>verify</roster.phase.archive>
         <roster.phase.jdkScheduler>test</roster.phase.jdkScheduler>
         <roster.test.amount/>
         <roster.test.integration>**/*IT.java</roster.test.integration>
@@ -767,6 +771,7 @@
         </property>
       </activation>
       <properties>
+        <roster.phase.archive>verify</roster.phase.archive>
         <roster.phase.beforeTests>none</roster.phase.beforeTests>
         <roster.phase.jdkScheduler>none</roster.phase.jdkScheduler>
       </properties>
@@ -814,6 +819,7 @@
         <groups>slow</groups>
         <excludedGroups>alone</excludedGroups>
         <roster.phase.alone>integration-test</roster.phase.alone>
+        <roster.phase.archive>verify</roster.phase.archive>
         <roster.test.jit>${roster.slow.jit}</roster.test.jit>
         <roster.test.amount/>
         <roster.test.integration>**/*IT.java</roster.test.integration>

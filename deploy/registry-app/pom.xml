@@ -64,7 +64,7 @@
         <version>2.7.0</version>
         <executions>
           <execution>
-            <phase>verify</phase>
+            <phase>${roster.phase.archive}</phase>
             <goals>
               <goal>add-third-party</goal>
             </goals>
@@ -90,7 +90,7 @@
         <executions>
           <execution>
             <!-- After package, so that ./roster does not wait for it. -->
-            <phase>verify</phase>
+            <phase>${roster.phase.archive}</phase>
             <goals>
               <goal>single</goal>
             </goals>

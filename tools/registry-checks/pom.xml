@@ -18,6 +18,8 @@
   <properties>
     <!-- This module has no jar. -->
     <maven.install.skip>true</maven.install.skip>
+    <!-- In one JVM, ArchUnit reads the classes once. -->
+    <roster.test.forks>1</roster.test.forks>
   </properties>
 
   <dependencies>

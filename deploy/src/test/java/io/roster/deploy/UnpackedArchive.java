@@ -19,7 +19,8 @@ record UnpackedArchive(Path folder, Path home) implements AutoCloseable {
   record Result(int exitCode, String out, String err) {}
 
   static UnpackedArchive in(Path folder) throws IOException, InterruptedException {
-    String archive = requireNonNull(System.getProperty("roster.archive"), "set by ./mvnw verify");
+    String archive =
+        requireNonNull(System.getProperty("roster.archive"), "set by ./mvnw -Pfull verify");
     Path home = Files.createDirectories(folder.resolve("my tools/roster (new)"));
     Program.run("tar", "-xzf", archive, "--strip-components=1", "-C", home.toString());
     Program.run("chmod", "-R", "a-w", home.toString());

@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.HashSet;
@@ -22,6 +23,7 @@ import java.util.Set;
 /**
  * Checks the dependencies in {@code docs/ARCHITECTURE.md} against the compiled code of all modules.
  */
+@ArchTag("full")
 @AnalyzeClasses(packages = "io.roster", importOptions = DoNotIncludeTests.class)
 class ArrowsTest {
 
