@@ -467,9 +467,14 @@ public final class RosterNode implements Workers, AutoCloseable {
     var _ = stopped.thenRun(() -> Runtime.getRuntime().removeShutdownHook(hook));
   }
 
-  /** The failing readiness checks that registrations depend on. */
+  /** What this node still lacks to decide a registration; empty if nothing. */
   private String namesObstacle() {
-    var needed = Set.of("joined", "linked", "arbiter", "names", "quorum");
+    // Unlike the readiness check, this does not wait for the copies of the workers' states.
+    var arbiter = network().parts.arbiter();
+    if (!arbiter.isReady() && !arbiter.isWaitingForVersion()) {
+      return "Hazelcast has not joined yet";
+    }
+    var needed = Set.of("joined", "linked", "names", "quorum");
     var checks = view().readiness().checks().stream().filter(it -> needed.contains(it.name()));
     return NodeView.Readiness.of(checks.toList()).failing();
   }

@@ -14,6 +14,7 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.names.NamesOptions;
 import io.roster.worker.RosterModule;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -72,11 +73,11 @@ class StartingNodeIT {
 
   @Test
   void a_registration_in_the_start_of_a_module_waits_for_the_quorum() throws Exception {
-    var a = new FutureTask<>(() -> start(options("a").withQuorum("a", "b", "c"), registering));
+    var a = new FutureTask<>(() -> start(voter("a"), registering));
     Thread.startVirtualThread(a);
     var seed = HostPort.of(first.get().gossipAddress());
 
-    start(options("b").withQuorum("a", "b", "c").withSeeds(List.of(seed)), registering);
+    start(voter("b").withSeeds(List.of(seed)), registering);
 
     assertThat(a).succeedsWithin(TIMEOUT);
     assertThat(results).hasSize(2).hasOnlyElementsOfType(Registration.Registered.class);
@@ -84,10 +85,17 @@ class StartingNodeIT {
 
   @Test
   void the_modules_of_a_test_cluster_get_the_quorum_too() {
-    var voters = Stream.of("a", "b", "c").map(name -> options(name).withQuorum("a", "b", "c"));
+    var voters = Stream.of("a", "b", "c").map(StartingNodeIT::voter);
     try (var _ = TestCluster.start(voters.toList(), registering)) {
       assertThat(results).hasSize(3).hasOnlyElementsOfType(Registration.Registered.class);
     }
+  }
+
+  /** The usual timeout of a registration begins only after the wait. */
+  private static NodeOptions voter(String name) {
+    return NodeOptions.loopback(name)
+        .withQuorum("a", "b", "c")
+        .withNames(NamesOptions.DEFAULT.withRegisterTimeout(Duration.ofNanos(1)));
   }
 
   private static NodeOptions options(String name) {

@@ -127,7 +127,7 @@ public final class Locks {
     }
     long nanos =
         TimeUnit.NANOSECONDS.convert(
-            timeout.isPositive() ? timeout : names.options().registerTimeout());
+            timeout.isPositive() ? timeout : gate.extend(names.options().registerTimeout()));
     long deadline = startNanos + nanos;
     if (holder != null && !holder.awaitExit(nanos)) {
       return new LockResult.Unavailable<>("the caller's last release still waits for the store");

@@ -392,9 +392,9 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   private Registration await(ProcessName name, CompletableFuture<Registration> outcome) {
     try {
-      var _ = gate.await(StartGate.WAIT_MAX);
       // The table enforces the timeout. The margin covers a delayed names thread.
-      return outcome.get(options().registerTimeout().toMillis() + 2_000, TimeUnit.MILLISECONDS);
+      return outcome.get(
+          gate.extend(options().registerTimeout()).toMillis() + 2_000, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return new Registration.Unknown(name, "the caller was interrupted");

@@ -33,6 +33,7 @@ import io.roster.node.names.internal.NamesMessage.TransferAnswer;
 import io.roster.node.names.internal.NamesMessage.TransferRequest;
 import io.roster.node.names.internal.NamesMessage.UnregisterAnswer;
 import io.roster.node.names.internal.NamesMessage.UnregisterRequest;
+import io.roster.node.names.internal.StartGate;
 import io.roster.node.names.internal.WorkerNames;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
@@ -78,6 +79,7 @@ final class NamesPart {
   private final Part part;
   private final NameTable table;
   private final Leases leases;
+  private final StartGate gate;
   private final Optional<QuorumPart> quorum;
   private final Host<NamesInput, NamesEffect> host;
   private final HybridClock clock = HybridClock.system();
@@ -113,6 +115,7 @@ final class NamesPart {
     table = new NameTable(self, options.resolver(), part.nowNanos());
     replica = new Replica(table.table(), WorkerNames.of(system));
     leases = Leases.of(system);
+    gate = StartGate.of(system);
     var machine = leases.isEnabled() ? new NameGate(self, table, part.nowNanos()) : table;
     host = new Host<>(machine, part, this::perform);
     quorum =
@@ -169,7 +172,7 @@ final class NamesPart {
       return completedFuture(new Registration.NotAlive(name, pid));
     }
     var call = registrations.add(self, new Registration.Unknown(name, "the node is stopping"));
-    long deadline = part.nowNanos() + options.registerTimeout().toNanos();
+    long deadline = part.nowNanos() + gate.extend(options.registerTimeout()).toNanos();
     var input = new NamesInput.Register(call.id, name, pid, checked, mode, clock.next(), deadline);
     part.execute(
         () -> {

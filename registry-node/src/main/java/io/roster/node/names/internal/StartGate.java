@@ -1,6 +1,5 @@
 package io.roster.node.names.internal;
 
-import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.Pid;
 import io.roster.core.machine.Part;
@@ -29,6 +28,7 @@ public final class StartGate {
 
   private final ProcessSystem system;
   private volatile boolean isStarting;
+  private volatile long deadlineNanos = System.nanoTime();
 
   // Guarded by this.
   private Runnable join = () -> {};
@@ -65,8 +65,19 @@ public final class StartGate {
 
   /** Submits a request that must not overtake a held registration. */
   public <T> CompletableFuture<T> follow(Supplier<CompletableFuture<T>> request) {
+    return isHolding() ? hold(request) : request.get();
+  }
+
+  /** Adds the rest of the wait, because the name store can stall while further nodes join it. */
+  public Duration extend(Duration timeout) {
+    return isStarting || isHolding()
+        ? timeout.plusNanos(Math.max(0, deadlineNanos - System.nanoTime()))
+        : timeout;
+  }
+
+  private boolean isHolding() {
     CompletableFuture<?> held = last;
-    return held == null || held.isDone() ? request.get() : hold(request);
+    return held != null && !held.isDone();
   }
 
   /** Returns false if a registration would still be held after {@code timeout}. */
@@ -89,6 +100,7 @@ public final class StartGate {
   private synchronized CompletableFuture<?> tail() {
     CompletableFuture<?> tail = last;
     if (tail == null) {
+      deadlineNanos = System.nanoTime() + WAIT_MAX.toNanos();
       join.run();
       tail = CompletableFuture.runAsync(this::awaitNode, Thread::startVirtualThread);
       last = tail;
@@ -97,12 +109,11 @@ public final class StartGate {
   }
 
   private void awaitNode() {
-    var waited = Stopwatch.createStarted();
     Pid parts = Part.supervisor(system);
     for (String why = obstacle.get();
         !why.isEmpty() && system.isAlive(parts);
         why = obstacle.get()) {
-      if (waited.elapsed().compareTo(WAIT_MAX) >= 0) {
+      if (System.nanoTime() - deadlineNanos >= 0) {
         LOG.warn("{}: registrations stop waiting for the node to join: {}", system.node(), why);
         return;
       }
