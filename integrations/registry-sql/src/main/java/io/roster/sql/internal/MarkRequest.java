@@ -103,7 +103,10 @@ enum MarkRequest {
     this.sqlite = ImmutableList.copyOf(sqlite);
   }
 
-  /** The tables are complete once they have primary keys, which pg_restore adds after the rows. */
+  /**
+   * The tables are complete once they have primary keys, which pg_restore adds after the rows. The
+   * subqueries keep the search for a mark on its key, with one plan for all values.
+   */
   private static String expand(String postgres) {
     return "WITH given AS (SELECT ?::int8 AS id, ?::text AS writer, ?::int8 AS acknowledged, ?::int8 AS now, ?::int8 AS fenced) "
         + postgres
@@ -112,7 +115,10 @@ enum MarkRequest {
                 "UPDATE roster_counts SET ids = greatest(ids + 1, g.now), stripe = greatest(ids + 1, g.now) >> 21")
             .replace(
                 "{present}",
-                "cluster = ~g.id AND type = g.writer AND stripe >= g.acknowledged >> 21 AND ids >= g.acknowledged")
+                """
+                cluster = (SELECT ~id FROM given) AND type = (SELECT writer FROM given)
+                AND stripe >= (SELECT acknowledged >> 21 FROM given) AND ids >= (SELECT acknowledged FROM given)
+                """)
             .replace(
                 "{complete}",
                 """
