@@ -14,7 +14,7 @@ import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.fleet.internal.shard.Standing;
+import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopThread;
 import io.roster.node.locks.internal.LockHolders;

@@ -7,6 +7,7 @@ import io.roster.net.client.RosterClient;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.fleet.internal.StoreStatus;
 import io.roster.spring.TallyApplication.Count;
 import io.roster.spring.TallyApplication.Signature;
 import io.roster.spring.TallyApplication.Tally;
@@ -128,7 +129,7 @@ class RosterAutoConfigurationIT {
         .run(context -> assertThat(storeOf(context.getBean(RosterNode.class))).isPresent());
   }
 
-  private static Optional<NodeFleet.StoreStatus> storeOf(RosterNode node) {
+  private static Optional<StoreStatus> storeOf(RosterNode node) {
     return ((NodeFleet) node.fleet()).storeStatus();
   }
 

@@ -18,6 +18,7 @@ import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.Library;
+import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.internal.input.Secrets;
 import io.roster.net.internal.input.UserAddresses;
@@ -260,9 +261,7 @@ public final class RosterClient implements Workers, AutoCloseable {
       return new CallResult.Replied<>(
           (R) types.decode(reply.type(), reply.value(), alias -> ReplyTo.of(handles, alias)));
     } catch (CodecException e) {
-      return CallResult.failed(
-          new CallFailure.Unknown(
-              "the call ran, but its reply cannot be decoded: " + e.getMessage()));
+      return CallResult.failed(FailureCode.unusableReply("decoded", e.getMessage()));
     }
   }
 

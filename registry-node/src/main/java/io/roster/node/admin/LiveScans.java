@@ -10,6 +10,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.process.SystemStats;
 import io.roster.core.time.Ticker;
 import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.MemoryStatus;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.CachedScan;
@@ -85,7 +86,7 @@ final class LiveScans implements NodeScans {
         .or(() -> fleet.memoryStatus().map(LiveScans::describe));
   }
 
-  private static StoredStates describe(NodeFleet.MemoryStatus it) {
+  private static StoredStates describe(MemoryStatus it) {
     return new StoredStates(
         it.ids(), it.kept(), it.fill(), it.bytes(), it.lostPercent(), it.lostAtStop());
   }

@@ -13,7 +13,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.roster.core.identity.NodeId;
 import io.roster.core.process.SystemStats;
 import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.fleet.internal.shard.Standing;
+import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.DeadLetterCount;
 import io.roster.node.internal.metrics.NodeMeters;

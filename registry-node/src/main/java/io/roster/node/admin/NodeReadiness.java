@@ -7,8 +7,9 @@ import io.roster.net.transport.internal.netty.LinkProblem;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.NodeView.Readiness;
-import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.fleet.internal.upgrade.Upgrade;
+import io.roster.node.fleet.internal.StoreStatus;
+import io.roster.node.fleet.internal.side.SeedSearch;
+import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.QuorumHealth;
@@ -23,20 +24,15 @@ import java.util.stream.Collectors;
 /** Evaluates the readiness checks. A node that was ready can become not ready. Thread-safe. */
 final class NodeReadiness {
 
-  /** If no seed replies within this time, the node assumes that it is the first. */
-  private static final Duration ALONE_AFTER = Duration.ofSeconds(3);
-
   private static final String QUORUM = "quorum";
 
   private final NodeParts parts;
-  private final boolean hasSeeds;
-  private final long startedNanos;
+  private final SeedSearch seeds;
   private volatile boolean wasReady;
 
   NodeReadiness(NodeParts parts, boolean hasSeeds) {
     this.parts = parts;
-    this.hasSeeds = hasSeeds;
-    this.startedNanos = parts.system().ticker().nowNanos();
+    seeds = new SeedSearch(hasSeeds, parts.system().ticker().nowNanos());
   }
 
   /** The failed checks that have no finding of their own in the verdict. */
@@ -59,7 +55,7 @@ final class NodeReadiness {
       checks.add(quorum(quorum, store.isPresent()));
     }
 
-    if (parts.fleet().upgrade().filter(upgrade -> !upgrade.isReady()).isPresent()) {
+    if (!parts.fleet().standIn().isReady()) {
       checks.add(new Check("workers", false, "has not yet found the workers of its cluster"));
     }
     // Only at the start: otherwise a heal would take both sides away from their load balancer.
@@ -79,7 +75,7 @@ final class NodeReadiness {
     var workers = WorkerNames.of(parts.system());
     // Nodes without shards register their workers like other processes.
     Predicate<NodeId> hasWorkersOf =
-        peer -> workers.hasListOf(peer) || transport.protocol(peer.name()) < Upgrade.PROTOCOL;
+        peer -> workers.hasListOf(peer) || transport.protocol(peer.name()) < StandIn.PROTOCOL;
     return parts.membership().members().stream()
         .filter(Member::isUp)
         .map(Member::id)
@@ -91,7 +87,7 @@ final class NodeReadiness {
   /**
    * An outage of the store leaves a node ready: it still has names, and tells callers the reason.
    */
-  private static Check side(NodeFleet.StoreStatus store) {
+  private static Check side(StoreStatus store) {
     return switch (store.standing()) {
       case WORKING -> new Check("side", true, "it is among the nodes that run the workers");
       case JOINING ->
@@ -123,8 +119,7 @@ final class NodeReadiness {
 
   private Check joined() {
     long up = parts.membership().members().stream().filter(Member::isUp).count();
-    long aloneNanos = parts.system().ticker().nowNanos() - startedNanos;
-    boolean waits = up < 2 && hasSeeds && aloneNanos < ALONE_AFTER.toNanos();
+    boolean waits = seeds.isWaiting(parts.membership(), parts.system().ticker().nowNanos());
     return new Check(
         "joined",
         !waits,

@@ -14,7 +14,6 @@ import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.ExportAccess;
 import io.roster.node.fleet.internal.ImportHolds;
 import io.roster.node.fleet.internal.TypeWarnings;
-import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.metrics.NodeScans;
@@ -89,19 +88,15 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     }
     parts
         .fleet()
-        .upgrade()
-        .flatMap(Upgrade::status)
+        .standIn()
+        .status()
         .ifPresent(it -> checks.add(new NodeView.Check("upgrade", it.isServing(), it.detail())));
     return checks;
   }
 
   private Object finishUpgrade() {
     try {
-      parts
-          .fleet()
-          .upgrade()
-          .orElseThrow(() -> new IllegalStateException(Upgrade.NONE_WAITS))
-          .finish();
+      parts.fleet().standIn().finish();
       return Map.of("finishing", true);
     } catch (IllegalStateException e) {
       return Answer.conflict(String.valueOf(e.getMessage()));

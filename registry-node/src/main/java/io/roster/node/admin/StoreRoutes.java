@@ -2,6 +2,7 @@ package io.roster.node.admin;
 
 import io.roster.core.internal.process.Request;
 import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.fleet.internal.StoreStatus;
 import io.roster.node.internal.metrics.StoreHealth;
 import java.time.Duration;
 import java.util.HashMap;
@@ -66,7 +67,7 @@ record StoreRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoutes {
 
   private Handler whileUp(Handler handler) {
     return request -> {
-      Optional<String> problem = fleet.storeStatus().flatMap(NodeFleet.StoreStatus::problem);
+      Optional<String> problem = fleet.storeStatus().flatMap(StoreStatus::problem);
       if (problem.isPresent()) {
         return outage(problem.get());
       }

@@ -5,7 +5,8 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.time.Ticker;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.fleet.internal.shard.Standing;
+import io.roster.node.fleet.internal.StoreStatus;
+import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.internal.metrics.StoreHealth;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +42,7 @@ final class StoreWatch {
     return fleet.readStoreStatus().map(this::describe);
   }
 
-  private StoreHealth describe(NodeFleet.StoreStatus store) {
+  private StoreHealth describe(StoreStatus store) {
     return new StoreHealth(
         store.location(),
         store.problem().orElse(""),
@@ -53,7 +54,7 @@ final class StoreWatch {
         StoreHealth.goneBack(store.goneBack(), Instant.now()));
   }
 
-  private synchronized List<String> outsiders(NodeFleet.StoreStatus store) {
+  private synchronized List<String> outsiders(StoreStatus store) {
     long now = ticker.nowNanos();
     var since = new HashMap<NodeId, Long>();
     // Otherwise this node's own problem says more.

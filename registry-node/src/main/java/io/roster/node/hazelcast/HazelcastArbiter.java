@@ -14,7 +14,7 @@ import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.record.RecordStore;
-import io.roster.node.fleet.internal.upgrade.Upgrade;
+import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.hazelcast.port.MemberPort;
 import io.roster.node.names.internal.NameStore;
@@ -648,7 +648,7 @@ public final class HazelcastArbiter implements AutoCloseable {
         .filter(member -> member.isUp() && !member.id().equals(self))
         .filter(member -> member.metadata().arbiterReady())
         .filter(member -> HazelcastVersion.of(member).equals(version))
-        .filter(member -> !refusesOld || !Upgrade.isOld(member))
+        .filter(member -> !refusesOld || !StandIn.isOld(member))
         .map(member -> member.metadata().arbiterAddress())
         .flatMap(Optional::stream)
         .toList();

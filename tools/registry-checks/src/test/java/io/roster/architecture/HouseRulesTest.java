@@ -72,6 +72,7 @@ class HouseRulesTest {
               "io.roster.node.fleet.internal.mail",
               "io.roster.node.fleet.internal.protocol",
               "io.roster.node.fleet.internal.shard",
+              "io.roster.node.fleet.internal.side",
               "io.roster.node.fleet.internal.store",
               "io.roster.node.fleet.internal.upgrade.format",
               "io.roster.node.names.claim",

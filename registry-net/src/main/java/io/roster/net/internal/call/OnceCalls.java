@@ -31,15 +31,6 @@ import org.jspecify.annotations.Nullable;
 /** Numbers the exactly-once calls of one node or client, and decides on repeats. Thread-safe. */
 public final class OnceCalls {
 
-  /** Part of the refusal of a node on the wrong side of a split. A client tries another node. */
-  public static final String CUT_OFF = "is cut off from the nodes that run the workers";
-
-  /** The end of the refusal of a node that stops. A client tries another node. */
-  public static final String CLOSED = "is closed";
-
-  /** The start of a client's failure if it cannot get the reply. A repeat would not help. */
-  private static final String UNREADABLE = "the call ran, but its reply cannot be";
-
   private static final long PAUSE_MILLIS = 5;
   private static final long PAUSE_MILLIS_MAX = 200;
 
@@ -73,10 +64,6 @@ public final class OnceCalls {
   /** Ends all repeats. */
   public void close() {
     isClosed = true;
-  }
-
-  private static boolean isAboutEntryNode(String refusal) {
-    return refusal.contains(CUT_OFF) || (refusal.startsWith("node ") && refusal.endsWith(CLOSED));
   }
 
   /** One call with all its attempts, of which one at a time runs. */
@@ -192,8 +179,9 @@ public final class OnceCalls {
         case CallFailure.ServerDown(_, ExitReason.StateUnreachable _), CallFailure.Overloaded _ ->
             mayHaveRun;
         case CallFailure.ServerDown _, CallFailure.ConnectionLost _ -> true;
-        case CallFailure.Unknown(String why) -> !why.startsWith(UNREADABLE);
-        case CallFailure.NotSent(String why) -> mayHaveRun || (isClient && isAboutEntryNode(why));
+        case CallFailure.Unknown _ -> FailureCode.of(failure) != FailureCode.REPLY_UNUSABLE;
+        case CallFailure.NotSent _ ->
+            mayHaveRun || (isClient && FailureCode.of(failure) == FailureCode.NODE_UNAVAILABLE);
         default -> false;
       };
     }

@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
+import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.call.SendOrder;
 import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.transport.ClientPort.ClientSession;
@@ -131,7 +132,7 @@ final class ClientConversation {
   /** A short failure in place of a result that cannot be sent. */
   private static CallFailure substitute(Result result, Sent why) {
     if (!(result instanceof Result.Failure(CallFailure failure))) {
-      return new CallFailure.Unknown("the call ran, but its reply cannot be sent: " + why);
+      return FailureCode.unusableReply("sent", why);
     }
     String text = Ascii.truncate(failure.toString(), SHORT_TEXT_CHARS_MAX, "…");
     return failure.certainlyNotRun()

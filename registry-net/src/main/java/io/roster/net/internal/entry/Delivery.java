@@ -18,6 +18,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
+import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.call.SendOrder;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.rpc.Rpc;
@@ -219,9 +220,7 @@ final class Delivery {
       measure(replied);
       finish(new Result.Reply(encoded.type(), encoded.value()));
     } catch (CodecException e) {
-      fail(
-          new CallFailure.Unknown(
-              "the call ran, but its reply cannot be encoded: " + e.getMessage()));
+      fail(FailureCode.unusableReply("encoded", e.getMessage()));
     }
   }
 

@@ -22,7 +22,7 @@ class OnceCallsTest {
 
   @Test
   void only_a_client_repeats_a_call_that_its_node_refuses_while_it_stops() {
-    String stopping = "node b " + OnceCalls.CLOSED;
+    String stopping = "node b is closed";
 
     assertThat(isRepeated(true, stopping)).isTrue();
     assertThat(isRepeated(false, stopping)).isFalse();

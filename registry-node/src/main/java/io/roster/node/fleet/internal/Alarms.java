@@ -1,16 +1,17 @@
 package io.roster.node.fleet.internal;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.collect.Sets;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.Timers;
 import io.roster.node.fleet.internal.mail.Mail;
-import io.roster.node.fleet.internal.shard.Standing;
-import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -31,40 +32,53 @@ final class Alarms {
   /** A running worker whose timer is so late has not noticed that the clock was set. */
   private static final long LATE_MILLIS = 2_000;
 
-  private final ShardHost host;
+  private final ShardNode node;
+  private final ShardLoop loop;
+  private final StoreLanes lanes;
+  private final PostOffice office;
+  private final InstantSource clock;
+  private final Timers timers;
   private Timers.Scheduled next = () -> false;
   private long nextMillis;
   private long scanNanos;
   private boolean isScanning;
   private boolean isUrgent = true;
 
-  Alarms(ShardHost host) {
-    this.host = host;
+  Alarms(
+      ShardNode node,
+      ShardLoop loop,
+      StoreLanes lanes,
+      PostOffice office,
+      InstantSource clock,
+      Timers timers) {
+    this.node = node;
+    this.loop = loop;
+    this.lanes = lanes;
+    this.office = office;
+    this.clock = clock;
+    this.timers = timers;
   }
 
-  void tick() {
-    if (isScanning || (!isUrgent && host.nowNanos() - scanNanos < SCAN_NANOS)) {
+  /** Call it only while workers can store changes. */
+  void tick(WorkerTypes registered) {
+    if (isScanning || (!isUrgent && loop.nowNanos() - scanNanos < SCAN_NANOS)) {
       return;
     }
-    if (host.node.side.standing() == Standing.WORKING
-        && host.outage().isEmpty()
-        && host.freeze.refusal().isEmpty()
-        && host.upgrading().isEmpty()) {
-      isUrgent = false;
-      scanNanos = host.nowNanos();
-      Set<String> types =
-          Set.copyOf(Sets.filter(host.runtime.runnableTypes(), it -> host.type(it).isPerId()));
-      if (!types.isEmpty()) {
-        isScanning = true;
-        scan(types, Due.START);
-      }
+    isUrgent = false;
+    scanNanos = loop.nowNanos();
+    Set<String> types =
+        Set.copyOf(
+            Sets.filter(registered.runnable(), it -> requireNonNull(registered.get(it)).isPerId()));
+    if (!types.isEmpty()) {
+      isScanning = true;
+      scan(types, Due.START);
     }
   }
 
   private void scan(Set<String> types, Due after) {
-    long until = host.runtime.ports.clock().millis() + AHEAD_MILLIS;
+    long until = clock.millis() + AHEAD_MILLIS;
     var _ =
-        host.store
+        lanes
             .search(store -> store.due(types, after, until, PAGE))
             .thenAccept(page -> onPage(types, page, until))
             .exceptionally(
@@ -77,22 +91,15 @@ final class Alarms {
   private void onPage(Set<String> types, List<Due> page, long until) {
     var own = new ArrayList<Parcels.Address>();
     for (Due row : page) {
-      Parcels.Address id = host.office.addressOfId(new ProcessName(row.name()));
+      Parcels.Address id = office.addressOfId(new ProcessName(row.name()));
       if (row.millis() > until) {
         expect(row.millis());
-      } else if (isOwn(id.shard()) && (isLate(row, until) || !runs(id))) {
+      } else if (node.belongsHere(id.shard()) && (isLate(row, until) || !runs(id))) {
         own.add(id);
       }
     }
     boolean hasMore = page.size() == PAGE && page.getLast().millis() <= until;
-    host.office.poke(own, hasMore ? () -> scan(types, page.getLast()) : () -> isScanning = false);
-  }
-
-  private boolean isOwn(ShardId shard) {
-    return host.node
-        .placement
-        .place(shard.name(), shard)
-        .equals(Optional.of(host.runtime.system.node()));
+    office.poke(own, hasMore ? () -> scan(types, page.getLast()) : () -> isScanning = false);
   }
 
   private static boolean isLate(Due row, long until) {
@@ -100,7 +107,7 @@ final class Alarms {
   }
 
   private boolean runs(Parcels.Address id) {
-    return host.node.find(id.shard()).flatMap(shard -> shard.find(id.worker())).isPresent();
+    return node.find(id.shard()).flatMap(shard -> shard.find(id.worker())).isPresent();
   }
 
   /** A scan at the right time does not depend on the interval, also if the clock jumps there. */
@@ -108,13 +115,13 @@ final class Alarms {
     if (dueMillis != nextMillis) {
       nextMillis = dueMillis;
       var _ = next.cancel();
-      long delay = dueMillis - AHEAD_MILLIS - host.runtime.ports.clock().millis();
-      next = host.runtime.system.timers().after(Duration.ofMillis(Math.max(0, delay)), this::ring);
+      long delay = dueMillis - AHEAD_MILLIS - clock.millis();
+      next = timers.after(Duration.ofMillis(Math.max(0, delay)), this::ring);
     }
   }
 
   private void ring() {
-    host.execute(
+    loop.execute(
         () -> {
           nextMillis = 0;
           isUrgent = true;

@@ -3,10 +3,12 @@ package io.roster.node.fleet.internal;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.roster.core.identity.Alias;
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.protocol.CallCycle;
 import io.roster.node.fleet.internal.protocol.CallCycle.Hop;
@@ -18,6 +20,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +52,8 @@ final class CallProbes {
     ELSEWHERE
   }
 
-  private final WorkerRuntime fleet;
+  private final NodeName self;
+  private final BiConsumer<NodeName, FleetMessage> send;
   private final SignalGateway gateway;
   private final Map<Pid, Wait> waits = new ConcurrentHashMap<>();
 
@@ -59,9 +63,10 @@ final class CallProbes {
           .expireAfterWrite(Duration.ofNanos(REPEAT_NANOS).plus(FIRST_PROBE))
           .build();
 
-  CallProbes(WorkerRuntime fleet) {
-    this.fleet = fleet;
-    gateway = SignalGateway.of(fleet.system);
+  CallProbes(ProcessSystem system, BiConsumer<NodeName, FleetMessage> send) {
+    this.send = send;
+    self = system.node().name();
+    gateway = SignalGateway.of(system);
   }
 
   /** Starts a wait on the thread of the worker's process. */
@@ -74,11 +79,11 @@ final class CallProbes {
   /** Drops a probe for a process that does not wait: it sends its own when it begins to. */
   void deliver(FleetMessage.Probe probe) {
     Pid to = gateway.latest(probe.to());
-    if (!to.nodeName().equals(fleet.self)) {
-      fleet.send(to.nodeName(), new FleetMessage.Probe(to, probe.hops()));
+    if (!to.nodeName().equals(self)) {
+      send.accept(to.nodeName(), new FleetMessage.Probe(to, probe.hops()));
       return;
     }
-    if (probe.hops().stream().anyMatch(hop -> hop.call().node().name().equals(fleet.self))) {
+    if (probe.hops().stream().anyMatch(hop -> hop.call().node().name().equals(self))) {
       awaited.put(to, true);
     }
     Wait wait = waits.get(to);
@@ -95,8 +100,8 @@ final class CallProbes {
   /** Fails a call on its caller's node. */
   void deliver(FleetMessage.CallFailed failed) {
     Alias call = failed.call();
-    if (!call.nodeName().equals(fleet.self)) {
-      fleet.send(call.nodeName(), failed);
+    if (!call.nodeName().equals(self)) {
+      send.accept(call.nodeName(), failed);
     } else if (failed.mayHaveRun()) {
       gateway.replyLost(call, failed.reason());
     } else {

@@ -1,20 +1,24 @@
 package io.roster.node.fleet.internal;
 
 import com.google.common.base.Ascii;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
 import io.roster.net.internal.mail.OnceCall;
+import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.TypeMeters;
 import io.roster.node.internal.text.Words;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Measures the calls to workers that this node and its clients make. Thread-safe. */
-record CallerMeter(ShardHost host) {
+record CallerMeter(
+    ProcessSystem system, WorkerTypes types, Directory directory, NodeMeters nodeMeters) {
 
   private static final int ERROR_CHARS_MAX = 1_000;
 
@@ -24,7 +28,7 @@ record CallerMeter(ShardHost host) {
     if (type == null) {
       return;
     }
-    TypeMeters meters = host.runtime.meters.ofType(type);
+    TypeMeters meters = nodeMeters.ofType(type);
     meters.calls.record(nanos);
     if (hasFailed(result)) {
       meters.onFailedCall(
@@ -37,9 +41,9 @@ record CallerMeter(ShardHost host) {
     if (!to.shard().isDeclared()) {
       return to.shard().name();
     }
-    return host.runtime.types.containsKey(to.type())
+    return types.get(to.type()) != null
         ? to.type()
-        : host.node.directory.find(to.shard()).map(Header::type).orElse(null);
+        : directory.find(to.shard()).map(Header::type).orElse(null);
   }
 
   /** A type that applies calls once reports a failure as a reply. */
@@ -69,7 +73,7 @@ record CallerMeter(ShardHost host) {
     try {
       Object decoded =
           reply instanceof Encoded bytes
-              ? host.runtime.ports.messages().types().decodeFromClient(bytes, host.runtime.system)
+              ? types.codec().types().decodeFromClient(bytes, system)
               : reply;
       return decoded instanceof OnceCall.Failed(_, String detail) ? detail : "";
     } catch (CodecException e) {

@@ -5,15 +5,15 @@ import com.google.common.collect.ListMultimap;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.standin.FleetRequest;
+import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
-import io.roster.node.fleet.internal.upgrade.FleetRequest;
-import io.roster.node.fleet.internal.upgrade.Upgrade;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -34,30 +34,48 @@ final class Declarations {
   /** A declaration that has returned before the first start of this generation was known. */
   private record Promised(long generation, FleetRequest.Start start) {}
 
-  private final ShardHost host;
+  private final ShardNode node;
+  private final ShardLoop loop;
+  private final StoreLanes lanes;
+  private final NameReports names;
+  private final StartChecks checks;
+  private final ChangeLimits changes;
+  private final StandIn standIn;
   private final Duration timeout;
   private final ListMultimap<ProcessName, Waiting> waiting = ArrayListMultimap.create();
   private final Map<ProcessName, Promised> promised = new HashMap<>();
 
-  Declarations(ShardHost host, Duration timeout) {
-    this.host = host;
+  Declarations(
+      ShardNode node,
+      ShardLoop loop,
+      StoreLanes lanes,
+      NameReports names,
+      StartChecks checks,
+      ChangeLimits changes,
+      StandIn standIn,
+      Duration timeout) {
+    this.node = node;
+    this.loop = loop;
+    this.lanes = lanes;
+    this.names = names;
+    this.checks = checks;
+    this.changes = changes;
+    this.standIn = standIn;
     this.timeout = timeout;
   }
 
   /** Thread-safe. */
   void submit(FleetRequest request) {
-    ProcessRuntime.of(host.runtime.system).onEffect();
-    if (host.upgrade.isPresent() && host.upgrade.get().offer(request)) {
+    if (standIn.offer(request)) {
       if (request instanceof FleetRequest.Start start) {
-        var _ =
-            host.runtime.part.after(timeout, () -> start.result().complete(late(request.worker())));
+        var _ = loop.part().after(timeout, () -> start.result().complete(late(request.worker())));
       }
       return;
     }
     if (request instanceof FleetRequest.Stop) {
-      host.router.suspend(ShardId.declared(request.worker()));
+      node.router.suspend(ShardId.declared(request.worker()));
     }
-    host.execute(() -> perform(request));
+    loop.execute(() -> perform(request));
   }
 
   void perform(FleetRequest request) {
@@ -65,7 +83,7 @@ final class Declarations {
       case FleetRequest.Start start -> declare(start);
       case FleetRequest.Stop(ProcessName name) -> {
         promised.remove(name);
-        host.node.undeclare(name);
+        node.undeclare(name);
       }
     }
   }
@@ -73,34 +91,32 @@ final class Declarations {
   private void declare(FleetRequest.Start request) {
     ProcessName name = request.worker();
     CompletableFuture<WorkerStart> result = request.result();
-    Optional<String> refusal = host.node.side.cutOff().or(() -> host.refuseChange(0, 1));
+    Optional<String> refusal = node.side.cutOff().or(() -> changes.refusal(0, 1));
     if (refusal.isPresent()) {
       refuseIfNew(request, refusal.get());
       return;
     }
     Optional<Header> proposed =
-        host.node.declare(
-            name, request.type(), request.args(), stored -> onDeclared(request, stored));
+        node.declare(name, request.type(), request.args(), stored -> onDeclared(request, stored));
     if (proposed.isEmpty()) {
       result.complete(new WorkerStart.Failed("too many declarations wait for the store"));
       return;
     }
     var start = new Waiting(proposed.get().generation(), result);
     waiting.put(name, start);
-    var timer =
-        host.runtime.part.after(timeout, () -> promise(request, start.generation, late(name)));
+    var timer = loop.part().after(timeout, () -> promise(request, start.generation, late(name)));
     var _ =
         result.whenComplete(
             (_, _) -> {
               var _ = timer.cancel();
-              host.runtime.part.execute(() -> waiting.remove(name, start));
+              loop.part().execute(() -> waiting.remove(name, start));
             });
   }
 
   /** A program that restarts during a freeze declares its workers again. */
   private void refuseIfNew(FleetRequest.Start request, String reason) {
     var _ =
-        host.store
+        lanes
             .ask(store -> store.headers(List.of(ShardId.declared(request.worker()))))
             .whenComplete(
                 (stored, _) -> {
@@ -118,35 +134,27 @@ final class Declarations {
       promise(
           request,
           stored.generation(),
-          new WorkerStart.AlreadyDesired(stored.type(), host.names.table.whereis(name)));
+          new WorkerStart.AlreadyDesired(stored.type(), names.table.whereis(name)));
     }
   }
 
   /** Keeps the request for as long as another declarer may wait. */
   private void promise(FleetRequest.Start request, long generation, WorkerStart outcome) {
     ProcessName name = request.worker();
-    if (request.result().complete(outcome) && host.names.table.whereis(name).isEmpty()) {
+    if (request.result().complete(outcome) && names.table.whereis(name).isEmpty()) {
       var promise = new Promised(generation, request);
       promised.put(name, promise);
-      var _ =
-          host.runtime.part.after(timeout.multipliedBy(2), () -> promised.remove(name, promise));
+      var _ = loop.part().after(timeout.multipliedBy(2), () -> promised.remove(name, promise));
     }
   }
 
   /** The report of the start may have been lost with a link. */
   private WorkerStart late(ProcessName name) {
-    return host.names
+    return names
         .table
         .whereis(name)
         .<WorkerStart>map(WorkerStart.Started::new)
-        .orElseGet(
-            () ->
-                new WorkerStart.Pending(
-                    host.refusal(name)
-                        .or(() -> host.upgrading().map(Upgrade::describe))
-                        .or(host::outage)
-                        .or(() -> host.unplaced(ShardId.declared(name)))
-                        .orElseGet(() -> host.obstacle(ShardId.declared(name)))));
+        .orElseGet(() -> new WorkerStart.Pending(checks.whyLate(name)));
   }
 
   /** Removes the worker if its declarer waits here, and then reports the failure to all nodes. */
@@ -157,9 +165,9 @@ final class Declarations {
         .anyMatch(it -> it.generation == generation && !it.result.isDone())) {
       var report = new ShardTraffic.FirstStart(name, generation, 0, failed.failure());
       var _ =
-          host.store
+          lanes
               .ask(store -> remove(store, name, generation))
-              .whenComplete((_, _) -> host.names.reportStart(report));
+              .whenComplete((_, _) -> names.reportStart(report));
     }
   }
 
@@ -174,13 +182,13 @@ final class Declarations {
     return found;
   }
 
-  void onFirstStart(NodeId node, ShardTraffic.FirstStart start) {
+  void onFirstStart(NodeId from, ShardTraffic.FirstStart start) {
     WorkerStart outcome;
     if (start.serial() != 0) {
-      outcome = new WorkerStart.Started(new Pid(node, start.serial()));
+      outcome = new WorkerStart.Started(new Pid(from, start.serial()));
     } else {
-      host.running.forget(start.worker());
-      host.node.onEnded(ShardId.declared(start.worker()), start.generation());
+      checks.forget(start.worker());
+      node.onEnded(ShardId.declared(start.worker()), start.generation());
       outcome =
           start.failure().isEmpty()
               ? new WorkerStart.Ignored()
@@ -193,8 +201,7 @@ final class Declarations {
     if (promise != null && promise.generation == start.generation()) {
       promised.remove(start.worker());
       if (outcome instanceof WorkerStart.Failed) {
-        var _ =
-            host.node.declare(start.worker(), promise.start.type(), promise.start.args(), _ -> {});
+        var _ = node.declare(start.worker(), promise.start.type(), promise.start.args(), _ -> {});
       }
     }
   }

@@ -6,6 +6,8 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.supervisor.Restart;
 import io.roster.net.membership.Member;
+import io.roster.net.membership.Membership;
+import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -32,51 +34,70 @@ public final class ExportAccess {
   /** All these nodes have the freeze with this stamp, or its end, and have stored all changes. */
   public record Agreement(long stamp, boolean isFrozen, Set<NodeId> nodes) {}
 
-  private final ShardHost host;
+  private final StoreHost source;
+  private final ShardNode node;
+  private final ShardLoop loop;
+  private final Freeze freeze;
+  private final ImportHolds holds;
+  private final WorkerTypes types;
+  private final Membership membership;
   private final Consumer<ProcessName> stop;
 
-  ExportAccess(ShardHost host, Consumer<ProcessName> stop) {
-    this.host = host;
+  ExportAccess(
+      StoreHost source,
+      ShardNode node,
+      ShardLoop loop,
+      Freeze freeze,
+      ImportHolds holds,
+      WorkerTypes types,
+      Membership membership,
+      Consumer<ProcessName> stop) {
+    this.source = source;
+    this.node = node;
+    this.loop = loop;
+    this.freeze = freeze;
+    this.holds = holds;
+    this.types = types;
+    this.membership = membership;
     this.stop = stop;
   }
 
   public WorkerStore store() {
-    return host.workers;
+    return source.store();
   }
 
   /** Throws if the memory store has lost states, or they are beyond a split. It asks now. */
   public void requireAllStates() throws StoreException {
-    if (host.memory.isPresent()
-        && host.memory.get().store.census.survey(host.nowMicros()).lostPercent() > 0) {
+    if (source.lacksStates()) {
       throw new IllegalStateException(
           "some states are lost or beyond a split: heal it, or run 'roster workers accept-loss'");
     }
   }
 
   public boolean isFull() {
-    return host.memory.filter(it -> it.store.census.isFull()).isPresent();
+    return source.isFull();
   }
 
   public boolean isFrozen() {
-    return host.freeze.state().isOn();
+    return freeze.state().isOn();
   }
 
   /** Returns at once whether the cluster was frozen. */
   public boolean setFrozen(boolean isOn) {
-    return host.freeze.set(isOn);
+    return freeze.set(isOn);
   }
 
   /** Waits until every node that is up, or may run workers, has confirmed {@link #setFrozen}. */
   public Agreement awaitAgreement() throws InterruptedException {
     long start = System.nanoTime();
     while (true) {
-      var state = host.freeze.state();
+      var state = freeze.state();
       Set<NodeId> nodes = nodes();
-      List<NodeId> missing = nodes.stream().filter(it -> !host.freeze.isConfirmedBy(it)).toList();
-      if (missing.isEmpty() && state.equals(host.freeze.state())) {
+      List<NodeId> missing = nodes.stream().filter(it -> !freeze.isConfirmedBy(it)).toList();
+      if (missing.isEmpty() && state.equals(freeze.state())) {
         return new Agreement(state.stamp(), state.isOn(), nodes);
       }
-      Optional<String> cutOff = host.node.side.cutOff();
+      Optional<String> cutOff = node.side.cutOff();
       if (cutOff.isPresent()) {
         throw new IllegalStateException(cutOff.get());
       }
@@ -91,21 +112,19 @@ public final class ExportAccess {
 
   /** The nodes that are up, or may run workers. */
   public Set<NodeId> nodes() {
-    var nodes = new TreeSet<>(host.node.side.nodes());
-    host.runtime.ports.membership().members().stream()
-        .filter(Member::isUp)
-        .forEach(member -> nodes.add(member.id()));
+    var nodes = new TreeSet<>(node.side.nodes());
+    membership.members().stream().filter(Member::isUp).forEach(member -> nodes.add(member.id()));
     return nodes;
   }
 
   /** The names of the {@linkplain ImportHolds holds}. */
   public List<String> holds() {
-    return host.holds.active().map(ShardId::name).sorted().toList();
+    return holds.active().map(ShardId::name).sorted().toList();
   }
 
   /** Stores a hold, and returns its name. Each node must then {@link #applyHold}. */
   public ProcessName addHold(NameFilter workers) throws StoreException, InterruptedException {
-    var hold = ImportHolds.declarationOf(workers, host.nowMicros());
+    var hold = ImportHolds.declarationOf(workers, ShardLoop.nowMicros());
     var _ = StoreCall.repeat(() -> store().declare(List.of(hold)));
     return hold.header().shard().key();
   }
@@ -129,12 +148,12 @@ public final class ExportAccess {
   public void applyHold(ProcessName name, boolean passivates)
       throws StoreException, InterruptedException {
     ShardId hold = ShardId.declared(name);
-    var _ = StoreCall.repeat(() -> host.holds.readHeaders(store()));
+    var _ = StoreCall.repeat(() -> holds.readHeaders(store()));
     await(
         "the store has not confirmed " + name,
         () -> {
           notice(List.of(name));
-          return host.holds.isCurrent(hold);
+          return holds.isCurrent(hold);
         });
     if (passivates) {
       var asked = new HashSet<Slot>();
@@ -142,8 +161,8 @@ public final class ExportAccess {
           "the workers to replace have not ended",
           () -> {
             List<Slot> running =
-                host.slots()
-                    .filter(it -> host.holds.covers(hold, it.name()) && survivesItsEnd(it))
+                node.slots()
+                    .filter(it -> holds.covers(hold, it.name()) && survivesItsEnd(it))
                     .toList();
             running.stream().filter(asked::add).forEach(it -> it.requestStop(Slot.PASSIVATED));
             return running.isEmpty();
@@ -152,18 +171,18 @@ public final class ExportAccess {
   }
 
   private boolean survivesItsEnd(Slot worker) {
-    var type = requireNonNull(host.runtime.types.get(worker.lease().type()));
+    var type = requireNonNull(types.get(worker.lease().type()));
     return type.isMovable() && type.restart() != Restart.TEMPORARY;
   }
 
   /** The types that some node can run. */
   public Set<String> types() {
-    return host.node.placement.types();
+    return node.placement.types();
   }
 
   /** Makes all nodes see these declared workers, which were inserted into the store. */
   public void notice(List<ProcessName> declared) {
-    host.execute(() -> host.node.notice(declared));
+    loop.execute(() -> node.notice(declared));
   }
 
   /** Like {@code Fleet.stop}, but also in a frozen cluster, and it leaves no mail behind. */
@@ -187,7 +206,7 @@ public final class ExportAccess {
   }
 
   private boolean hasErrands() {
-    var answer = CompletableFuture.supplyAsync(host.node::hasErrands, host.runtime.part);
+    var answer = CompletableFuture.supplyAsync(node::hasErrands, loop.part());
     return Waits.await(answer, WAIT_MAX, true);
   }
 }

@@ -2,13 +2,14 @@ package io.roster.node.fleet.internal;
 
 import io.roster.core.identity.NodeId;
 import io.roster.net.membership.Member;
+import io.roster.net.membership.Membership;
+import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.Slot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -29,16 +30,20 @@ final class Freeze {
   private static final Optional<String> REFUSAL =
       Optional.of("the cluster is frozen for an export; 'roster unfreeze' ends that");
 
-  private final ShardHost host;
+  private final ShardNode node;
+  private final ShardLinks links;
+  private final Membership membership;
   private final Map<NodeId, ShardTraffic.Frozen> others = new ConcurrentHashMap<>();
   private volatile ShardTraffic.Frozen own;
 
   /** The workers that may have unsaved changes. Null until the first tick of a freeze. */
   private @Nullable List<BooleanSupplier> saving;
 
-  Freeze(ShardHost host) {
-    this.host = host;
-    own = new ShardTraffic.Frozen(host.setup.storeId(), 0, false, true);
+  Freeze(ShardNode node, ShardLinks links, Membership membership, String storeId) {
+    this.node = node;
+    this.links = links;
+    this.membership = membership;
+    own = new ShardTraffic.Frozen(storeId, 0, false, true);
   }
 
   /** Present while the cluster is frozen. */
@@ -57,9 +62,9 @@ final class Freeze {
   }
 
   /** Whether that node has the same state as this one, and has nothing left to store. */
-  boolean isConfirmedBy(NodeId node) {
+  boolean isConfirmedBy(NodeId peer) {
     ShardTraffic.Frozen mine = own;
-    ShardTraffic.Frozen theirs = node.equals(host.runtime.system.node()) ? mine : others.get(node);
+    ShardTraffic.Frozen theirs = peer.equals(node.self) ? mine : others.get(peer);
     return theirs != null && theirs.stamp() == mine.stamp() && theirs.isSaved();
   }
 
@@ -68,7 +73,7 @@ final class Freeze {
     boolean wasOn = own.isOn();
     // The end is always sent, because this node may have missed the start.
     if (!isOn || !wasOn) {
-      adopt(Math.max(own.stamp() + 1, host.nowMicros()), isOn);
+      adopt(Math.max(own.stamp() + 1, ShardLoop.nowMicros()), isOn);
     }
     return wasOn;
   }
@@ -77,7 +82,7 @@ final class Freeze {
     if (isOn != own.isOn()) {
       LOG.warn(
           isOn ? "{}: frozen: workers refuse all changes" : "{}: no longer frozen",
-          host.runtime.self);
+          node.self.name());
     }
     saving = null;
     publish(new ShardTraffic.Frozen(own.store(), stamp, isOn, !isOn));
@@ -85,14 +90,14 @@ final class Freeze {
 
   private void publish(ShardTraffic.Frozen next) {
     own = next;
-    host.runtime.ports.transport().peers().forEach(this::tell);
+    links.linked().forEach(this::tell);
   }
 
   /** A new node must have this before it opens shards, so it goes first on a link. */
   void tell(NodeId peer) {
     ShardTraffic.Frozen mine = own;
     if (mine.stamp() != 0) {
-      var _ = host.links.send(peer, mine);
+      var _ = links.send(peer, mine);
     }
   }
 
@@ -125,20 +130,18 @@ final class Freeze {
 
   private synchronized void save() {
     if (saving == null) {
-      saving = new ArrayList<>(host.slots().map(Slot::save).toList());
+      saving = new ArrayList<>(node.slots().map(Slot::save).toList());
     }
     saving.removeIf(BooleanSupplier::getAsBoolean);
-    if (saving.isEmpty() && !host.node.hasErrands() && sharesStore()) {
+    if (saving.isEmpty() && !node.hasErrands() && sharesStore()) {
       publish(new ShardTraffic.Frozen(own.store(), own.stamp(), own.isOn(), true));
     }
   }
 
-  /** After a split, the memory store merges later than gossip. */
   private boolean sharesStore() {
-    Set<NodeId> side = host.node.side.nodes();
-    return host.memory.isEmpty()
-        || host.runtime.ports.membership().members().stream()
-            .filter(Member::isUp)
-            .allMatch(member -> side.contains(member.id()));
+    return membership.members().stream()
+        .filter(Member::isUp)
+        .map(Member::id)
+        .allMatch(node.side::sharesStoreWith);
   }
 }

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal;
 
 import com.google.common.util.concurrent.RateLimiter;
+import io.roster.core.process.ProcessSystem;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.shard.Slot;
 import java.lang.management.GarbageCollectorMXBean;
@@ -73,19 +74,19 @@ final class HeapWatch {
   }
 
   /** Passivates the least recently used workers with an id, if that is due. */
-  void relieve(WorkerRuntime runtime, Supplier<Stream<Slot>> slots, long storeBytes) {
+  void relieve(ProcessSystem system, Supplier<Stream<Slot>> slots, long storeBytes) {
     double share = Math.max(estimatedExcess(storeBytes), excess());
     if (share == 0) {
       return;
     }
-    long now = runtime.system.ticker().nowNanos();
+    long now = system.ticker().nowNanos();
     long[] ages = withIds(slots.get()).mapToLong(it -> now - it.usedNanos()).sorted().toArray();
     if (ages.length > 0) {
       int kept = (int) (ages.length * (1 - share));
       if (notices.tryAcquire()) {
         LOG.info(
             "{}: the heap is tight; passivating {} workers early",
-            runtime.self,
+            system.node().name(),
             ages.length - kept);
       }
       withIds(slots.get())

@@ -2,7 +2,7 @@ package io.roster.node.fleet.internal;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.node.fleet.internal.shard.Voters;
+import io.roster.node.fleet.internal.side.Voters;
 import io.roster.node.quorum.internal.Leases;
 import java.util.Set;
 

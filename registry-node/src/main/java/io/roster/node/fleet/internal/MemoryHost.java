@@ -2,43 +2,35 @@ package io.roster.node.fleet.internal;
 
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.common.util.concurrent.Uninterruptibles;
-import com.google.protobuf.ByteString;
-import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.memory.Census;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.memory.WorkersFile;
+import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.Slot;
-import io.roster.node.fleet.internal.shard.StoreClient;
-import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
-import io.roster.node.fleet.internal.store.Row;
-import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
-import io.roster.node.internal.metrics.NodeMeters;
-import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects the memory store to a node. Loads and commits go straight to their partitions, so that a
- * slow partition delays no other. Surveys keep the node's picture of the store current.
+ * Connects the memory store to a node. Surveys keep the node's picture of the store current.
  * Thread-safe, except for {@link #tick}.
  */
-final class MemoryHost implements StoreClient {
+final class MemoryHost implements StoreHost {
 
   private static final Logger LOG = LoggerFactory.getLogger(MemoryHost.class);
-
-  private static final Duration RETRY_DELAY = Duration.ofMillis(30);
 
   /** How often the store is surveyed: at least, at most, and until a survey succeeds. */
   private static final long SURVEY_NANOS = Duration.ofSeconds(2).toNanos();
@@ -55,17 +47,20 @@ final class MemoryHost implements StoreClient {
       Optional.of(
           "the memory store is full: delete workers, give the nodes more heap, or use a database");
 
-  final MemoryStore store;
-
-  private final ShardHost host;
-  private final MemoryPartitions partitions;
+  private final MemoryStore store;
+  private final StoreLanes lanes;
+  private final ShardNode node;
+  private final ShardLoop loop;
   private final Optional<WorkersFile> file;
+  private final StandIn standIn;
+  private final Consumer<Kept.Summary> onKept;
+  private final MemoryPartitions partitions;
   private final RateLimiter notices = RateLimiter.create(0.1);
   private volatile boolean isClosed;
   private volatile Optional<String> problem = Optional.empty();
-  private volatile NodeTable.Side side = NodeTable.Side.NONE;
 
   // Confined to the part.
+  private NodeTable.Side side = NodeTable.Side.NONE;
   private boolean isSurveying;
   private boolean isOutdated;
   private long surveyNanos;
@@ -74,59 +69,87 @@ final class MemoryHost implements StoreClient {
   private long kept;
   private int lost;
 
-  MemoryHost(ShardHost host, FleetOptions options) {
-    this.host = host;
-    partitions = host.setup.partitions();
-    store = new MemoryStore(partitions, () -> host.node.directory.all());
-    file =
-        options
-            .dataDirectory()
-            .map(directory -> new WorkersFile(directory, host.runtime.self, this::isId));
-    surveyNanos = host.nowNanos() - SURVEY_NANOS;
+  MemoryHost(
+      MemoryStore store,
+      StoreLanes lanes,
+      ShardNode node,
+      ShardLoop loop,
+      Optional<WorkersFile> file,
+      StandIn standIn,
+      Consumer<Kept.Summary> onKept) {
+    this.store = store;
+    this.lanes = lanes;
+    this.node = node;
+    this.loop = loop;
+    this.file = file;
+    this.standIn = standIn;
+    this.onKept = onKept;
+    partitions = store.partitions();
+    surveyNanos = loop.nowNanos() - SURVEY_NANOS;
   }
 
-  private boolean isId(String type, ProcessName name, ByteString args) {
-    return host.upgrade.filter(it -> it.workers.isId(type, name, args)).isPresent();
-  }
-
-  void start() {
-    partitions.onLoss(which -> host.execute(() -> restore(which)));
+  @Override
+  public void start() {
+    partitions.onLoss(which -> loop.execute(() -> restore(which)));
   }
 
   /** Running workers have their states, which these partitions may have lost. */
   private void restore(IntPredicate partition) {
     isOutdated = true;
-    host.node.shards().stream()
+    node.shards().stream()
         .filter(shard -> partition.test(Keys.partition(shard.lease().shard())))
         .forEach(shard -> shard.slots().forEach(Slot::check));
   }
 
-  /** As of the last tick. */
-  NodeTable.Side side() {
-    return side;
+  @Override
+  public WorkerStore store() {
+    return store;
   }
 
-  Optional<String> problem() {
+  @Override
+  public boolean isUp() {
+    return store.census.report().isPresent() && problem.isEmpty();
+  }
+
+  @Override
+  public boolean isRebalancing() {
+    return partitions.isRebalancing();
+  }
+
+  @Override
+  public boolean isFull() {
+    return store.census.isFull();
+  }
+
+  @Override
+  public boolean lacksStates() throws StoreException {
+    return store.census.survey(ShardLoop.nowMicros()).lostPercent() > 0;
+  }
+
+  /** The store fails for a moment with every node, which is no problem. */
+  @Override
+  public Optional<String> problem() {
     return problem;
   }
 
-  Optional<String> refuseGrowth() {
+  @Override
+  public Optional<String> refuseGrowth() {
     if (!store.census.isFull()) {
       return Optional.empty();
     }
     if (notices.tryAcquire()) {
-      LOG.warn("{}: {}", host.runtime.self, FULL.orElseThrow());
+      LOG.warn("{}: {}", node.self.name(), FULL.orElseThrow());
     }
     return FULL;
   }
 
-  Optional<NodeFleet.MemoryStatus> status() {
+  Optional<MemoryStatus> status() {
     return store
         .census
         .report()
         .map(
             it ->
-                new NodeFleet.MemoryStatus(
+                new MemoryStatus(
                     store.census.fill(),
                     it.bytes(),
                     it.ids(),
@@ -138,30 +161,27 @@ final class MemoryHost implements StoreClient {
   void acceptLoss() {
     try {
       store.census.acceptLoss();
-      var _ = store.census.survey(host.nowMicros());
+      var _ = store.census.survey(ShardLoop.nowMicros());
     } catch (StoreException e) {
       throw new IllegalStateException("cannot reach the store: " + e.getMessage(), e);
     }
   }
 
-  /** Brings the data directory up to date, if the store answers. Never completes exceptionally. */
-  CompletableFuture<Boolean> save() {
+  @Override
+  public CompletableFuture<Boolean> save() {
     return file.isPresent() && store.census.report().isPresent()
-        ? host.store.ask(_ -> surveyAndSave()).exceptionally(_ -> false)
+        ? lanes.ask(_ -> surveyAndSave()).exceptionally(_ -> false)
         : CompletableFuture.completedFuture(false);
   }
 
-  void close() {
+  @Override
+  public void close(boolean hasLeft) {
     isClosed = true;
     file.ifPresent(WorkersFile::close);
   }
 
-  /**
-   * Runs a query on the caller's thread, and repeats it during a failover.
-   *
-   * @param unknown the result before this node has found the store, and after it has closed
-   */
-  <T> T read(Query<T> query, T unknown) throws StoreException {
+  @Override
+  public <T> T read(StoreClient.Query<T> query, T unknown) throws StoreException {
     long startNanos = System.nanoTime();
     while (!isClosed && store.census.report().isPresent()) {
       try {
@@ -170,7 +190,7 @@ final class MemoryHost implements StoreClient {
         if (problem.isPresent() || System.nanoTime() - startNanos >= OUTAGE_NANOS) {
           throw e;
         }
-        Uninterruptibles.sleepUninterruptibly(RETRY_DELAY);
+        Uninterruptibles.sleepUninterruptibly(MemoryClient.RETRY_DELAY);
       }
     }
     return unknown;
@@ -178,19 +198,18 @@ final class MemoryHost implements StoreClient {
 
   // Surveys
 
-  /** Runs on the part. */
-  void tick() {
-    NodeTable.Side now = partitions.side();
-    boolean isUsable = !now.nodes().isEmpty();
-    now = store.census.report().isPresent() ? now : new NodeTable.Side(now.version(), Set.of());
-    isOutdated |= !now.equals(side) || declarations != host.node.directory.declarations();
+  @Override
+  public void tick() {
+    boolean isUsable = !partitions.side().nodes().isEmpty();
+    NodeTable.Side now = store.side();
+    isOutdated |= !now.equals(side) || declarations != node.directory.declarations();
     side = now;
-    declarations = host.node.directory.declarations();
+    declarations = node.directory.declarations();
     long interval =
         (failingSince.isPresent() || now.nodes().isEmpty()) && isUsable
             ? SURVEY_AGAIN_NANOS
             : isOutdated ? SURVEY_SOON_NANOS : SURVEY_NANOS;
-    if (!isSurveying && host.nowNanos() - surveyNanos >= interval) {
+    if (!isSurveying && loop.nowNanos() - surveyNanos >= interval) {
       survey();
     }
   }
@@ -198,17 +217,17 @@ final class MemoryHost implements StoreClient {
   private void survey() {
     isSurveying = true;
     isOutdated = false;
-    surveyNanos = host.nowNanos();
-    host.store.submitUrgent(
+    surveyNanos = loop.nowNanos();
+    lanes.submitUrgent(
         _ -> surveyAndSave(),
-        new Reply<Boolean>() {
+        new StoreClient.Reply<Boolean>() {
           @Override
           public void onResult(Boolean hasRestored) {
             isSurveying = false;
             failingSince = OptionalLong.empty();
             problem = Optional.empty();
             if (hasRestored) {
-              host.node.notice(file.orElseThrow().names());
+              node.notice(file.orElseThrow().names());
             }
             onReport(store.census.report().orElseThrow());
           }
@@ -218,7 +237,7 @@ final class MemoryHost implements StoreClient {
             isSurveying = false;
             isOutdated = true;
             failingSince = OptionalLong.of(failingSince.orElse(surveyNanos));
-            boolean isOutage = host.nowNanos() - failingSince.getAsLong() >= OUTAGE_NANOS;
+            boolean isOutage = loop.nowNanos() - failingSince.getAsLong() >= OUTAGE_NANOS;
             boolean hasWorked = store.census.report().isPresent();
             problem = Optional.ofNullable(failure.getMessage()).filter(_ -> isOutage && hasWorked);
           }
@@ -227,93 +246,26 @@ final class MemoryHost implements StoreClient {
 
   /** Returns whether the store has just got the workers of the file. */
   private synchronized boolean surveyAndSave() throws StoreException {
-    boolean mayRun = host.upgrading().isEmpty();
-    Census.Report report = store.census.survey(host.nowMicros());
-    return mayRun && file.isPresent() && file.get().update(store.census, report, host.nowMicros());
+    boolean mayRun = !standIn.isActive();
+    Census.Report report = store.census.survey(ShardLoop.nowMicros());
+    return mayRun
+        && file.isPresent()
+        && file.get().update(store.census, report, ShardLoop.nowMicros());
   }
 
   private void onReport(Census.Report report) {
     if (report.lost() > lost) {
       LOG.warn(
           "{}: {} of {} partitions of the memory store have no copy on the nodes that it reaches",
-          host.runtime.self,
+          node.self.name(),
           report.lost(),
           MemoryPartitions.COUNT);
       restore(_ -> true);
     }
     if (report.kept() != kept && report.kept() > 0) {
-      var _ =
-          host.store
-              .ask(from -> from.kept(WAKES_MAX))
-              .thenAccept(all -> all.forEach(this::wakeToMerge));
+      var _ = lanes.ask(from -> from.kept(WAKES_MAX)).thenAccept(all -> all.forEach(onKept));
     }
     lost = report.lost();
     kept = report.kept();
-  }
-
-  /** Otherwise an idle worker would show a conflict that needs no operator. */
-  private void wakeToMerge(Kept.Summary state) {
-    WorkerType<?, ?, ?> type = host.runtime.types.get(state.type());
-    if (type != null && type.merge().isPresent() && type.idOf(state.name()).isPresent()) {
-      ShardId shard = host.addresses.shardOf(state.type(), state.name());
-      if (host.node
-          .placement
-          .place(state.type(), shard)
-          .equals(Optional.of(host.runtime.system.node()))) {
-        var _ =
-            new RoutedRef<>(host, new Parcels.Address(shard, state.name(), ""))
-                .wake(Duration.ofSeconds(10));
-      }
-    }
-  }
-
-  // The store
-
-  @Override
-  public void load(WorkerStore.Load load, Reply<Row> reply) {
-    long startNanos = System.nanoTime();
-    store.load(
-        load,
-        row -> {
-          NodeMeters meters = host.runtime.meters;
-          meters.storeReads.record(System.nanoTime() - startNanos);
-          StoreMeter.measure(meters, load.lease(), row.state().orElse(ByteString.EMPTY));
-          reply.onResult(row);
-        },
-        failure -> {
-          host.runtime.meters.storeReads.record(System.nanoTime() - startNanos);
-          failLater(reply, failure);
-        });
-  }
-
-  @Override
-  public void commit(Change change, Reply<Change.Result> reply) {
-    NodeMeters meters = host.runtime.meters;
-    StoreMeter.measure(meters, change.lease(), change.state());
-    long startNanos = System.nanoTime();
-    store.commit(
-        change,
-        result -> {
-          meters.storeWrites.record(System.nanoTime() - startNanos);
-          reply.onResult(result);
-        },
-        failure -> {
-          meters.storeWrites.record(System.nanoTime() - startNanos);
-          failLater(reply, failure);
-        });
-  }
-
-  private void failLater(Reply<?> reply, StoreException failure) {
-    var _ = host.runtime.part.after(RETRY_DELAY, () -> reply.onFailure(failure));
-  }
-
-  @Override
-  public <T> void submit(Query<T> query, Reply<T> reply) {
-    host.store.submit(query, reply);
-  }
-
-  @Override
-  public <T> void submitUrgent(Query<T> query, Reply<T> reply) {
-    host.store.submitUrgent(query, reply);
   }
 }

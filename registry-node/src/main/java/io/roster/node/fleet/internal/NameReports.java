@@ -8,6 +8,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ExitWatch;
+import io.roster.core.process.ProcessSystem;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * Reports the workers of this node to the {@link WorkerNames} of all nodes, in batches. Confined to
@@ -44,8 +46,11 @@ final class NameReports {
 
   final WorkerNames table;
 
-  private final ShardHost host;
+  private final ProcessSystem system;
   private final Part part;
+  private final ShardLinks links;
+  private final Consumer<ShardTraffic.FirstStart> onOwnStart;
+
   private final Queue<ProcessName> changed = new ConcurrentLinkedQueue<>();
   private final Queue<ShardTraffic.FirstStart> starts = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -58,10 +63,16 @@ final class NameReports {
 
   private record Listing(Iterator<ProcessName> rest, boolean isFirst) {}
 
-  NameReports(ShardHost host) {
-    this.host = host;
-    part = host.runtime.part;
-    table = WorkerNames.of(host.runtime.system);
+  NameReports(
+      ProcessSystem system,
+      Part part,
+      ShardLinks links,
+      Consumer<ShardTraffic.FirstStart> onOwnStart) {
+    this.system = system;
+    this.part = part;
+    this.links = links;
+    this.onOwnStart = onOwnStart;
+    table = WorkerNames.of(system);
   }
 
   void add(WorkerNames.Update worker) {
@@ -84,7 +95,7 @@ final class NameReports {
       var _ = part.timers().after(MOVE_DELAY, () -> remove(name, process));
       return;
     }
-    ExitWatch watch = host.runtime.system.watchExit(successor);
+    ExitWatch watch = system.watchExit(successor);
     watch.whenExited(_ -> remove(name, process));
     Runnable giveUp =
         () -> {
@@ -128,17 +139,17 @@ final class NameReports {
     for (ProcessName name = changed.poll(); name != null; name = changed.poll()) {
       updates.add(table.report(name));
     }
-    for (NodeId peer : host.peers()) {
+    for (NodeId peer : links.peers) {
       for (List<WorkerNames.Update> some : Lists.partition(updates, NAMES_PER_FRAME)) {
         if (!send(peer, new ShardTraffic.Names(false, false, some))) {
           onLinkUp(peer);
           break;
         }
       }
-      outcomes.forEach(outcome -> host.send(peer, outcome));
+      outcomes.forEach(outcome -> links.send(peer, outcome));
     }
     table.announceEvents();
-    outcomes.forEach(outcome -> host.starts.onFirstStart(host.runtime.system.node(), outcome));
+    outcomes.forEach(onOwnStart);
   }
 
   /** The peer may have missed anything, and gets the complete list with the next ticks. */
@@ -148,7 +159,7 @@ final class NameReports {
 
   /** Returns whether a list is still being sent. */
   boolean tick() {
-    listings.keySet().retainAll(host.peers());
+    listings.keySet().retainAll(links.peers);
     List.copyOf(listings.keySet()).forEach(this::continueListing);
     return !listings.isEmpty();
   }
@@ -172,6 +183,6 @@ final class NameReports {
   }
 
   private boolean send(NodeId peer, ShardTraffic.Names names) {
-    return host.links.offer(peer, Lane.control(), names) instanceof Sent.Queued;
+    return links.offer(peer, Lane.control(), names) instanceof Sent.Queued;
   }
 }

@@ -1,6 +1,5 @@
 package io.roster.node.fleet.internal;
 
-import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallResult;
@@ -9,16 +8,13 @@ import io.roster.net.internal.entry.WorkerRoute;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.WorkerView;
-import io.roster.node.fleet.internal.shard.Standing;
-import io.roster.node.fleet.internal.upgrade.Upgrade;
+import io.roster.node.fleet.internal.side.Standing;
+import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.Workers;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -27,45 +23,6 @@ import java.util.function.Predicate;
  * unless they say so.
  */
 public interface NodeFleet extends Fleet {
-
-  /**
-   * How this node and its database are doing.
-   *
-   * @param location without any password
-   * @param problem why the database does not answer, if it does not
-   * @param side the nodes that run the workers
-   * @param ids the number of stored ids of each type, as of the last {@link #readStoreStatus}
-   * @param warnings settings of the database that weaken the guarantees
-   * @param kept how many states are set aside, as of the same time; at most 10,000
-   * @param goneBack when a node last found that the database had lost writes
-   */
-  record StoreStatus(
-      String location,
-      Standing standing,
-      Optional<String> problem,
-      Set<NodeId> side,
-      Map<String, Long> ids,
-      List<String> warnings,
-      long kept,
-      Optional<Instant> goneBack) {}
-
-  /**
-   * How the store in the nodes' memory is doing.
-   *
-   * @param fill the share of its limit that is used; from 1 on, new ids and growth are refused
-   * @param bytes the size of one copy of all states
-   * @param ids the number of stored ids of each type
-   * @param lostPercent the share of all ids whose copies are gone, or beyond a split
-   * @param lostAtStop how many states were lost when all nodes were stopped
-   * @param kept how many states a split has set aside
-   */
-  record MemoryStatus(
-      double fill,
-      long bytes,
-      Map<String, Long> ids,
-      int lostPercent,
-      long lostAtStop,
-      long kept) {}
 
   /** A reference to any owner of a global name. It waits if the name is a worker's. */
   <M> WorkerRef<M> ref(ProcessName name);
@@ -123,8 +80,7 @@ public interface NodeFleet extends Fleet {
     return exportAccess().filter(ExportAccess::isFrozen).isPresent();
   }
 
-  /** Present while nodes of an older version have the workers, or might. */
-  Optional<Upgrade> upgrade();
+  StandIn standIn();
 
   /** Completes if this node must stop, because its cluster has another store. */
   CompletableFuture<String> refusal();

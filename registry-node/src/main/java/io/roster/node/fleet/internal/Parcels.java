@@ -19,6 +19,7 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
+import io.roster.core.time.Timers;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
@@ -27,14 +28,16 @@ import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.Router;
-import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
 import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.internal.text.Words;
+import io.roster.node.names.internal.WorkerNames;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -44,9 +47,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries messages between the {@link Router}, other nodes and the workers' mailboxes. */
-final class Parcels implements Router.Host {
+final class Parcels {
 
   private static final Logger LOG = LoggerFactory.getLogger(Parcels.class);
+
+  /** A call fails this long before its deadline, so that the reason reaches its caller. */
+  private static final long DUE_NANOS = Duration.ofMillis(120).toNanos();
 
   /** How long a cast waits for an owner. */
   private static final long CAST_NANOS = Duration.ofSeconds(30).toNanos();
@@ -58,37 +64,60 @@ final class Parcels implements Router.Host {
   static final Object NO_BODY = "";
 
   /** A worker with its shard, and the alias that its type must have, if any. */
-  record Address(ShardId shard, ProcessName worker, String type) {}
+  record Address(ShardId shard, ProcessName worker, String type) {
+    boolean accepts(Header header) {
+      return type.isEmpty() || type.equals(header.type());
+    }
+  }
 
-  private final ShardHost host;
+  private final ShardNode node;
+  private final ShardLinks links;
+  private final CallProbes probes;
+  private final Timers timers;
+  private final StandIn standIn;
   private final ProcessSystem system;
   private final SignalGateway gateway;
+  private final WorkerNames names;
   private final MessageTypes types;
   private final ReplyAddresses replies;
   private final Map<ProcessName, CallFailure> full = new ConcurrentHashMap<>();
   private final RateLimiter warnings = RateLimiter.create(1);
 
-  Parcels(ShardHost host) {
-    this.host = host;
-    system = host.runtime.system;
+  Parcels(
+      ProcessSystem system,
+      MessageTypes types,
+      ShardNode node,
+      ShardLinks links,
+      CallProbes probes,
+      Timers timers,
+      StandIn standIn) {
+    this.node = node;
+    this.links = links;
+    this.probes = probes;
+    this.timers = timers;
+    this.standIn = standIn;
+    this.system = system;
+    names = WorkerNames.of(system);
     gateway = SignalGateway.of(system);
-    types = host.runtime.ports.messages().types();
+    this.types = types;
     replies = alias -> ReplyTo.of(system, alias);
   }
 
-  static Lane laneOf(ShardId shard) {
-    return Lane.data(laneKey(shard));
+  static boolean isDue(long deadlineNanos) {
+    return deadlineNanos != Signal.Message.NO_DEADLINE
+        && deadlineNanos - System.nanoTime() < DUE_NANOS;
   }
 
-  private static long laneKey(ShardId shard) {
-    return shard.hashCode() & Integer.MAX_VALUE;
+  /** The pid of no process if this node knows none. */
+  Pid processOf(ProcessName worker) {
+    return names.whereis(worker).orElseGet(() -> Pid.outside(node.self));
   }
 
   // Sending. Thread-safe, like everything here.
 
   /** The request has its deadline. An {@link Encoded} body is a client's. */
   void call(Address to, Parcel.Kind kind, Request request, Object body) {
-    if (request.prepare(body, () -> host.addresses.processOf(to.worker))) {
+    if (request.prepare(body, () -> processOf(to.worker))) {
       dispatch(to.shard, new Outgoing(to, kind, request, request.message()));
     }
   }
@@ -107,30 +136,9 @@ final class Parcels implements Router.Host {
   }
 
   private void dispatch(ShardId shard, Parcel parcel) {
-    if (host.upgrade.isEmpty() || !host.upgrade.get().offer(shard, parcel)) {
-      host.router.send(shard, parcel);
+    if (!standIn.offer(shard, parcel)) {
+      node.router.send(shard, parcel);
     }
-  }
-
-  @Override
-  public boolean offer(Header lease, Parcel parcel) {
-    return offer(lease.shard(), lease.term(), parcel);
-  }
-
-  private boolean offer(ShardId id, long term, Parcel parcel) {
-    Shard shard = host.node.find(id).orElse(null);
-    return shard != null && shard.offer(term, parcel);
-  }
-
-  @Override
-  public boolean sendMarker(Header lease) {
-    return host.send(lease.owner().orElseThrow(), new ShardTraffic.Marker(lease, false))
-        instanceof Sent.Queued;
-  }
-
-  @Override
-  public void onHolding(ShardId shard) {
-    host.execute(() -> host.node.onHolding(shard));
   }
 
   /** Sends a message of a worker that moves to its successor, on the lane of their shard. */
@@ -138,14 +146,14 @@ final class Parcels implements Router.Host {
     if (system.dropIfExpired(message)) {
       return;
     }
-    var from = new Pid(system.node(), laneKey(lease.shard()));
+    var from = new Pid(system.node(), ShardLinks.laneKey(lease.shard()));
     SendResult result = gateway.deliver(from, to, message);
     Ref call = message.monitor();
     if (!(result instanceof SendResult.Delivered)) {
       String reason = "worker %s moved, and the message cannot follow: %s".formatted(to, result);
       LOG.warn("{}", reason);
       if (call != null) {
-        host.runtime.probes.refuse(OpenCalls.addressOf(call), reason);
+        probes.refuse(OpenCalls.addressOf(call), reason);
       }
     }
   }
@@ -198,7 +206,7 @@ final class Parcels implements Router.Host {
         Signal.Message.withBudget(body, contents.budgetMillis())
             .withMonitor(letter.call() == 0 ? null : new Ref(from, letter.call()))
             .withTrace(contents.traceparent());
-    if (!offer(letter.shard(), letter.term(), new Incoming(from, letter, message))) {
+    if (!node.offer(letter.shard(), letter.term(), new Incoming(from, letter, message))) {
       giveBack(from, letter, letter.term(), false);
     }
   }
@@ -220,14 +228,13 @@ final class Parcels implements Router.Host {
             letter.type(),
             letter.call(),
             contents);
-    var _ = host.send(to, new ShardTraffic.Returned(back, wasHandled));
+    var _ = links.send(to, new ShardTraffic.Returned(back, wasHandled));
   }
 
   /** The refusal of a cast may be dropped: a flood of casts must not close the link. */
   private void refuse(NodeId to, Letter letter, CallFailure failure) {
     var refusal = new ShardTraffic.Refusal(letter.worker(), letter.call(), failure);
-    var _ =
-        letter.call() == 0 ? host.links.offer(to, Lane.data(0), refusal) : host.send(to, refusal);
+    var _ = letter.call() == 0 ? links.offer(to, Lane.data(0), refusal) : links.send(to, refusal);
   }
 
   void onReturned(Letter letter, boolean wasHandled) {
@@ -239,7 +246,7 @@ final class Parcels implements Router.Host {
     } else {
       parcel = reread(to, letter);
     }
-    parcel.ifPresent(it -> host.router.onReturned(letter.shard(), letter.term(), it));
+    parcel.ifPresent(it -> node.router.onReturned(letter.shard(), letter.term(), it));
   }
 
   private Optional<Parcel> reread(Address to, Letter cast) {
@@ -256,6 +263,15 @@ final class Parcels implements Router.Host {
     }
   }
 
+  void onMarker(NodeId from, ShardTraffic.Marker marker) {
+    Header lease = marker.lease();
+    if (marker.isBack()) {
+      node.router.onMarker(lease.shard(), lease.term());
+    } else {
+      var _ = links.send(from, new ShardTraffic.Marker(lease, true));
+    }
+  }
+
   void onRefusal(ShardTraffic.Refusal refusal) {
     ProcessName worker = refusal.worker();
     if (refusal.call() != 0) {
@@ -265,7 +281,7 @@ final class Parcels implements Router.Host {
     warn(worker, refusal.failure());
     if (refusal.failure() instanceof CallFailure.Overloaded
         && full.put(worker, refusal.failure()) == null) {
-      var _ = host.runtime.part.timers().after(FULL_PAUSE, () -> full.remove(worker));
+      var _ = timers.after(FULL_PAUSE, () -> full.remove(worker));
     }
   }
 
@@ -337,7 +353,7 @@ final class Parcels implements Router.Host {
     @Override
     public boolean isDue() {
       if (request != null) {
-        return request.isDone() || ShardHost.isDue(message.deadlineNanos());
+        return request.isDone() || Parcels.isDue(message.deadlineNanos());
       }
       dueNanos = dueNanos == 0 ? System.nanoTime() + CAST_NANOS : dueNanos;
       return System.nanoTime() - dueNanos >= 0;
@@ -360,7 +376,7 @@ final class Parcels implements Router.Host {
       SendResult result =
           request == null
               ? send(owner, letter)
-              : request.transmit(owner, laneKey(to.shard), () -> send(owner, letter));
+              : request.transmit(owner, ShardLinks.laneKey(to.shard), () -> send(owner, letter));
       // Nobody would learn that a cast which has waited is refused, so it waits longer.
       boolean isUnwatched = request == null && !Thread.currentThread().equals(sender);
       if (result instanceof SendResult.ConnectionLost
@@ -385,7 +401,7 @@ final class Parcels implements Router.Host {
     }
 
     private SendResult send(NodeId owner, Letter letter) {
-      return switch (host.links.offer(owner, laneOf(to.shard), letter)) {
+      return switch (links.offer(owner, ShardLinks.laneOf(to.shard), letter)) {
         case Sent.Queued() -> SendResult.delivered();
         case Sent.NotConnected() -> new SendResult.ConnectionLost(owner.name());
         case Sent.Overloaded(long buffered) ->
@@ -427,7 +443,7 @@ final class Parcels implements Router.Host {
 
     @Override
     public void giveBack(Header lease) {
-      host.router.onReturned(to.shard, lease.term(), this);
+      node.router.onReturned(to.shard, lease.term(), this);
     }
 
     @Override
@@ -474,7 +490,7 @@ final class Parcels implements Router.Host {
 
     @Override
     public boolean isDue() {
-      return ShardHost.isDue(message.deadlineNanos());
+      return Parcels.isDue(message.deadlineNanos());
     }
 
     @Override

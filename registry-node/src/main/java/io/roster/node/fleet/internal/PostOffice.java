@@ -12,7 +12,6 @@ import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.shard.Parcel;
-import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.worker.WorkerType;
 import java.security.SecureRandom;
@@ -42,13 +41,26 @@ final class PostOffice {
   /** How far a sender's clock may be ahead of that of the node that found a loss. */
   private static final Duration CLOCK_MARGIN = Duration.ofSeconds(1);
 
-  private final ShardHost host;
+  private final ProcessSystem system;
+  private final Parcels parcels;
+  private final ShardAddresses addresses;
+  private final ShardLoop loop;
+  private final StoreHost store;
   private final SecureRandom random = new SecureRandom();
   private final Set<String> advised = ConcurrentHashMap.newKeySet();
   private final RateLimiter warnings = RateLimiter.create(0.1);
 
-  PostOffice(ShardHost host) {
-    this.host = host;
+  PostOffice(
+      ProcessSystem system,
+      Parcels parcels,
+      ShardAddresses addresses,
+      ShardLoop loop,
+      StoreHost store) {
+    this.system = system;
+    this.parcels = parcels;
+    this.addresses = addresses;
+    this.loop = loop;
+    this.store = store;
   }
 
   long random() {
@@ -60,11 +72,7 @@ final class PostOffice {
    * lost. It would have an effect without a cause. A sender that still has the message repeats it.
    */
   long lostUntilMillis() {
-    return host.setup
-        .database()
-        .flatMap(Database::goneBack)
-        .map(it -> it.plus(CLOCK_MARGIN).toEpochMilli())
-        .orElse(Long.MIN_VALUE);
+    return store.goneBack().map(it -> it.plus(CLOCK_MARGIN).toEpochMilli()).orElse(Long.MIN_VALUE);
   }
 
   private Parcels.Address addressOf(Addressee to) {
@@ -76,7 +84,7 @@ final class PostOffice {
 
   Parcels.Address addressOfId(ProcessName name) {
     String type = name.value().substring(0, name.value().indexOf('/'));
-    return new Parcels.Address(host.addresses.shardOf(type, name), name, "");
+    return new Parcels.Address(addresses.shardOf(type, name), name, "");
   }
 
   /** {@code done} runs once, and must not block. */
@@ -90,7 +98,7 @@ final class PostOffice {
       Function<ReplyTo<Answer>, ? extends MailMessage> build,
       Duration timeout,
       Consumer<Answer> done) {
-    ProcessSystem system = host.runtime.system;
+
     Request request = Request.of(system).expiringAfter(timeout);
     request.whenDone(
         outcome ->
@@ -100,7 +108,7 @@ final class PostOffice {
                   case CallResult.Failed<?>(CallFailure.NoSuchName _) -> Answer.MISSING;
                   default -> Answer.BUSY;
                 }));
-    host.parcels.call(to, Parcel.Kind.MESSAGE, request, build.apply(ReplyTo.of(system, request)));
+    parcels.call(to, Parcel.Kind.MESSAGE, request, build.apply(ReplyTo.of(system, request)));
   }
 
   void cast(Addressee to, MailMessage message) {
@@ -108,9 +116,7 @@ final class PostOffice {
   }
 
   void cast(Parcels.Address to, MailMessage message) {
-    host.parcels
-        .cast(to, new Signal.Message(message))
-        .ifPresent(it -> host.parcels.warn(to.worker(), it));
+    parcels.cast(to, new Signal.Message(message)).ifPresent(it -> parcels.warn(to.worker(), it));
   }
 
   /** Starts stored ids. {@code done} runs on the part, when each has caught up or has failed to. */
@@ -119,7 +125,7 @@ final class PostOffice {
     Runnable arrive =
         () -> {
           if (left.decrementAndGet() == 0) {
-            host.execute(done);
+            loop.execute(done);
           }
         };
     ids.forEach(id -> call(id, MailMessage.Poke::new, POKE_TIMEOUT, _ -> arrive.run()));

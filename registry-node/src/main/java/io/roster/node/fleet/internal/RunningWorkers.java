@@ -5,6 +5,8 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.EvictingQueue;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Part;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.FleetStats;
@@ -13,6 +15,7 @@ import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.internal.metrics.NodeMeters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +30,11 @@ final class RunningWorkers {
   private static final int REMEMBERED_MAX = 10_000;
   private static final int MOVES_MAX = 256;
 
-  private final WorkerRuntime runtime;
+  private final NodeName self;
+  private final Part part;
+  private final ShardLinks links;
+  private final NodeMeters meters;
+  private final WorkerFailures failures;
 
   // Thread-safe.
   private final RestartDelays delays = new RestartDelays();
@@ -45,13 +52,17 @@ final class RunningWorkers {
   private long aborted;
   private long shutDown;
 
-  RunningWorkers(WorkerRuntime runtime) {
-    this.runtime = runtime;
+  RunningWorkers(ProcessSystem system, Part part, ShardLinks links) {
+    this.part = part;
+    this.links = links;
+    self = system.node().name();
+    meters = NodeMeters.of(system);
+    failures = WorkerFailures.of(system);
   }
 
   /** Why a worker must wait for its next start. Thread-safe, like the methods that take a slot. */
   Optional<String> delay(ProcessName worker) {
-    return delays.reason(worker, runtime.now());
+    return delays.reason(worker, part.nowNanos());
   }
 
   void onStarted(Slot slot, boolean hasRun) {
@@ -67,18 +78,18 @@ final class RunningWorkers {
 
   private void countStart(boolean isRestart) {
     started.increment();
-    runtime.meters.starts.increment();
+    meters.starts.increment();
     if (isRestart) {
-      runtime.meters.restarts.increment();
+      meters.restarts.increment();
     }
   }
 
   /** An id that has never run is not kept, so there is nothing to delay. */
   void onFailedStart(Slot slot, String reason, boolean hasNeverRun) {
     if (hasNeverRun && slot.lease().shard().isDeclared()) {
-      delays.addFirstStart(slot.name(), reason, runtime.now());
+      delays.addFirstStart(slot.name(), reason, part.nowNanos());
     }
-    boolean isDelayed = hasNeverRun || delays.add(slot.name(), reason, runtime.now());
+    boolean isDelayed = hasNeverRun || delays.add(slot.name(), reason, part.nowNanos());
     report(slot, reason, isDelayed ? Kind.CANNOT_START : Kind.RESTARTS);
   }
 
@@ -92,7 +103,7 @@ final class RunningWorkers {
     String text = WorkerFailures.describe(reason);
     boolean mayLoop = slot.lease().shard().isDeclared() || !hasServed;
     if (mayLoop && !reason.equals(Slot.REPLACED)) {
-      var _ = delays.add(slot.name(), text, runtime.now());
+      var _ = delays.add(slot.name(), text, part.nowNanos());
     }
     if (!reason.isExpected()) {
       onFailed(slot.name());
@@ -111,9 +122,9 @@ final class RunningWorkers {
   }
 
   private void report(Slot slot, String reason, Kind kind) {
-    runtime.meters.ofType(slot.lease().type()).onFailure(slot.name(), reason);
-    runtime.failures.add(slot.name(), reason, kind == Kind.CANNOT_START);
-    runtime.broadcast(new FleetMessage.Failed(slot.name(), reason, kind));
+    meters.ofType(slot.lease().type()).onFailure(slot.name(), reason);
+    failures.add(slot.name(), reason, kind == Kind.CANNOT_START);
+    links.broadcast(new FleetMessage.Failed(slot.name(), reason, kind));
   }
 
   // On the part
@@ -122,13 +133,13 @@ final class RunningWorkers {
     int count = move.workers().size();
     if (failure.isPresent()) {
       aborted += count;
-      runtime.meters.movesAborted.increment(count);
+      meters.movesAborted.increment(count);
     } else if (move.isLeaving()) {
       movedOut += count;
-      runtime.meters.movesOut.increment(count);
+      meters.movesOut.increment(count);
     } else {
       movedIn += count;
-      runtime.meters.movesIn.increment(count);
+      meters.movesIn.increment(count);
     }
     views(move, failure.map(reason -> "stayed: " + reason).orElse("moved"), true)
         .forEach(recent::add);
@@ -151,15 +162,15 @@ final class RunningWorkers {
   }
 
   private Stream<MoveView> views(ShardNode.Moving move, String phase, boolean isOver) {
-    NodeName from = move.isLeaving() ? runtime.self : move.peer().name();
-    NodeName to = move.isLeaving() ? move.peer().name() : runtime.self;
+    NodeName from = move.isLeaving() ? self : move.peer().name();
+    NodeName to = move.isLeaving() ? move.peer().name() : self;
     return move.workers().stream()
         .limit(MOVES_MAX)
         .map(worker -> new MoveView(worker, from, to, phase, isOver, age(move)));
   }
 
   private Duration age(ShardNode.Moving move) {
-    return Duration.ofNanos(runtime.now() - move.startNanos());
+    return Duration.ofNanos(part.nowNanos() - move.startNanos());
   }
 
   FleetStats stats(int running, List<ShardNode.Moving> active, long framesRefused) {

@@ -4,8 +4,9 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.ShardId;
-import io.roster.node.fleet.internal.upgrade.Upgrade;
+import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.WorkerNames;
 import io.roster.worker.WorkerType;
@@ -13,22 +14,17 @@ import java.util.Optional;
 
 /** Finds the shard and the process of a worker's name, in local memory. Thread-safe. */
 record ShardAddresses(
-    WorkerRuntime runtime,
-    ShardNode node,
-    WorkerNames names,
-    int shardsPerType,
-    Optional<Upgrade> upgrade) {
+    ShardNode node, WorkerTypes types, WorkerNames names, GlobalNames global, StandIn standIn) {
 
   ShardId shardOf(String type, ProcessName worker) {
-    return ShardId.of(type, worker, shardsPerType);
+    return ShardId.of(type, worker, node.shardsPerType);
   }
 
   /** Empty unless this node knows the name as a worker's. A declared worker goes before an id. */
   Optional<ShardId> shardOf(ProcessName name) {
-    Optional<ShardId> ofOldNodes =
-        upgrade.filter(Upgrade::isActive).flatMap(it -> it.workers.shardOf(name));
-    if (ofOldNodes.isPresent()) {
-      return ofOldNodes;
+    Optional<ShardId> listed = standIn.listing().flatMap(it -> it.shardOf(name));
+    if (listed.isPresent()) {
+      return listed;
     }
     ShardId declared = ShardId.declared(name);
     if (node.directory.find(declared).isPresent()) {
@@ -39,16 +35,17 @@ record ShardAddresses(
       return Optional.empty();
     }
     ShardId shard = shardOf(name.value().substring(0, slash), name);
-    WorkerType<?, ?, ?> type = runtime.types.get(shard.name());
+    WorkerType<?, ?, ?> type = types.get(shard.name());
     // A node without the type's module forwards the messages of clients too.
     return (type != null && type.isPerId()) || node.directory.find(shard).isPresent()
         ? Optional.of(shard)
         : Optional.empty();
   }
 
-  /** The pid of no process if this node knows none. */
-  Pid processOf(ProcessName worker) {
-    return names.whereis(worker).orElseGet(() -> Pid.outside(runtime.system.node()));
+  /** False for a declared worker that this node does not know with that type. */
+  boolean exists(Parcels.Address to) {
+    return !to.shard().isDeclared()
+        || node.directory.find(to.shard()).filter(to::accepts).isPresent();
   }
 
   /** Empty unless the worker runs on this node. */
@@ -56,21 +53,14 @@ record ShardAddresses(
     return shardOf(worker).flatMap(node::find).flatMap(shard -> shard.find(worker));
   }
 
-  /** Then a fenced name is that of a worker on an old node. */
-  private boolean isUpgrading() {
-    return upgrade.filter(Upgrade::isActive).isPresent();
-  }
-
-  /** The owner of a name, if that is no worker. */
+  /** The owner of a name, if that is no worker. The workers behind a stand-in have fenced names. */
   Optional<Pid> otherOwner(ProcessName name) {
-    Optional<Pid> owner = runtime.ports.names().whereis(name);
+    Optional<Pid> owner = global.whereis(name);
     return owner.isEmpty() || owner.equals(names.whereis(name))
         ? Optional.empty()
-        : runtime
-            .ports
-            .names()
+        : global
             .claim(name)
-            .filter(it -> !WorkerNames.isWorker(it) && !(isUpgrading() && it.isFenced()))
+            .filter(it -> !WorkerNames.isWorker(it) && !(standIn.isActive() && it.isFenced()))
             .map(Claim::owner);
   }
 }

@@ -1,12 +1,11 @@
 package io.roster.node.fleet.internal;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import com.google.common.collect.Comparators;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.membership.Membership;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.standin.StandIn;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +24,12 @@ final class ShardDrain {
   /** Time to forward late messages for the old processes before the drain completes. */
   private static final Duration LINGER = Duration.ofMillis(300);
 
-  private final ShardHost host;
+  private final ShardNode node;
+  private final ShardLoop loop;
+  private final MemberWatch members;
+  private final RunningWorkers workers;
+  private final StoreHost store;
+  private final StandIn standIn;
   private final long timeoutNanos;
 
   // Guarded by this.
@@ -39,8 +43,20 @@ final class ShardDrain {
 
   private volatile DrainReport progress = new DrainReport(0, 0);
 
-  ShardDrain(ShardHost host, Duration timeout) {
-    this.host = host;
+  ShardDrain(
+      ShardNode node,
+      ShardLoop loop,
+      MemberWatch members,
+      RunningWorkers workers,
+      StoreHost store,
+      StandIn standIn,
+      Duration timeout) {
+    this.node = node;
+    this.loop = loop;
+    this.members = members;
+    this.workers = workers;
+    this.store = store;
+    this.standIn = standIn;
     timeoutNanos = TimeUnit.NANOSECONDS.convert(Comparators.max(timeout, TIMEOUT_MIN));
   }
 
@@ -54,8 +70,8 @@ final class ShardDrain {
           true,
           () -> {
             running = result;
-            before = host.running.departures();
-            deadlineNanos = host.nowNanos() + timeoutNanos;
+            before = workers.departures();
+            deadlineNanos = loop.nowNanos() + timeoutNanos;
           });
     }
     return requested.copy();
@@ -69,7 +85,7 @@ final class ShardDrain {
   synchronized boolean cancel() {
     if (isFinal) {
       throw new IllegalStateException(
-          "expected a drained node, got: " + host.runtime.self + ", which is shutting down");
+          "expected a drained node, got: " + node.self.name() + ", which is shutting down");
     }
     var result = requested;
     requested = null;
@@ -86,10 +102,8 @@ final class ShardDrain {
   }
 
   private void setLeaving(boolean isLeaving, Runnable onPart) {
-    Membership membership = host.runtime.ports.membership();
-    host.execute(onPart);
-    membership.updateMetadata(metadata -> metadata.withLeaving(isLeaving));
-    host.execute(() -> host.onMember(membership.self()));
+    loop.execute(onPart);
+    members.setLeaving(isLeaving);
   }
 
   DrainReport progress() {
@@ -98,7 +112,7 @@ final class ShardDrain {
 
   /** Runs on the part. */
   void timeOut() {
-    deadlineNanos = host.nowNanos();
+    deadlineNanos = loop.nowNanos();
   }
 
   /** Runs on the part. */
@@ -107,26 +121,27 @@ final class ShardDrain {
     if (result == null) {
       return;
     }
-    boolean isLate = host.nowNanos() - deadlineNanos >= 0;
+    boolean isLate = loop.nowNanos() - deadlineNanos >= 0;
     if (isLate) {
-      int stuck = host.node.shards().stream().mapToInt(Shard::size).sum();
-      LOG.warn("{}: could not move {} workers; they restart elsewhere", host.runtime.self, stuck);
-      host.running.onShutDown(stuck);
-      host.node.abandon(new ExitReason.NodeLeaving(host.runtime.self));
+      int stuck = node.shards().stream().mapToInt(Shard::size).sum();
+      LOG.warn("{}: could not move {} workers; they restart elsewhere", node.self.name(), stuck);
+      workers.onShutDown(stuck);
+      node.abandon(new ExitReason.NodeLeaving(node.self.name()));
     }
-    DrainReport now = host.running.departures();
+    DrainReport now = workers.departures();
     progress = new DrainReport(now.moved() - before.moved(), now.ended() - before.ended());
-    // During an upgrade it has no shard, and its requests to the store would wait for the switch.
-    if (isLate || host.node.isEmpty() || host.upgrading().isPresent()) {
+    // Behind a stand-in it has no shard, and its requests to the store would wait for the switch.
+    if (isLate || node.isEmpty() || standIn.isActive()) {
       running = null;
       // A leaving node gives up the memory store next, and cannot read its workers after that.
-      var saved = host.memory.map(MemoryHost::save).orElse(completedFuture(false));
+      var saved = store.save();
       var _ =
-          host.runtime.part.after(
-              LINGER,
-              () -> {
-                var _ = saved.thenRun(() -> result.complete(progress));
-              });
+          loop.part()
+              .after(
+                  LINGER,
+                  () -> {
+                    var _ = saved.thenRun(() -> result.complete(progress));
+                  });
     }
   }
 }

@@ -9,12 +9,12 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.machine.Part;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.server.ServerRef;
-import io.roster.core.signal.ExitReason;
 import io.roster.net.codec.CodecException;
 import io.roster.net.internal.call.CallerFuture;
 import io.roster.net.internal.call.OnceCalls;
@@ -27,11 +27,12 @@ import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.Shard;
-import io.roster.node.fleet.internal.shard.Standing;
+import io.roster.node.fleet.internal.side.Standing;
+import io.roster.node.fleet.internal.standin.FleetRequest;
+import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.ShardId;
-import io.roster.node.fleet.internal.upgrade.FleetRequest;
-import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.internal.text.Words;
+import io.roster.node.names.GlobalNames;
 import io.roster.node.toolbox.Toolbox;
 import io.roster.worker.TopicSubscription;
 import io.roster.worker.WorkerRef;
@@ -45,20 +46,19 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The fleet of one node. */
 public final class ShardFleet implements NodeFleet {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ShardFleet.class);
-
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration LEAVE_TIMEOUT = Duration.ofMillis(500);
 
-  private final WorkerRuntime runtime;
-  private final ShardHost host;
+  private final ProcessSystem system;
+  private final GlobalNames names;
+  private final OnceCalls once;
+  private final ShardHost parts;
   private final StoredWorkers stored;
+  private final KeptStates kept;
+  private final ExportAccess exports;
   private final WorkerSearch search;
   private final WorkerInspector inspector;
   private final Duration startTimeout;
@@ -66,76 +66,93 @@ public final class ShardFleet implements NodeFleet {
   private volatile boolean isClosed;
 
   private ShardFleet(FleetPorts ports, ShardSetup setup, FleetOptions options) {
-    runtime = new WorkerRuntime(this, ports, options);
-    host = new ShardHost(runtime, setup, options);
-    stored = new StoredWorkers(host);
-    search = new WorkerSearch(host, stored);
-    inspector = new WorkerInspector(host, search);
+    system = ports.processes();
+    names = ports.names();
+    once = new OnceCalls(system, ports.messages().types(), ports.clock(), false);
+    parts = new ShardHost(this, ports, setup, options);
+    var reader = new StoreReader(system.node().name(), parts.store, parts.outage, parts.standIn);
+    stored =
+        new StoredWorkers(reader, parts.node, parts.addresses, parts.names.table, parts.standIn);
+    kept = new StoredKeptStates(reader, parts.types, parts.freeze, parts.standIn);
+    search = new WorkerSearch(reader, parts.node.directory);
+    inspector = new WorkerInspector(reader, parts.lanes, parts.node, parts.types, parts.office);
+    exports =
+        new ExportAccess(
+            parts.store,
+            parts.node,
+            parts.loop,
+            parts.freeze,
+            parts.holds,
+            parts.types,
+            ports.membership(),
+            name -> delete(name, Parcel.Kind.PURGE));
     startTimeout = options.startTimeout();
-    supervisor = Part.supervisor(runtime.system);
+    supervisor = Part.supervisor(system);
   }
 
   public static ShardFleet start(FleetPorts ports, ShardSetup setup, FleetOptions options) {
     var fleet = new ShardFleet(ports, setup, options);
-    fleet.host.start();
+    fleet.parts.start();
     return fleet;
   }
 
   /** Whether the database lists nodes that this one may yet meet, or has not been read. */
   public boolean isLooking() {
-    return host.memory.isEmpty() && host.node.side.hasStrangers();
+    return parts.node.side.hasStrangers();
   }
 
   @Override
   public Standing standing() {
-    return host.node.side.standing();
+    return parts.node.side.standing();
   }
 
   /** {@code listener} gets the working side often, while this node is cut off from it. */
   public void whileOutside(Consumer<Set<NodeId>> listener) {
-    host.whileOutside(listener);
+    parts.standing.whileOutside(listener);
   }
 
   @Override
   public void register(WorkerType<?, ?, ?> type) {
-    runtime.register(type);
-    host.topics.onRegistered(type);
-    host.execute(() -> host.node.setTypes(types()));
+    parts.types.register(type);
+    parts.topics.onRegistered(type);
+    parts.loop.execute(() -> parts.node.setTypes(types()));
   }
 
   @Override
   public Set<String> types() {
-    return runtime.runnableTypes();
+    return parts.types.runnable();
   }
 
   @Override
   public Optional<WorkerType<?, ?, ?>> type(String alias) {
-    return Optional.ofNullable(runtime.types.get(alias));
+    return Optional.ofNullable(parts.types.get(alias));
   }
 
   // References
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
-    return type.traits().isExactlyOnce() ? host.once.wrap(plainRef(type, id)) : plainRef(type, id);
+    return type.traits().isExactlyOnce() ? once.wrap(plainRef(type, id)) : plainRef(type, id);
   }
 
   private <M> WorkerRef<M> plainRef(WorkerType<?, ?, ?> type, String id) {
-    ProcessName name = runtime.nameOf(type, id);
+    ProcessName name = parts.types.nameOf(type, id);
     return type.isPerId()
-        ? routed(host.addresses.shardOf(type.alias(), name), name, "")
+        ? routed(parts.addresses.shardOf(type.alias(), name), name, "")
         : routed(ShardId.declared(name), name, type.alias());
   }
 
   private <M> RoutedRef<M> routed(ShardId shard, ProcessName name, String type) {
-    return new RoutedRef<>(host, new Parcels.Address(shard, name, type));
+    return new RoutedRef<>(
+        new Parcels.Address(shard, name, type), parts.calls, parts.casts, parts.locator);
   }
 
   /** Empty if the name is not a worker's, or another process has it. */
   private <M> Optional<RoutedRef<M>> routed(ProcessName name) {
-    return host.addresses
+    return parts
+        .addresses
         .shardOf(name)
-        .filter(_ -> host.addresses.otherOwner(name).isEmpty())
+        .filter(_ -> parts.addresses.otherOwner(name).isEmpty())
         .map(shard -> routed(shard, name, ""));
   }
 
@@ -144,7 +161,7 @@ public final class ShardFleet implements NodeFleet {
     Optional<RoutedRef<M>> worker = routed(name);
     return worker.isPresent()
         ? worker.get()
-        : new OwnerRef<>(name.value(), runtime.ports.names().ref(name.value()));
+        : new OwnerRef<>(name.value(), names.ref(name.value()));
   }
 
   /** A reference to the owner of a name that is not a worker's. */
@@ -179,7 +196,7 @@ public final class ShardFleet implements NodeFleet {
     if (worker.isPresent()) {
       return outsideLocks(worker.get().locate(gone, timeout));
     }
-    Optional<Pid> owner = runtime.ports.names().whereis(name);
+    Optional<Pid> owner = names.whereis(name);
     return CompletableFuture.completedFuture(
         owner.isEmpty() || owner.equals(gone)
             ? CallResult.failed(new CallFailure.NoSuchName(name))
@@ -205,7 +222,7 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public <T> TopicSubscription subscribe(
       String topic, Class<T> type, Consumer<? super T> callback) {
-    return Toolbox.of(runtime.system).topics().subscribe(topic, type, callback);
+    return Toolbox.of(system).topics().subscribe(topic, type, callback);
   }
 
   // Starts and stops
@@ -222,18 +239,18 @@ public final class ShardFleet implements NodeFleet {
   public CompletableFuture<WorkerStart> startAsync(
       ProcessName name, String workerType, Object args) {
     var result = new CompletableFuture<WorkerStart>();
-    var type = runtime.types.get(workerType);
+    var type = parts.types.get(workerType);
     if (type == null) {
-      result.complete(new WorkerStart.UnknownType(workerType, Set.copyOf(runtime.types.keySet())));
+      result.complete(new WorkerStart.UnknownType(workerType, Set.copyOf(parts.types.aliases())));
       return result;
     }
     try {
-      ByteString encoded = runtime.encodeArgs(type, args);
+      ByteString encoded = parts.types.encodeArgs(type, args);
+      ProcessRuntime.of(system).onEffect();
       if (type.idOf(name).isPresent()) {
-        ProcessRuntime.of(runtime.system).onEffect();
         startId(type, name, result);
       } else {
-        host.starts.submit(new FleetRequest.Start(name, workerType, encoded, result));
+        parts.starts.submit(new FleetRequest.Start(name, workerType, encoded, result));
       }
     } catch (CodecException | RuntimeException e) {
       result.complete(new WorkerStart.BadArguments(String.valueOf(e)));
@@ -243,19 +260,19 @@ public final class ShardFleet implements NodeFleet {
 
   private void startId(
       WorkerType<?, ?, ?> type, ProcessName name, CompletableFuture<WorkerStart> result) {
-    var worker = routed(host.addresses.shardOf(type.alias(), name), name, "");
+    var worker = routed(parts.addresses.shardOf(type.alias(), name), name, "");
     var _ =
-        host.upgrading()
-            .map(
-                upgrade ->
-                    CompletableFuture.completedFuture(upgrade.workers.find(name).isPresent()))
-            .orElseGet(() -> host.store.ask(store -> store.exists(type.alias(), name)))
+        parts
+            .standIn
+            .listing()
+            .map(it -> CompletableFuture.completedFuture(it.find(name).isPresent()))
+            .orElseGet(() -> parts.lanes.ask(store -> store.exists(type.alias(), name)))
             .thenCompose(
                 exists ->
                     exists
                         ? CompletableFuture.completedFuture(
                             new WorkerStart.AlreadyDesired(
-                                type.alias(), host.names.table.whereis(name)))
+                                type.alias(), parts.names.table.whereis(name)))
                         : outsideLocks(worker.wake(startTimeout)).thenApply(ShardFleet::startOf))
             .exceptionally(e -> new WorkerStart.Failed(String.valueOf(e.getCause())))
             .thenAccept(result::complete);
@@ -270,8 +287,8 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public boolean stop(ProcessName name) {
-    host.freeze.requireOff("stop worker " + name);
-    Optional<String> obstacle = host.node.side.cutOff().or(host::certainOutage);
+    parts.freeze.requireOff("stop worker " + name);
+    Optional<String> obstacle = parts.node.side.cutOff().or(parts.outage::certainReason);
     if (obstacle.isPresent()) {
       throw new IllegalStateException("cannot stop worker " + name + ": " + obstacle.get());
     }
@@ -282,16 +299,16 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public Optional<ExportAccess> exportAccess() {
-    return Optional.of(new ExportAccess(host, name -> delete(name, Parcel.Kind.PURGE)))
-        .filter(_ -> host.upgrading().isEmpty());
+    return Optional.of(exports).filter(_ -> !parts.standIn.isActive());
   }
 
   private void delete(ProcessName name, Parcel.Kind kind) {
-    ShardId shard = host.addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
+    ShardId shard = parts.addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
     if (shard.isDeclared()) {
-      host.starts.submit(new FleetRequest.Stop(name));
+      ProcessRuntime.of(system).onEffect();
+      parts.starts.submit(new FleetRequest.Stop(name));
     } else {
-      routed(shard, name, "").stop(kind);
+      parts.locator.stop(new Parcels.Address(shard, name, ""), kind);
     }
   }
 
@@ -304,7 +321,7 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public boolean exists(WorkerType<?, ?, ?> type, String id) {
-    return exists(type.alias(), runtime.nameOf(type, id));
+    return exists(type.alias(), parts.types.nameOf(type, id));
   }
 
   @Override
@@ -339,7 +356,7 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public boolean isWorker(ProcessName name) {
-    return host.addresses.shardOf(name).isPresent();
+    return parts.addresses.shardOf(name).isPresent();
   }
 
   @Override
@@ -364,14 +381,12 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public Optional<NodeName> placeOf(ProcessName name) {
-    return host.upgrading()
-        .map(upgrade -> upgrade.workers.find(name).flatMap(WorkerView::belongsOn))
-        .orElseGet(() -> host.addresses.shardOf(name).flatMap(stored::placeOf));
+    return stored.placeOf(name);
   }
 
   @Override
   public KeptStates keptStates() {
-    return stored;
+    return kept;
   }
 
   @Override
@@ -381,82 +396,89 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public Optional<StoreStatus> storeStatus() {
-    return host.setup.database().map(stored::status);
+    return parts.store instanceof DatabaseHost database
+        ? Optional.of(database.status())
+        : Optional.empty();
   }
 
   @Override
   public Optional<StoreStatus> readStoreStatus() {
-    host.setup.database().ifPresent(stored::refresh);
+    if (parts.store instanceof DatabaseHost database) {
+      database.refresh();
+    }
     return storeStatus();
   }
 
   @Override
   public Optional<MemoryStatus> memoryStatus() {
-    return host.memory.flatMap(MemoryHost::status);
+    return parts.store instanceof MemoryHost memory ? memory.status() : Optional.empty();
   }
 
   @Override
   public void acceptLoss() {
-    host.memory.ifPresent(MemoryHost::acceptLoss);
+    if (parts.store instanceof MemoryHost memory) {
+      memory.acceptLoss();
+    }
   }
 
   @Override
   public List<MoveView> moves() {
-    return query(() -> host.running.moves(host.node.moves()), List.of());
+    return query(() -> parts.running.moves(parts.node.moves()), List.of());
   }
 
   @Override
   public FleetStats stats() {
     return query(
         () ->
-            host.running.stats(
-                host.node.shards().stream().mapToInt(Shard::size).sum(),
-                host.node.moves(),
-                host.links.framesRefused.get()),
+            parts.running.stats(
+                parts.node.shards().stream().mapToInt(Shard::size).sum(),
+                parts.node.moves(),
+                parts.frames.framesRefused()),
         new FleetStats(0, 0, 0, 0, 0, 0, Duration.ZERO, 0));
   }
 
   private <T> T query(Supplier<T> query, T ifClosed) {
-    return isClosed || !runtime.system.isAlive(supervisor)
+    return isClosed || !system.isAlive(supervisor)
         ? ifClosed
-        : Waits.await(CompletableFuture.supplyAsync(query, runtime.part), QUERY_TIMEOUT, ifClosed);
+        : Waits.await(
+            CompletableFuture.supplyAsync(query, parts.loop.part()), QUERY_TIMEOUT, ifClosed);
   }
 
   @Override
-  public Optional<Upgrade> upgrade() {
-    return host.upgrading();
+  public StandIn standIn() {
+    return parts.standIn;
   }
 
   @Override
   public CompletableFuture<String> refusal() {
-    return runtime.refusal.copy();
+    return parts.refusal.copy();
   }
 
   // Leaving
 
   @Override
   public CompletableFuture<DrainReport> drain() {
-    return host.drain.start(false);
+    return parts.drain.start(false);
   }
 
   @Override
   public CompletableFuture<DrainReport> drainToLeave() {
-    return host.drain.start(true);
+    return parts.drain.start(true);
   }
 
   @Override
   public boolean undrain() {
-    return host.drain.cancel();
+    return parts.drain.cancel();
   }
 
   @Override
   public void endDrain() {
-    host.execute(host.drain::timeOut);
+    parts.loop.execute(parts.drain::timeOut);
   }
 
   @Override
   public DrainReport drainProgress() {
-    return host.drain.progress();
+    return parts.drain.progress();
   }
 
   @Override
@@ -465,35 +487,7 @@ public final class ShardFleet implements NodeFleet {
       return;
     }
     isClosed = true;
-    host.once.close();
-    host.memory.ifPresent(MemoryHost::close);
-    if (host.memory.isEmpty() && host.drain.isFinal() && runtime.system.isAlive(supervisor)) {
-      leaveNodeTable();
-    }
-    String reason = "node " + runtime.self + " " + OnceCalls.CLOSED;
-    host.upgrade.ifPresent(upgrade -> upgrade.close(new CallFailure.NotSent(reason)));
-    host.store.close();
-    runtime.part.close();
-    host.router.refuseWhile(() -> Optional.of(reason));
-    var _ = host.router.tick(_ -> reason);
-    host.pending.close(reason);
-    var leaving = new ExitReason.NodeLeaving(runtime.self);
-    for (Shard shard : host.node.shards()) {
-      shard.lose(leaving);
-      shard.slots().forEach(slot -> runtime.system.exit(slot.body().pid(), leaving));
-    }
-  }
-
-  /** Without its row, the others need not find out whether this node is only cut off. */
-  private void leaveNodeTable() {
-    CompletableFuture<Boolean> left =
-        host.store.ask(
-            _ -> {
-              host.nodeTable().leave(runtime.system.node());
-              return true;
-            });
-    if (!Waits.await(left.exceptionally(_ -> false), LEAVE_TIMEOUT, false)) {
-      LOG.debug("{}: its row stays in the store", runtime.self);
-    }
+    once.close();
+    parts.close(system.isAlive(supervisor));
   }
 }

@@ -26,12 +26,4 @@ public record ShardSetup(
     Nodes.Network network,
     boolean hasSeeds,
     int processesMax,
-    Optional<Upgrade.Setup> upgrade) {
-
-  static final String MEMORY = "memory";
-
-  /** Nodes with different ones must not form a cluster. */
-  String storeId() {
-    return database.map(Database::id).orElse(MEMORY);
-  }
-}
+    Optional<Upgrade.Setup> upgrade) {}

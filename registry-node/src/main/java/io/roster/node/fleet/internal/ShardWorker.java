@@ -239,7 +239,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   @Override
   public Optional<String> refuseChange(int bytesBefore, int bytesAfter) {
-    return host.refuseChange(bytesBefore, bytesAfter);
+    return host.changes.refusal(bytesBefore, bytesAfter);
   }
 
   @Override
@@ -254,7 +254,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
     switch (item) {
       case Control.NUDGE -> {
         isNudged = false;
-        host.outage().ifPresent(this::failDueCalls);
+        host.outage.reason().ifPresent(this::failDueCalls);
       }
       case Control.IDLE -> onIdleTimer();
       case Control.EVICT -> passivate();
@@ -450,10 +450,10 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   // Starts
 
   private void start(Row loaded) {
-    args = isDeclared() ? loaded.args() : host.emptyArgs;
+    args = isDeclared() ? loaded.args() : host.types.emptyArgs();
     hadRow = loaded.state().isPresent() || loaded.isLost();
     isNew = !hadRow;
-    startMicros = host.nowMicros();
+    startMicros = ShardLoop.nowMicros();
     boolean isLost = loaded.isLost() || loaded.state().equals(Optional.of(Row.LOST_STATE));
     if (isLost && (needsState() || loaded.equals(Row.LOST_WITH_ARGS))) {
       awaitState();
@@ -608,7 +608,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
 
   @Override
   void onRestart(ExitReason reason) {
-    startMicros = Math.max(startMicros + 1, host.nowMicros());
+    startMicros = Math.max(startMicros + 1, ShardLoop.nowMicros());
     publish();
     host.running.onRestarted(slot, reason);
   }
@@ -719,7 +719,7 @@ final class ShardWorker<S, M, A> extends ServerHost<S, M, A> implements Slot.Bod
   }
 
   private static boolean isDueCall(Signal.Message message) {
-    return message.monitor() != null && ShardHost.isDue(message.deadlineNanos());
+    return message.monitor() != null && Parcels.isDue(message.deadlineNanos());
   }
 
   // The exit

@@ -1,11 +1,11 @@
 package io.roster.node.fleet.internal;
 
 import io.roster.core.machine.Part;
-import io.roster.node.fleet.internal.shard.StoreClient;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.internal.metrics.NodeMeters;

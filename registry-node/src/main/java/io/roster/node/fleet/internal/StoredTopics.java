@@ -27,7 +27,9 @@ final class StoredTopics {
   private static final long WAITING_BYTES_MAX = 64 << 20;
   private static final int PAGE = 1_000;
 
-  private final ShardHost host;
+  private final ShardLoop loop;
+  private final StoreLanes lanes;
+  private final PostOffice office;
   private final RateLimiter warnings = RateLimiter.create(0.1);
 
   /** Whether a registered type has topics. */
@@ -39,8 +41,10 @@ final class StoredTopics {
   private long bytes;
   private boolean isBusy;
 
-  StoredTopics(ShardHost host) {
-    this.host = host;
+  StoredTopics(ShardLoop loop, StoreLanes lanes, PostOffice office) {
+    this.loop = loop;
+    this.lanes = lanes;
+    this.office = office;
   }
 
   void onRegistered(WorkerType<?, ?, ?> type) {
@@ -72,7 +76,7 @@ final class StoredTopics {
       }
       isBusy = true;
     }
-    host.execute(this::next);
+    loop.execute(this::next);
   }
 
   private void next() {
@@ -93,7 +97,7 @@ final class StoredTopics {
   private void search(String topic, List<Packed> messages, String after) {
     int limit = Math.clamp(WAITING_MAX / messages.size(), 1, PAGE);
     var _ =
-        host.store
+        lanes
             .search(store -> store.labelled(Labels.topic(topic), after, limit))
             .whenComplete(
                 (page, failure) -> {
@@ -107,12 +111,12 @@ final class StoredTopics {
 
   private void deliver(
       String topic, List<Packed> messages, List<ProcessName> page, boolean hasMore) {
-    List<Parcels.Address> ids = page.stream().map(host.office::addressOfId).toList();
+    List<Parcels.Address> ids = page.stream().map(office::addressOfId).toList();
     for (Parcels.Address id : ids) {
-      messages.forEach(it -> host.office.cast(id, new MailMessage.Notice(topic, it)));
+      messages.forEach(it -> office.cast(id, new MailMessage.Notice(topic, it)));
     }
     if (hasMore) {
-      host.office.poke(ids, () -> search(topic, messages, page.getLast().value()));
+      office.poke(ids, () -> search(topic, messages, page.getLast().value()));
     } else {
       next();
     }

@@ -5,52 +5,48 @@ import com.google.protobuf.ByteString;
 import io.roster.core.machine.Part;
 import io.roster.net.transport.Transport;
 import io.roster.node.fleet.internal.memory.Census;
+import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.ShardMessage;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
-import io.roster.node.fleet.internal.store.WorkerStore;
-import io.roster.node.fleet.internal.upgrade.FleetRequest;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.fleet.internal.upgrade.format.DesiredWorker;
 import io.roster.node.names.GlobalNames;
 import io.roster.worker.WorkerType;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Connects the {@link Upgrade} to the shards of a node. */
-record UpgradeHost(ShardHost host) implements Upgrade.Host {
+record UpgradeHost(
+    ShardNode node,
+    ShardLoop loop,
+    Transport transport,
+    GlobalNames names,
+    MemoryStore store,
+    WorkerTypes types,
+    Consumer<FleetRequest> requests,
+    Consumer<String> stopNode)
+    implements Upgrade.Host {
 
   @Override
   public Part part() {
-    return host.runtime.part;
-  }
-
-  @Override
-  public Transport transport() {
-    return host.runtime.ports.transport();
-  }
-
-  @Override
-  public GlobalNames names() {
-    return host.runtime.ports.names();
-  }
-
-  @Override
-  public WorkerStore store() {
-    return host.workers;
+    return loop.part();
   }
 
   @Override
   public void adopt(List<Imported> workers) throws StoreException {
-    var _ = host.memory.orElseThrow().store.adopt(workers);
+    var _ = store.adopt(workers);
   }
 
   @Override
   public void bury(List<DesiredWorker> stopped) throws StoreException {
-    host.memory.orElseThrow().store.census.bury(Lists.transform(stopped, UpgradeHost::stopOf));
+    store.census.bury(Lists.transform(stopped, UpgradeHost::stopOf));
   }
 
   private static Census.Stop stopOf(DesiredWorker entry) {
@@ -60,37 +56,37 @@ record UpgradeHost(ShardHost host) implements Upgrade.Host {
 
   @Override
   public Optional<WorkerType<?, ?, ?>> type(String alias) {
-    return Optional.ofNullable(host.runtime.types.get(alias));
+    return Optional.ofNullable(types.get(alias));
   }
 
   @Override
   public ByteString emptyArgs() {
-    return host.emptyArgs;
+    return types.emptyArgs();
   }
 
   @Override
   public boolean knowsShards() {
-    return host.node.directory.all().stream().anyMatch(header -> header.owner().isPresent());
+    return node.directory.all().stream().anyMatch(header -> header.owner().isPresent());
   }
 
   @Override
   public void learn(List<Header> stored) {
-    host.node.onMessage(host.runtime.system.node(), new ShardMessage.Learned(stored));
-    host.execute(() -> {});
+    node.onMessage(node.self, new ShardMessage.Learned(stored));
+    loop.execute(() -> {});
   }
 
   @Override
   public void route(ShardId shard, Parcel parcel) {
-    host.router.send(shard, parcel);
+    node.router.send(shard, parcel);
   }
 
   @Override
   public void perform(FleetRequest request) {
-    host.starts.perform(request);
+    requests.accept(request);
   }
 
   @Override
   public void refuse(String reason) {
-    host.runtime.refusal.complete(reason);
+    stopNode.accept(reason);
   }
 }

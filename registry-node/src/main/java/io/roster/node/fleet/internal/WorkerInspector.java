@@ -7,6 +7,7 @@ import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.Labels;
+import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -33,8 +34,11 @@ public final class WorkerInspector {
   /** Longer than the post office waits. */
   private static final Duration DECISION_WAIT = Duration.ofSeconds(15);
 
-  private final ShardHost host;
-  private final WorkerSearch search;
+  private final StoreReader reader;
+  private final StoreLanes lanes;
+  private final ShardNode node;
+  private final WorkerTypes types;
+  private final PostOffice office;
 
   private volatile Optional<DeadLetterCount> count = Optional.empty();
 
@@ -42,19 +46,23 @@ public final class WorkerInspector {
   private CompletableFuture<Boolean> counting = CompletableFuture.completedFuture(true);
   private long countingNanos = System.nanoTime() - COUNT_AGE_NANOS;
 
-  WorkerInspector(ShardHost host, WorkerSearch search) {
-    this.host = host;
-    this.search = search;
+  WorkerInspector(
+      StoreReader reader, StoreLanes lanes, ShardNode node, WorkerTypes types, PostOffice office) {
+    this.reader = reader;
+    this.lanes = lanes;
+    this.node = node;
+    this.types = types;
+    this.office = office;
   }
 
   /** Reads the store. This node does not need the worker's type. */
   public Optional<StoredWorker> find(ProcessName name) {
-    return search.read(store -> load(store, name));
+    return reader.read(store -> load(store, name));
   }
 
   private Optional<StoredWorker> load(WorkerStore store, ProcessName name) throws StoreException {
     Header header =
-        host.node.directory.find(ShardId.declared(name)).or(() -> headerOfId(name)).orElse(null);
+        node.directory.find(ShardId.declared(name)).or(() -> headerOfId(name)).orElse(null);
     if (header == null) {
       return Optional.empty();
     }
@@ -67,7 +75,8 @@ public final class WorkerInspector {
     return slash < 1
         ? Optional.empty()
         : Optional.of(
-            Header.unopened(host.addresses.shardOf(name.value().substring(0, slash), name)));
+            Header.unopened(
+                ShardId.of(name.value().substring(0, slash), name, node.shardsPerType)));
   }
 
   /**
@@ -80,21 +89,21 @@ public final class WorkerInspector {
     if (state == null) {
       return Optional.empty();
     }
-    WorkerType<?, ?, ?> type = host.runtime.types.get(worker.header().type());
+    WorkerType<?, ?, ?> type = types.get(worker.header().type());
     if (type == null) {
       throw new IllegalStateException(
-          "node %s does not have the type %s".formatted(host.runtime.self, worker.header().type()));
+          "node %s does not have the type %s".formatted(node.self.name(), worker.header().type()));
     }
-    return Optional.of(host.runtime.ports.messages().decodeStoredForm(type, state));
+    return Optional.of(types.codec().decodeStoredForm(type, state));
   }
 
   public Object unpack(Packed message) throws CodecException {
-    return host.runtime.ports.messages().unpack(message);
+    return types.codec().unpack(message);
   }
 
   /** Reads one page of names from the store, in the order of their UTF-8 bytes. */
   public List<ProcessName> withDeadLetters(String after, int limit) {
-    return search.read(store -> store.labelled(Labels.DEAD, after, limit));
+    return reader.read(store -> store.labelled(Labels.DEAD, after, limit));
   }
 
   /** Asks the worker to retry or discard a dead letter, and waits until it has stored that. */
@@ -102,7 +111,7 @@ public final class WorkerInspector {
     Header header = worker.header();
     var to = new Addressee(worker.name().value(), header.shard().isDeclared() ? header.type() : "");
     var answer = new CompletableFuture<Answer>();
-    host.office.call(
+    office.call(
         to, replyTo -> new MailMessage.Decision(replyTo, letter, isRetry), answer::complete);
     return Waits.await(answer, DECISION_WAIT, Answer.BUSY).kind();
   }
@@ -117,10 +126,12 @@ public final class WorkerInspector {
   }
 
   private synchronized CompletableFuture<Boolean> startCounting() {
-    if (counting.isDone() && System.nanoTime() - countingNanos >= COUNT_AGE_NANOS && isStoreUp()) {
+    if (counting.isDone()
+        && System.nanoTime() - countingNanos >= COUNT_AGE_NANOS
+        && reader.isUp()) {
       countingNanos = System.nanoTime();
       counting =
-          host.store
+          lanes
               .search(store -> store.labelled(Labels.DEAD, "", DeadLetterCount.WORKERS_MAX).size())
               .handle(
                   (workers, _) -> {
@@ -129,13 +140,6 @@ public final class WorkerInspector {
                   });
     }
     return counting;
-  }
-
-  private boolean isStoreUp() {
-    return host.upgrading().isEmpty()
-        && host.memory
-            .map(memory -> memory.status().isPresent() && memory.problem().isEmpty())
-            .orElseGet(() -> host.store.problem().isEmpty());
   }
 
   private synchronized Duration restOfWait() {

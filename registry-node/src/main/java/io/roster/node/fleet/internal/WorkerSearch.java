@@ -7,7 +7,7 @@ import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.mail.Labels;
-import io.roster.node.fleet.internal.shard.StoreClient;
+import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -20,7 +20,7 @@ import java.util.Optional;
 /**
  * Finds stored workers without starting them, on the caller's thread. See {@link Workers#exists}.
  */
-record WorkerSearch(ShardHost host, StoredWorkers stored) {
+record WorkerSearch(StoreReader reader, Directory directory) {
 
   private static final int PAGE_MAX = 10_000;
   private static final int TEXT_BYTES_MAX = 255;
@@ -29,22 +29,12 @@ record WorkerSearch(ShardHost host, StoredWorkers stored) {
       Comparator.comparing(
           ByteString::copyFromUtf8, ByteString.unsignedLexicographicalComparator());
 
-  /** Before a node has joined the memory store, "not found" would be a guess. */
-  <T> T read(StoreClient.Query<T> query) {
-    return stored
-        .read(store -> Optional.of(query.on(store)), Optional.<T>empty())
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "node " + host.runtime.self + " has not joined the store"));
-  }
-
   boolean exists(String type, ProcessName name) {
-    Optional<Header> declared = host.node.directory.find(ShardId.declared(name));
+    Optional<Header> declared = directory.find(ShardId.declared(name));
     if (declared.isPresent()) {
       return declared.get().type().equals(type);
     }
-    return name.value().startsWith(type + "/") && read(store -> store.exists(type, name));
+    return name.value().startsWith(type + "/") && reader.read(store -> store.exists(type, name));
   }
 
   List<String> ids(String type, String prefix, String after, int limit) {
@@ -55,13 +45,13 @@ record WorkerSearch(ShardHost host, StoredWorkers stored) {
     boolean isFirstPage = BY_BYTES.compare(after, prefix) < 0;
     if (isFirstPage
         && Utf8.encodedLength(start) <= TEXT_BYTES_MAX
-        && read(store -> store.exists(type, new ProcessName(start)))) {
+        && reader.read(store -> store.exists(type, new ProcessName(start)))) {
       ids.add(prefix);
     }
     for (String last = isFirstPage ? start : type + "/" + after; ids.size() < limit; ) {
       String from = last;
       int count = Math.min(PAGE_MAX, limit - ids.size() + 100); // some may be deleted
-      List<WorkerStore.Listed> page = read(store -> store.scan(type, from, count));
+      List<WorkerStore.Listed> page = reader.read(store -> store.scan(type, from, count));
       page.stream()
           .filter(row -> !row.isDeleted() && row.name().value().startsWith(start))
           .limit(limit - ids.size())
@@ -77,7 +67,7 @@ record WorkerSearch(ShardHost host, StoredWorkers stored) {
   List<String> idsTagged(String type, String tag, String after, int limit) {
     checkPage(after, limit);
     String label = Labels.tag(type, tag);
-    return read(store -> store.labelled(label, type + "/" + after, limit)).stream()
+    return reader.read(store -> store.labelled(label, type + "/" + after, limit)).stream()
         .map(name -> idOf(type, name))
         .toList();
   }

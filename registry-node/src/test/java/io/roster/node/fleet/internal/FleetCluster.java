@@ -32,7 +32,7 @@ import io.roster.node.fleet.internal.memory.LocalPartitions;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
-import io.roster.node.fleet.internal.shard.Standing;
+import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;

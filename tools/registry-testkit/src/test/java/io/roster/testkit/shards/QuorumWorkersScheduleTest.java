@@ -68,7 +68,7 @@ class QuorumWorkersScheduleTest {
   /** A node without a lease that has shards is paused, or about to notice. */
   private static void watchOwners(ShardsSim world) {
     List<SimShardNode> running =
-        world.nodes().stream().filter(it -> !it.isPaused() && it.hasQuorum()).toList();
+        world.nodes().stream().filter(it -> !it.isPaused() && it.side().mayRun()).toList();
     for (SimShardNode one : running) {
       for (SimShardNode other : running) {
         if (one.side < other.side && !one.memory().isSharedWith(other)) {

@@ -11,7 +11,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.Placement;
-import io.roster.node.fleet.internal.shard.Standing;
+import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.ShardId;

@@ -14,13 +14,16 @@ import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.Slot;
-import io.roster.node.fleet.internal.shard.StoreClient;
-import io.roster.node.fleet.internal.shard.Voters;
+import io.roster.node.fleet.internal.side.DatabaseSide;
+import io.roster.node.fleet.internal.side.MemorySide;
+import io.roster.node.fleet.internal.side.QuorumSide;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -37,7 +40,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** One incarnation of a node: the real router and {@link ShardNode}, on simulated links. */
-final class SimShardNode implements ShardNode.Host, Router.Host {
+final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Gossip {
 
   private static final Object CONTROL = "control";
   private static final InetSocketAddress NOWHERE = InetSocketAddress.createUnresolved("none", 1);
@@ -89,7 +92,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
     store = new SimStore(world, this);
     lease = world.plan.hasQuorum() ? Optional.of(new SimVoters(this)) : Optional.empty();
     router = new Router(id, this);
-    node = new ShardNode(id, ShardsSim.SHARDS, router, this);
+    node = new ShardNode(id, ShardsSim.SHARDS, router, this, this::newSide);
     memory = world.plan.isInMemory() ? Optional.of(new SimMemory(this)) : Optional.empty();
     execute(
         () -> {
@@ -97,6 +100,15 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
           node.setTypes(Set.of(ShardsSim.PER_ID, ShardsSim.DECLARED));
           node.side.admit();
         });
+  }
+
+  private WorkingSide newSide(WorkingSide.Host host) {
+    if (!world.plan.isInMemory()) {
+      return new DatabaseSide(host, () -> database, store, this, world.votersOf.apply(id.name()));
+    }
+    return lease.isPresent()
+        ? new QuorumSide(host, () -> memory().side(), lease.get())
+        : new MemorySide(host, () -> memory().side());
   }
 
   SimMemory memory() {
@@ -246,36 +258,6 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   }
 
   @Override
-  public Optional<NodeTable.Side> sideOfStore() {
-    return memory.map(SimMemory::side);
-  }
-
-  @Override
-  public Set<NodeName> voterNames() {
-    return world.votersOf.apply(id.name());
-  }
-
-  @Override
-  public Optional<Voters> voters() {
-    return lease.map(Voters.class::cast);
-  }
-
-  @Override
-  public boolean hasQuorum() {
-    return lease.map(Voters::isHeld).orElse(true);
-  }
-
-  @Override
-  public boolean mayAcknowledge() {
-    return hasQuorum() && lease.map(it -> it.isMajority(memory().side().nodes())).orElse(true);
-  }
-
-  @Override
-  public NodeTable nodeTable() {
-    return database;
-  }
-
-  @Override
   public NodeTable.Presence presence(Set<NodeId> reaches, long beats) {
     return new NodeTable.Presence(id, NOWHERE, reaches, beats);
   }
@@ -347,8 +329,8 @@ final class SimShardNode implements ShardNode.Host, Router.Host {
   }
 
   @Override
-  public boolean isStoreAway() {
-    return node.side.isStoreAway();
+  public WorkingSide side() {
+    return node.side;
   }
 
   @Override

@@ -1,9 +1,9 @@
 package io.roster.testkit.shards;
 
 import com.google.protobuf.ByteString;
-import io.roster.node.fleet.internal.shard.StoreClient;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.roster.testkit.shards;
 
 import io.roster.core.identity.NodeId;
-import io.roster.node.fleet.internal.shard.Voters;
+import io.roster.node.fleet.internal.side.Voters;
 import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import java.time.Duration;
 import java.util.Set;

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.shard.ShardMessage;
-import io.roster.node.fleet.internal.shard.Standing;
+import io.roster.node.fleet.internal.side.SideMessage;
+import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
@@ -45,7 +46,7 @@ class StoreMajorityTest {
 
     world.simulation.runFor(Duration.ofSeconds(1));
 
-    assertThat(owner.hasQuorum()).isTrue();
+    assertThat(owner.side().mayRun()).isTrue();
     assertThat(world.sent).noneMatch(call -> call.isAnswered);
     assertThat(owner.processes).isEmpty();
   }
@@ -56,12 +57,14 @@ class StoreMajorityTest {
     List<SimShardNode> rest = world.nodes();
     world.awaitCalm(rest);
 
-    owner.node.onMessage(others.getLast().id, new ShardMessage.Shares(false, false));
+    owner.node.onMessage(
+        others.getLast().id, new ShardMessage.OfSide(new SideMessage.Shares(false, false)));
     world.simulation.runFor(Duration.ofSeconds(1));
     assertThat(owner.node.side.standing()).isEqualTo(Standing.JOINING);
     assertThat(owner.node.shards()).isEmpty();
 
-    owner.node.onMessage(others.getLast().id, new ShardMessage.Shares(true, true));
+    owner.node.onMessage(
+        others.getLast().id, new ShardMessage.OfSide(new SideMessage.Shares(true, true)));
     world.awaitCalm(rest);
   }
 }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.base.Splitter;
 import io.roster.core.identity.NodeName;
 import io.roster.core.server.CallFailure;
-import io.roster.node.fleet.internal.shard.Standing;
+import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.NodeTable;

@@ -8,6 +8,7 @@ import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StateChange;
@@ -63,6 +64,16 @@ public final class MemoryStore implements WorkerStore {
     this.partitions = partitions;
     this.known = known;
     census = new Census(partitions, () -> known.get().stream().anyMatch(it -> it.term() != 0));
+  }
+
+  public MemoryPartitions partitions() {
+    return partitions;
+  }
+
+  /** See {@link MemoryPartitions#side}. It has no nodes before the first survey. */
+  public NodeTable.Side side() {
+    NodeTable.Side now = partitions.side();
+    return census.report().isPresent() ? now : new NodeTable.Side(now.version(), Set.of());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.shard;
 
+import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.util.ArrayDeque;

@@ -4,8 +4,10 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.StoreClient;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,18 +39,7 @@ public final class Shard {
       return false;
     }
 
-    /** Whether writes would only wait. */
-    boolean isStoreAway();
-
-    /** False as soon as workers need a quorum and the node has none. The node may not know yet. */
-    default boolean hasQuorum() {
-      return true;
-    }
-
-    /** Like {@link #hasQuorum}, and false if the store has split off from most of the voters. */
-    default boolean mayAcknowledge() {
-      return hasQuorum();
-    }
+    WorkingSide side();
 
     /** Stores the unsaved state of a worker that has lost its lease. */
     void keep(Header lease, Kept state);

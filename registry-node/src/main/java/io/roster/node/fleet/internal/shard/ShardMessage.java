@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.shard;
 
 import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.side.SideMessage;
 import io.roster.node.fleet.internal.store.Header;
 import java.util.List;
 import java.util.Set;
@@ -8,16 +9,7 @@ import java.util.Set;
 /** What the {@link ShardNode}s of a cluster tell each other. A link may lose any of it. */
 public sealed interface ShardMessage extends ShardTraffic {
 
-  /** How often the sender has refreshed its row. Zero while it cannot. */
-  record Beats(long count) implements ShardMessage {}
-
-  /**
-   * Sent only with a quorum and the memory store.
-   *
-   * @param isReady whether the sender has a lease, and has joined its copies into the receiver's
-   * @param mayRunWorkers false if its workers have stopped
-   */
-  record Shares(boolean isReady, boolean mayRunWorkers) implements ShardMessage {}
+  record OfSide(SideMessage message) implements ShardMessage {}
 
   /** The types that the sender can run. */
   record Types(Set<String> aliases) implements ShardMessage {}
@@ -30,9 +22,6 @@ public sealed interface ShardMessage extends ShardTraffic {
 
   /** These declared workers have ended. */
   record Gone(List<Header> headers) implements ShardMessage {}
-
-  /** The sender has stored another working side. */
-  record SideChanged() implements ShardMessage {}
 
   /** The sender has dropped some of the receiver's messages, or has changed the store. */
   record Resend() implements ShardMessage {}

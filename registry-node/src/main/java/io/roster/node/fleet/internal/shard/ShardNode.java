@@ -11,12 +11,14 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.shard.Shard.Phase;
+import io.roster.node.fleet.internal.side.SideMessage;
+import io.roster.node.fleet.internal.side.Standing;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,6 +34,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +65,7 @@ public final class ShardNode {
       ShardId shard, NodeId peer, boolean isLeaving, List<ProcessName> workers, long startNanos) {}
 
   /** What a node needs of its surroundings. Nothing blocks. */
-  public interface Host extends Shard.Host, WorkingSide.Host {
+  public interface Host extends Shard.Host {
 
     long nowNanos();
 
@@ -103,11 +107,11 @@ public final class ShardNode {
   public final Directory directory = new Directory();
   public final Placement placement;
   public final WorkingSide side;
-  final NodeId self;
+  public final Router router;
+  public final NodeId self;
+  public final int shardsPerType;
 
   private final Host host;
-  private final Router router;
-  private final int shardsPerType;
   private final Handovers handovers;
   private final Errands errands;
 
@@ -167,13 +171,18 @@ public final class ShardNode {
   private final Errands.Kind<Boolean, List<Header>> readings =
       new Errands.Kind<>(_ -> this::readHeaders, (_, all) -> onRead(all));
 
-  public ShardNode(NodeId self, int shardsPerType, Router router, Host host) {
+  public ShardNode(
+      NodeId self,
+      int shardsPerType,
+      Router router,
+      Host host,
+      Function<WorkingSide.Host, WorkingSide> newSide) {
     this.self = self;
     this.shardsPerType = shardsPerType;
     this.router = router;
     this.host = host;
     placement = new Placement(host::ringOf);
-    side = new WorkingSide(this, host);
+    side = newSide.apply(new SideHost());
     router.refuseWhile(side::cutOff);
     handovers = new Handovers(this, host);
     errands = new Errands(host.store());
@@ -189,6 +198,22 @@ public final class ShardNode {
     return Collections.unmodifiableCollection(shards.values());
   }
 
+  /** The workers of all shards. Thread-safe. */
+  public Stream<Slot> slots() {
+    return shards.values().stream().flatMap(shard -> shard.slots().stream());
+  }
+
+  /** Passes a parcel to a shard. Returns false if that term is not open here. Thread-safe. */
+  public boolean offer(ShardId id, long term, Parcel parcel) {
+    Shard shard = shards.get(id);
+    return shard != null && shard.offer(term, parcel);
+  }
+
+  /** Whether the ring assigns a shard of ids to this node. Thread-safe. */
+  public boolean belongsHere(ShardId shard) {
+    return placement.place(shard.name(), shard).equals(Optional.of(self));
+  }
+
   public List<Moving> moves() {
     return handovers.moves();
   }
@@ -201,11 +226,6 @@ public final class ShardNode {
         && errands.isIdle()
         && unsaved.isIdle()
         && lingering.isEmpty();
-  }
-
-  /** Whether workers may run here, also in shards that are lost. */
-  boolean hasWorkers() {
-    return !shards.isEmpty() || !lingering.isEmpty();
   }
 
   /** Whether declarations, removals or the states of lost shards may still reach the store. */
@@ -255,8 +275,7 @@ public final class ShardNode {
       case ShardMessage.Offer offer when !side.heeds(from) -> {
         var _ = host.send(from, new ShardMessage.Declined(offer.lease()));
       }
-      case ShardMessage.Beats(long count) -> side.onBeats(from, count);
-      case ShardMessage.Shares shares -> side.majority.onShares(from, shares);
+      case ShardMessage.OfSide(SideMessage ofSide) -> side.onMessage(from, ofSide);
       case ShardMessage.Resend() -> onLinkUp(from);
       case ShardMessage.Owns(var leases) -> {
         leases.forEach(this::learn);
@@ -267,7 +286,6 @@ public final class ShardNode {
         headers.forEach(this::announceIfOpen);
       }
       case ShardMessage.Gone(var headers) -> headers.forEach(this::onGone);
-      case ShardMessage.SideChanged() -> side.beatSoon();
       case ShardMessage.Handover step -> handovers.onMessage(from, step);
     }
   }
@@ -401,13 +419,6 @@ public final class ShardNode {
     return !waiting.isEmpty() || !handovers.isIdle();
   }
 
-  /** The working side has changed. */
-  void onSide(Set<NodeId> nodes) {
-    isReadDue = true;
-    var _ = placement.onSide(nodes);
-    onRings(true);
-  }
-
   /** The database has lost writes, and all shards were taken from their owners. */
   public void onGoneBack() {
     directory.forgetBuried();
@@ -416,7 +427,7 @@ public final class ShardNode {
   }
 
   /** Opens nothing until it has read all headers again. */
-  void readAgain() {
+  private void readAgain() {
     hasRead = false;
     isReadDue = true;
   }
@@ -458,12 +469,12 @@ public final class ShardNode {
     if (header == null) {
       return true;
     }
-    if (host.voters().isPresent() && mayStillRun(id)) {
+    if (awaitsExits(id)) {
       return false;
     }
     boolean isFree = header.owner().filter(it -> !it.equals(self) && side.contains(it)).isEmpty();
     if (isFree && placement.place(header.type(), id).equals(Optional.of(self))) {
-      if (awaitsLease(header)) {
+      if (awaitsLostOwner(header)) {
         return false;
       }
       open(header);
@@ -474,19 +485,21 @@ public final class ShardNode {
     return true;
   }
 
-  /** Whether workers that lost the quorum here may not have been killed yet. */
-  private boolean mayStillRun(ShardId id) {
-    long since = host.nowNanos() - 2 * LeaseTiming.GRACE.toNanos();
-    return lingering.entrySet().stream()
-        .filter(lost -> lost.getValue() - since > 0 && lost.getKey().size() > 0)
-        .anyMatch(lost -> lost.getKey().lease().shard().equals(id));
+  /** Whether workers that have lost this shard here must exit first. */
+  private boolean awaitsExits(ShardId id) {
+    long waitNanos = side.exitWait().toNanos();
+    long since = host.nowNanos() - waitNanos;
+    return waitNanos > 0
+        && lingering.entrySet().stream()
+            .filter(lost -> lost.getValue() - since > 0 && lost.getKey().size() > 0)
+            .anyMatch(lost -> lost.getKey().lease().shard().equals(id));
   }
 
   /** Whether the owner of a shard has left the side, and may still run its workers. */
-  public boolean awaitsLease(Header header) {
+  public boolean awaitsLostOwner(Header header) {
     return header
         .owner()
-        .filter(it -> !it.equals(self) && !side.contains(it) && side.majority.mayRunWorkers(it))
+        .filter(it -> !it.equals(self) && !side.contains(it) && side.mayStillRun(it))
         .isPresent();
   }
 
@@ -556,7 +569,7 @@ public final class ShardNode {
     ShardId id = lease.shard();
     boolean isOutdated =
         directory.find(id).map(it -> it.term() > lease.term()).orElse(directory.isBuried(lease));
-    if (isOutdated || !side.contains(self) || !host.mayAcknowledge()) {
+    if (isOutdated || !side.contains(self) || !side.mayAcknowledge()) {
       find(id).ifPresent(shard -> lose(shard, Slot.REPLACED));
       var _ = handovers.onOpened(id, Optional.empty());
       learn(lease);
@@ -657,10 +670,9 @@ public final class ShardNode {
       directory.put(header);
       toShare.add(header);
     } else if (id.isDeclared()) {
-      // The memory store also lacks the workers of another side that has not merged yet.
       directory
           .find(id)
-          .filter(it -> side.hasWitness() || it.isOwnedBy(self))
+          .filter(it -> side.seesAllWorkers() || it.isOwnedBy(self))
           .ifPresent(toBury::add);
       directory.remove(id);
     } else {
@@ -764,7 +776,56 @@ public final class ShardNode {
     return Lists.partition(List.copyOf(headers), WorkerStore.BATCH_MAX);
   }
 
-  void broadcast(ShardMessage message) {
+  private void broadcast(ShardMessage message) {
     host.peers().forEach(peer -> host.send(peer, message));
+  }
+
+  private final class SideHost implements WorkingSide.Host {
+    @Override
+    public NodeId self() {
+      return self;
+    }
+
+    @Override
+    public long nowNanos() {
+      return host.nowNanos();
+    }
+
+    @Override
+    public Set<NodeId> peers() {
+      return host.peers();
+    }
+
+    @Override
+    public void send(NodeId to, SideMessage message) {
+      var _ = host.send(to, new ShardMessage.OfSide(message));
+    }
+
+    @Override
+    public void askToResend(NodeId peer) {
+      var _ = host.send(peer, new ShardMessage.Resend());
+    }
+
+    @Override
+    public void onSide(Set<NodeId> nodes) {
+      isReadDue = true;
+      var _ = placement.onSide(nodes);
+      onRings(true);
+    }
+
+    @Override
+    public void abandon(ExitReason reason) {
+      ShardNode.this.abandon(reason);
+    }
+
+    @Override
+    public void readAgain() {
+      ShardNode.this.readAgain();
+    }
+
+    @Override
+    public boolean hasWorkers() {
+      return !shards.isEmpty() || !lingering.isEmpty();
+    }
   }
 }

@@ -7,11 +7,13 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.internal.codec.Snapshot;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
+import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.util.ArrayList;
@@ -33,8 +35,8 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
 
   public static final ExitReason PASSIVATED = new ExitReason.Shutdown("passivated");
   public static final ExitReason STOPPED = new ExitReason.Shutdown("no longer desired");
-  public static final ExitReason REPLACED = new ExitReason.Shutdown("replaced");
-  public static final ExitReason QUORUM_LOST = new ExitReason.QuorumLost("workers");
+  public static final ExitReason REPLACED = WorkingSide.REPLACED;
+  public static final ExitReason QUORUM_LOST = WorkingSide.QUORUM_LOST;
 
   /** How many handled messages can wait for a write, and how many parcels for a process. */
   public static final int WAITING_MAX = 10_000;
@@ -372,7 +374,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
   public Cue next(boolean hasWork) {
     synchronized (shard) {
       isDenied = false;
-      if (!shard.host.hasQuorum()) {
+      if (!shard.host.side().mayRun()) {
         shard.lose(QUORUM_LOST);
       }
       if (ending != null) {
@@ -405,7 +407,8 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
     return isLoaded
         && shard.isRunning()
         && (stop != null || !shard.holdsBack(this))
-        && (!shard.holdsAnswers || (handled - released < WAITING_MAX && !shard.host.isStoreAway()));
+        && (!shard.holdsAnswers
+            || (handled - released < WAITING_MAX && !shard.host.side().isStoreAway()));
   }
 
   private Cue lastCue(ExitReason reason) {
@@ -704,7 +707,7 @@ public final class Slot implements StoreClient.Reply<Change.Result> {
 
   @Override
   public void onResult(Change.Result result) {
-    if (!shard.host.mayAcknowledge()) {
+    if (!shard.host.side().mayAcknowledge()) {
       shard.lose(QUORUM_LOST);
       abandonWrite();
     } else if (result == Change.Result.COMMITTED) {

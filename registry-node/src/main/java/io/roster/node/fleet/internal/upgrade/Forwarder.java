@@ -10,6 +10,7 @@ import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
 import io.roster.node.fleet.internal.upgrade.format.DesiredWorker;

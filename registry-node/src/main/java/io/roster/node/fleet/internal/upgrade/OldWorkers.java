@@ -7,6 +7,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.net.membership.Member;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.record.RecordStore;
+import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.upgrade.format.DesiredWorker;
@@ -18,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** What a new node can tell about the workers of the old nodes. Thread-safe. */
-public final class OldWorkers {
+public final class OldWorkers implements StandIn.Listing {
   private final Upgrade upgrade;
   private final Upgrade.Host host;
   private final DesiredList list;
@@ -51,7 +52,7 @@ public final class OldWorkers {
         .orElseGet(() -> name.value().startsWith(alias + "/") && args.equals(host.emptyArgs()));
   }
 
-  /** The shard that a worker of the old nodes is going to have. */
+  @Override
   public Optional<ShardId> shardOf(ProcessName name) {
     return list.findDesired(name)
         .map(
@@ -61,12 +62,13 @@ public final class OldWorkers {
                     : ShardId.declared(name));
   }
 
-  /** The workers of the old nodes, sorted by name. */
+  @Override
   public List<WorkerView> all() {
     Optional<NodeName> some = upgrade.oldNodes(Member::isUp).stream().findFirst();
     return list.table.desired().stream().map(entry -> view(entry, some)).toList();
   }
 
+  @Override
   public Optional<WorkerView> find(ProcessName name) {
     return list.findDesired(name)
         .map(entry -> view(entry, upgrade.oldNodes(Member::isUp).stream().findFirst()));
@@ -88,7 +90,7 @@ public final class OldWorkers {
         claim.isEmpty() && isId(entry));
   }
 
-  /** The states that the old nodes keep for an operator. Blocks. */
+  @Override
   public List<Kept.Summary> kept() {
     return (upgrade.isUnderWay() ? old.findKept() : List.<WorkerRecord>of())
         .stream()

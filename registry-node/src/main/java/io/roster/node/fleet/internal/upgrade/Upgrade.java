@@ -15,6 +15,9 @@ import io.roster.net.transport.Transport;
 import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.record.RecordStore.Progress;
 import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.side.SeedSearch;
+import io.roster.node.fleet.internal.standin.FleetRequest;
+import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -49,18 +52,11 @@ import org.slf4j.LoggerFactory;
  * <p>Each node polls the marker until it is {@code FRESH} or {@code DONE}. The oldest member moves
  * it, and runs the {@link RecordConversion}.
  */
-public final class Upgrade {
-  /** The first link protocol whose nodes keep the memory store on shards. */
-  public static final int PROTOCOL = 3;
-
-  public static final String NONE_WAITS = "expected an upgrade that waits, got: none";
+public final class Upgrade implements StandIn {
 
   private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
   private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration TICK = Duration.ofMillis(100);
-
-  /** How long a node looks for its seeds. Its readiness waits as long. */
-  private static final long ALONE_NANOS = Duration.ofSeconds(3).toNanos();
 
   private static final String ADVICE =
       "make sure that they are stopped, and run 'roster finish-upgrade'";
@@ -105,9 +101,6 @@ public final class Upgrade {
   public record Setup(
       RecordStore old, Membership membership, Runnable refuseOldNodes, boolean hasSeeds) {}
 
-  /** An upgrade in words, and whether any node runs workers. */
-  public record Status(boolean isServing, String detail) {}
-
   public final OldWorkers workers;
 
   private final Setup setup;
@@ -115,7 +108,7 @@ public final class Upgrade {
   private final RecordStore old;
   private final DesiredList list;
   private final Forwarder forwarder;
-  private final long startNanos = System.nanoTime();
+  private final SeedSearch seeds;
   private final Thread thread;
 
   /** Null until this node has read the marker. */
@@ -137,6 +130,7 @@ public final class Upgrade {
     this.setup = setup;
     this.host = host;
     old = setup.old();
+    seeds = new SeedSearch(setup.hasSeeds(), System.nanoTime());
     list =
         new DesiredList(
             host, peer -> host.transport().protocol(peer.name()) < PROTOCOL || isUnderWay());
@@ -153,10 +147,6 @@ public final class Upgrade {
     thread.start();
   }
 
-  public static boolean isOld(Member member) {
-    return member.metadata().protocols().newest() < PROTOCOL;
-  }
-
   private NodeId self() {
     return setup.membership().self().id();
   }
@@ -166,12 +156,12 @@ public final class Upgrade {
     return isStoreHeld;
   }
 
-  /** Whether it still stands in for the shards. */
+  @Override
   public boolean isActive() {
     return !forwarder.isOver();
   }
 
-  /** Whether this node has all that it needs to serve callers. */
+  @Override
   public boolean isReady() {
     return !isActive() || (isUnderWay() && list.isLoaded());
   }
@@ -216,7 +206,7 @@ public final class Upgrade {
     if (progress == null && !mayRun && !hasMetOld && host.knowsShards()) {
       switchToShards(List.of()); // its callers need not wait for Hazelcast
     }
-    if (isLookingForSeeds() || !old.isUsable()) {
+    if (seeds.isWaiting(setup.membership(), System.nanoTime()) || !old.isUsable()) {
       return false;
     }
     Progress stored = old.mark(hasMetOld && !mayRun ? Progress.WAITING : Progress.FRESH);
@@ -237,12 +227,6 @@ public final class Upgrade {
       }
     }
     return false;
-  }
-
-  private boolean isLookingForSeeds() {
-    return setup.hasSeeds()
-        && System.nanoTime() - startNanos < ALONE_NANOS
-        && nodes(Member::isUp).size() < 2;
   }
 
   private void awaitOldNodes() {
@@ -330,7 +314,7 @@ public final class Upgrade {
   }
 
   private void onMemberOfFresh(Member member) {
-    if (member.isUp() && isOld(member) && member.metadata().arbiterReady()) {
+    if (member.isUp() && StandIn.isOld(member) && member.metadata().arbiterReady()) {
       yieldTo(member.id());
     }
   }
@@ -345,7 +329,7 @@ public final class Upgrade {
   }
 
   List<NodeName> oldNodes(Predicate<Member> isWanted) {
-    return nodes(isWanted.and(Upgrade::isOld));
+    return nodes(isWanted.and(StandIn::isOld));
   }
 
   private List<NodeName> nodes(Predicate<Member> isWanted) {
@@ -355,14 +339,10 @@ public final class Upgrade {
         .toList();
   }
 
-  /**
-   * Converts the workers although nodes have failed instead of leaving. Blocks briefly.
-   *
-   * @throws IllegalStateException if no upgrade waits, or an old node is up
-   */
+  @Override
   public void finish() {
     if (!isUnderWay()) {
-      throw new IllegalStateException(NONE_WAITS);
+      StandIn.super.finish();
     }
     List<NodeName> up = oldNodes(Member::isUp);
     if (!up.isEmpty()) {
@@ -377,7 +357,7 @@ public final class Upgrade {
             || old.advance(Progress.CONVERTING, Progress.FORCED);
   }
 
-  /** Empty unless {@link #isUnderWay}. */
+  @Override
   public Optional<Status> status() {
     if (!isUnderWay()) {
       return Optional.empty();
@@ -408,9 +388,7 @@ public final class Upgrade {
     forwarder.tick();
   }
 
-  /**
-   * Returns whether the peer is an old node, which must not receive the id of this node's store.
-   */
+  @Override
   public boolean onLinkUp(NodeId peer) {
     if (!mayRun) {
       host.part().execute(() -> list.greet(peer));
@@ -441,19 +419,19 @@ public final class Upgrade {
     }
   }
 
-  /** An old node delays the next start of a worker, so its senders need not wait. */
+  @Override
   public void onCannotStart(ProcessName worker, String reason) {
     if (!mayRun) {
       host.part().execute(() -> forwarder.refuse(worker, reason));
     }
   }
 
-  /** Takes a parcel, unless the shards have taken over. */
+  @Override
   public boolean offer(ShardId shard, Parcel parcel) {
     return isActive() && forwarder.offer(shard, parcel);
   }
 
-  /** Takes a start or a stop, unless the shards have taken over. */
+  @Override
   public boolean offer(FleetRequest request) {
     return isActive() && forwarder.offer(request);
   }
@@ -464,12 +442,22 @@ public final class Upgrade {
         && !oldNodes(it -> it.isUp() && !it.metadata().leaving()).isEmpty();
   }
 
+  @Override
+  public Optional<Listing> listing() {
+    return isActive() ? Optional.of(workers) : Optional.empty();
+  }
+
+  @Override
+  public Optional<String> obstacle() {
+    return isActive() ? Optional.of(describe()) : Optional.empty();
+  }
+
   /** What it does or waits for, in words. */
   public String describe() {
     return status().map(Status::detail).orElse("this node is still joining its cluster");
   }
 
-  /** Fails what still waits. */
+  @Override
   public void close(CallFailure failure) {
     isClosed = true;
     thread.interrupt();

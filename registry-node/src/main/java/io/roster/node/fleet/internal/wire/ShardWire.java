@@ -16,6 +16,7 @@ import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
+import io.roster.node.fleet.internal.side.SideMessage;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.internal.WorkerNames;
@@ -68,11 +69,11 @@ public final class ShardWire {
       case ShardMessage.Owns(var leases) -> frame.setOwns(write(leases));
       case ShardMessage.Learned(var headers) -> frame.setLearned(write(headers));
       case ShardMessage.Gone(var headers) -> frame.setGone(write(headers));
-      case ShardMessage.Beats(long count) -> frame.setBeats(count);
-      case ShardMessage.Shares(boolean isReady, boolean mayRunWorkers) ->
+      case ShardMessage.OfSide(SideMessage.Beats(long count)) -> frame.setBeats(count);
+      case ShardMessage.OfSide(SideMessage.Shares(boolean isReady, boolean mayRunWorkers)) ->
           frame.getSharesBuilder().setReady(isReady).setMayRunWorkers(mayRunWorkers);
       case ShardMessage.Resend() -> frame.setResend(true);
-      case ShardMessage.SideChanged() -> frame.setSideChanged(true);
+      case ShardMessage.OfSide(SideMessage.SideChanged()) -> frame.setSideChanged(true);
       case ShardMessage.Offer(Header lease, var workers) ->
           frame
               .getOfferBuilder()
@@ -126,12 +127,13 @@ public final class ShardWire {
       case OWNS -> new ShardMessage.Owns(read(frame.getOwns(), true));
       case LEARNED -> new ShardMessage.Learned(read(frame.getLearned(), false));
       case GONE -> new ShardMessage.Gone(read(frame.getGone(), false));
-      case BEATS -> new ShardMessage.Beats(frame.getBeats());
+      case BEATS -> new ShardMessage.OfSide(new SideMessage.Beats(frame.getBeats()));
       case SHARES ->
-          new ShardMessage.Shares(
-              frame.getShares().getReady(), frame.getShares().getMayRunWorkers());
+          new ShardMessage.OfSide(
+              new SideMessage.Shares(
+                  frame.getShares().getReady(), frame.getShares().getMayRunWorkers()));
       case RESEND -> new ShardMessage.Resend();
-      case SIDE_CHANGED -> new ShardMessage.SideChanged();
+      case SIDE_CHANGED -> new ShardMessage.OfSide(new SideMessage.SideChanged());
       case OFFER -> {
         var workers = new ArrayList<ProcessName>();
         for (String worker : frame.getOffer().getWorkersList()) {

@@ -22,6 +22,7 @@ import io.roster.net.transport.LoopbackNetwork;
 import io.roster.net.transport.Transport;
 import io.roster.node.fleet.internal.record.RecordStore.Progress;
 import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.InMemoryDatabase;

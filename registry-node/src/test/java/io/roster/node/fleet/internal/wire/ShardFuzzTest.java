@@ -16,6 +16,7 @@ import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
+import io.roster.node.fleet.internal.side.SideMessage;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.internal.WorkerNames;
@@ -53,14 +54,14 @@ class ShardFuzzTest {
           new ShardTraffic.NewKept(CART),
           new ShardTraffic.Refusal(CART, 9, Shard.unreachable(CART)),
           new ShardMessage.Resend(),
-          new ShardMessage.Beats(7),
-          new ShardMessage.Shares(true, false),
+          new ShardMessage.OfSide(new SideMessage.Beats(7)),
+          new ShardMessage.OfSide(new SideMessage.Shares(true, false)),
           new ShardTraffic.Frozen("store", 7, true, false),
           new ShardMessage.Types(Set.of("cart", "jobs")),
           new ShardMessage.Owns(List.of(LEASE)),
           new ShardMessage.Learned(List.of(LEASE, DECLARED)),
           new ShardMessage.Gone(List.of(DECLARED)),
-          new ShardMessage.SideChanged(),
+          new ShardMessage.OfSide(new SideMessage.SideChanged()),
           new ShardMessage.Offer(LEASE, List.of(CART)),
           new ShardMessage.Taken(LEASE, 13, List.of(6L)),
           new ShardMessage.Declined(LEASE),

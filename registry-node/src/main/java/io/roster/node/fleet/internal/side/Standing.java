@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal.shard;
+package io.roster.node.fleet.internal.side;
 
 /** Whether a node may run workers. */
 public enum Standing {

@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal.shard;
+package io.roster.node.fleet.internal.side;
 
 import io.roster.core.identity.NodeId;
 import java.util.Set;

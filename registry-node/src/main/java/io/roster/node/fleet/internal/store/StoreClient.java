@@ -1,9 +1,4 @@
-package io.roster.node.fleet.internal.shard;
-
-import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Row;
-import io.roster.node.fleet.internal.store.StoreException;
-import io.roster.node.fleet.internal.store.WorkerStore;
+package io.roster.node.fleet.internal.store;
 
 /**
  * Uses a {@link WorkerStore} without blocking. Thread-safe. A reply never runs inside the method
@@ -30,7 +25,7 @@ public interface StoreClient {
   /** The reply runs on any thread. */
   void commit(Change change, Reply<Change.Result> reply);
 
-  /** The reply runs on the thread of the {@link ShardNode}. */
+  /** The reply runs on the thread that opens and moves shards. */
   <T> void submit(Query<T> query, Reply<T> reply);
 
   /** Like {@link #submit}, but it never waits for other work. */

@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal.shard;
+package io.roster.node.fleet.internal.side;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;

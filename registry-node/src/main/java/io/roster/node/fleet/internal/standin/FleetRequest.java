@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal.upgrade;
+package io.roster.node.fleet.internal.standin;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;

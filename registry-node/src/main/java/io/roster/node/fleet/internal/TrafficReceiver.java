@@ -1,0 +1,54 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.node.fleet.internal.shard.ShardMessage;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.names.internal.WorkerNames;
+import java.util.List;
+
+/** Passes each {@link ShardTraffic} to the part that it is for. Thread-safe. */
+record TrafficReceiver(
+    ShardNode node,
+    ShardLoop loop,
+    Parcels parcels,
+    NameReports names,
+    Declarations starts,
+    ShardAddresses addresses,
+    Freeze freeze) {
+
+  /** Takes a message of any node, including this one. */
+  void onTraffic(NodeId from, ShardTraffic traffic) {
+    switch (traffic) {
+      case ShardTraffic.Letter letter -> parcels.onLetter(from, letter);
+      case ShardTraffic.Returned(var letter, boolean wasHandled) ->
+          parcels.onReturned(letter, wasHandled);
+      case ShardTraffic.Refusal refusal -> parcels.onRefusal(refusal);
+      case ShardTraffic.Marker marker -> parcels.onMarker(from, marker);
+      case ShardTraffic.Names(boolean isFirst, boolean isLast, var updates) -> {
+        // Not on the part: a reply may follow, and its receiver may look the name up.
+        names.table.onReport(from, isFirst, isLast, heeded(from, updates));
+        names.table.announceEvents();
+      }
+      case ShardTraffic.FirstStart start -> loop.execute(() -> starts.onFirstStart(from, start));
+      case ShardTraffic.StartFailed failed -> loop.execute(() -> starts.onStartFailed(failed));
+      case ShardTraffic.NewKept(var worker) -> addresses.slotOf(worker).ifPresent(Slot::load);
+      case ShardTraffic.Frozen frozen -> freeze.onFrozen(from, frozen);
+      case ShardMessage.Resend message ->
+          loop.execute(
+              () -> {
+                node.onMessage(from, message);
+                names.onLinkUp(from);
+              });
+      case ShardMessage message -> loop.execute(() -> node.onMessage(from, message));
+    }
+  }
+
+  /** The end of a worker counts on any side. */
+  private List<WorkerNames.Update> heeded(NodeId from, List<WorkerNames.Update> updates) {
+    return updates.isEmpty() || node.side.heeds(from)
+        ? updates
+        : updates.stream().filter(update -> update.serial() == 0).toList();
+  }
+}

@@ -1,0 +1,293 @@
+package io.roster.node.fleet.internal.side;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.net.internal.call.FailureCode;
+import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.StoreClient;
+import io.roster.node.fleet.internal.store.StoreException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The side of a cluster with a database. Each node refreshes a row there, from which the {@link
+ * Witness} chooses the working nodes.
+ */
+public final class DatabaseSide implements WorkingSide {
+
+  /** What it needs of gossip. Nothing blocks. */
+  public interface Gossip {
+
+    /** This node's row. */
+    NodeTable.Presence presence(Set<NodeId> reaches, long beats);
+
+    /** Whether this incarnation has announced that it leaves the cluster, which is final. */
+    boolean hasLeft(NodeId node);
+
+    /** Lets gossip try a node that uses the store, and is no member. */
+    void meet(NodeTable.Presence stranger);
+
+    /** An older node writes to another database with the same id, so one of the two is a copy. */
+    void onOtherDatabase(NodeId peer);
+  }
+
+  /** A crash of the database loses fewer beats than this. */
+  private static final int BEATS_LOST_MAX = 25;
+
+  /** How long the row of a peer may lack its beats, and a node may keep its shards outside. */
+  private static final long PATIENCE_NANOS = Duration.ofSeconds(2).toNanos();
+
+  /** What an older node has said about its row, and when. */
+  private record Claim(long beats, long nanos) {}
+
+  private final Host host;
+  private final Supplier<NodeTable> table;
+  private final StoreClient store;
+  private final Gossip gossip;
+  private final Witness witness;
+
+  /** The other nodes that are up. */
+  private final Set<NodeId> reached = new HashSet<>();
+
+  /** Those that this node has not found in its database. It opens nothing meanwhile. */
+  private final Map<NodeId, Claim> claims = new HashMap<>();
+
+  private volatile Standing standing = Standing.JOINING;
+  private volatile boolean isStoreAway;
+  private volatile boolean hasStrangers = true;
+  private volatile Set<NodeId> nodes = Set.of();
+
+  private boolean isAdmitted;
+  private boolean isBeating;
+  private long beats;
+  private long storedBeats;
+  private long beatNanos;
+  private long outsideNanos;
+
+  /** An opening was refused because this node is not on the side. */
+  private boolean awaitsRoll;
+
+  /**
+   * {@code voters} are those in the options. Only queries of {@code store} use the {@code table}.
+   */
+  public DatabaseSide(
+      Host host,
+      Supplier<NodeTable> table,
+      StoreClient store,
+      Gossip gossip,
+      Set<NodeName> voters) {
+    this.table = table;
+    this.store = store;
+    this.gossip = gossip;
+    this.host = host;
+    witness = new Witness(host.self(), voters, host.nowNanos());
+
+    beatNanos = host.nowNanos();
+  }
+
+  @Override
+  public Standing standing() {
+    return standing;
+  }
+
+  @Override
+  public Optional<String> cutOff() {
+    return standing == Standing.OUTSIDE
+        ? Optional.of(FailureCode.cutOff(host.self().name()))
+        : Optional.empty();
+  }
+
+  @Override
+  public Set<NodeId> nodes() {
+    return nodes;
+  }
+
+  @Override
+  public boolean hasStrangers() {
+    return hasStrangers;
+  }
+
+  @Override
+  public boolean isStoreAway() {
+    return isStoreAway;
+  }
+
+  @Override
+  public boolean heeds(NodeId peer) {
+    return true;
+  }
+
+  @Override
+  public boolean seesAllWorkers() {
+    return true;
+  }
+
+  @Override
+  public boolean sharesStoreWith(NodeId peer) {
+    return true;
+  }
+
+  @Override
+  public boolean mayOpen() {
+    return standing == Standing.WORKING && !awaitsRoll && claims.isEmpty();
+  }
+
+  @Override
+  public void admit() {
+    isAdmitted = true;
+    beatSoon();
+  }
+
+  @Override
+  public void onUp(NodeId peer) {
+    if (!peer.equals(host.self()) && reached.add(peer)) {
+      beatSoon();
+    }
+  }
+
+  @Override
+  public void onDown(NodeId peer) {
+    reached.remove(peer);
+    beatSoon();
+  }
+
+  @Override
+  public void onLinkUp(NodeId peer) {
+    host.send(peer, new SideMessage.Beats(isStoreAway ? 0 : storedBeats));
+  }
+
+  @Override
+  public void onLinkDown(NodeId peer) {
+
+    claims.remove(peer);
+  }
+
+  @Override
+  public void onMessage(NodeId from, SideMessage message) {
+    switch (message) {
+      case SideMessage.Beats(long count) -> onBeats(from, count);
+      case SideMessage.SideChanged() -> beatSoon();
+      case SideMessage.Shares _ -> {}
+    }
+  }
+
+  private void onBeats(NodeId peer, long count) {
+    if (count > BEATS_LOST_MAX
+        && peer.incarnation() < host.self().incarnation()
+        && host.peers().contains(peer)) {
+      claims.put(peer, new Claim(count - BEATS_LOST_MAX, host.nowNanos()));
+      beatSoon();
+    }
+  }
+
+  @Override
+  public void onRefused() {
+    awaitsRoll = true;
+  }
+
+  private void beatSoon() {
+    beatNanos = host.nowNanos();
+  }
+
+  @Override
+  public void tick() {
+    if (isAdmitted && !isBeating && host.nowNanos() - beatNanos >= 0) {
+      beat();
+    }
+    updateStanding();
+  }
+
+  private void beat() {
+    beatNanos = host.nowNanos() + Witness.BEAT_NANOS;
+    NodeTable.Presence own = gossip.presence(witness.toPublish(reached), ++beats);
+    long askedNanos = host.nowNanos();
+    ask(
+        _ -> table.get().beat(own),
+        roll -> {
+          awaitsRoll = false;
+          storedBeats = own.beats();
+          checkClaims(roll, askedNanos);
+          witness.onRoll(withoutDeparted(roll), reached, host.nowNanos()).ifPresent(this::propose);
+          List<NodeTable.Presence> strangers = witness.strangers(host.nowNanos());
+          hasStrangers = !strangers.isEmpty();
+          strangers.forEach(gossip::meet);
+        });
+  }
+
+  /** A node that has left refreshes its row until it stops, and would pass for a rival. */
+  private NodeTable.Roll withoutDeparted(NodeTable.Roll roll) {
+    var rows = roll.nodes().stream().filter(row -> !gossip.hasLeft(row.node())).toList();
+    return new NodeTable.Roll(rows, roll.side());
+  }
+
+  private void checkClaims(NodeTable.Roll roll, long askedNanos) {
+    for (NodeTable.Presence row : roll.nodes()) {
+      claims.computeIfPresent(row.node(), (_, claim) -> row.beats() >= claim.beats ? null : claim);
+    }
+    claims.forEach(
+        (peer, claim) -> {
+          if (askedNanos - claim.nanos >= PATIENCE_NANOS) {
+            gossip.onOtherDatabase(peer);
+          }
+        });
+  }
+
+  private void propose(NodeTable.Side next) {
+    ask(
+        _ -> table.get().choose(next),
+        stored -> {
+          witness.onSide(stored);
+          host.peers().forEach(peer -> host.send(peer, new SideMessage.SideChanged()));
+        });
+  }
+
+  private <T> void ask(StoreClient.Query<T> query, Consumer<T> then) {
+    isBeating = true;
+    store.submitUrgent(
+        query,
+        new StoreClient.Reply<T>() {
+          @Override
+          public void onResult(T result) {
+            isBeating = false;
+            then.accept(result);
+            updateStanding();
+          }
+
+          @Override
+          public void onFailure(StoreException failure) {
+            isBeating = false;
+            witness.onFailure();
+          }
+        });
+  }
+
+  private void updateStanding() {
+    Set<NodeId> stored = witness.side().nodes();
+    if (!stored.equals(nodes)) {
+      nodes = stored;
+      host.onSide(stored);
+      if (!contains(host.self())) {
+        host.abandon(REPLACED);
+      }
+    }
+    // A node that has paused does not know yet whether the store is away.
+    isStoreAway = isAdmitted && witness.isStoreAway(host.nowNanos());
+    if (isAdmitted && witness.isOutside(reached, host.nowNanos())) {
+      if (standing != Standing.OUTSIDE) {
+        outsideNanos = host.nowNanos();
+      } else if (host.nowNanos() - outsideNanos >= PATIENCE_NANOS) {
+        host.abandon(REPLACED); // without the store, it would never learn of the new side
+      }
+      standing = Standing.OUTSIDE;
+    } else {
+      standing = contains(host.self()) ? Standing.WORKING : Standing.JOINING;
+    }
+  }
+}

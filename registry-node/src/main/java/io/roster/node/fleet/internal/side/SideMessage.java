@@ -1,0 +1,19 @@
+package io.roster.node.fleet.internal.side;
+
+/** What the {@link WorkingSide}s of two nodes tell each other. */
+public sealed interface SideMessage {
+
+  /** How often the sender has refreshed its row. Zero while it cannot. */
+  record Beats(long count) implements SideMessage {}
+
+  /**
+   * Sent only with a quorum and the memory store.
+   *
+   * @param isReady whether the sender has a lease, and has joined its copies into the receiver's
+   * @param mayRunWorkers false if its workers have stopped
+   */
+  record Shares(boolean isReady, boolean mayRunWorkers) implements SideMessage {}
+
+  /** The sender has stored another working side. */
+  record SideChanged() implements SideMessage {}
+}
