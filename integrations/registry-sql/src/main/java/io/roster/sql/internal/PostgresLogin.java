@@ -75,9 +75,9 @@ final class PostgresLogin {
     try {
       return logIn(all);
     } catch (SQLException e) {
+      // Any failure can hide a refusal, because the driver reports only that of the last host.
       String rotated =
           passwordFile
-              .filter(_ -> PostgresErrors.isRefusedLogin(e))
               .flatMap(PasswordFile::read)
               .filter(password -> !password.equals(all.getProperty("password")))
               .orElseThrow(() -> e);

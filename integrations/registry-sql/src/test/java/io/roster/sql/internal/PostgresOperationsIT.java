@@ -21,6 +21,7 @@ import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.testkit.postgres.LocalPgBouncer;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -117,8 +118,9 @@ class PostgresOperationsIT extends PostgresFixture {
   @Test
   void a_write_frees_the_locks_of_a_vanished_node_that_sets_no_mark() throws Exception {
     var proxy = closeLater(new PostgresProxy(server));
+    // The proxy ends this connection. Its own close would wait for the statement.
     var release =
-        closeLater(DriverManager.getConnection(proxy.url()))
+        DriverManager.getConnection(proxy.url())
             .prepareStatement("SELECT * FROM roster_release(?, '{cart}', '{7}', ?, ?, ?)");
     release.setLong(1, Long.parseUnsignedLong(store.id(), 16));
     release.setObject(2, new long[] {lease.generation()});
@@ -179,6 +181,21 @@ class PostgresOperationsIT extends PostgresFixture {
         .containsOnlyOnce("password authentication failed")
         .containsOnlyOnce("cannot read the password again")
         .doesNotContain("hunter2");
+  }
+
+  @Test
+  void a_rotated_password_is_read_while_the_last_host_is_down(@TempDir Path folder)
+      throws Exception {
+    var down = closeLater(new Socket());
+    down.bind(StoreContract.address("127.0.0.1", 0));
+    String url =
+        server.url().replace("/postgres?", ",127.0.0.1:" + down.getLocalPort() + "/postgres?");
+    Path file = Files.writeString(folder.resolve("password"), "outdated");
+    NodeOptions node = options.withStore(url + "&hostRecheckSeconds=0").withStorePasswordFile(file);
+
+    Files.writeString(file, server.password());
+
+    assertThat(connect(node).id()).isEqualTo(store.id());
   }
 
   private List<ILoggingEvent> captureLog() {
