@@ -13,7 +13,7 @@ import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.ExportAccess;
 import io.roster.node.fleet.internal.ImportHolds;
-import io.roster.node.fleet.internal.TypeWarnings;
+import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.metrics.NodeScans;

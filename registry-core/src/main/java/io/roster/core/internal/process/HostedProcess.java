@@ -50,6 +50,10 @@ public final class HostedProcess {
     return cell.thread().map(Thread::getStackTrace).orElseGet(() -> new StackTraceElement[0]);
   }
 
+  public boolean isAlive() {
+    return cell.isAlive();
+  }
+
   public boolean isMailboxEmpty() {
     return cell.mailbox().isEmpty();
   }

@@ -23,9 +23,6 @@ import java.util.Set;
  */
 final class Alarms {
 
-  /** Enough to start some ten thousand workers before their timers are due. */
-  static final long AHEAD_MILLIS = 3_000;
-
   private static final long SCAN_NANOS = Duration.ofSeconds(1).toNanos();
   private static final int PAGE = 1_000;
 
@@ -76,7 +73,7 @@ final class Alarms {
   }
 
   private void scan(Set<String> types, Due after) {
-    long until = clock.millis() + AHEAD_MILLIS;
+    long until = clock.millis() + Mail.AHEAD_MILLIS;
     var _ =
         lanes
             .search(store -> store.due(types, after, until, PAGE))
@@ -103,7 +100,7 @@ final class Alarms {
   }
 
   private static boolean isLate(Due row, long until) {
-    return row.millis() != Mail.AT_ONCE && row.millis() < until - AHEAD_MILLIS - LATE_MILLIS;
+    return row.millis() != Mail.AT_ONCE && row.millis() < until - Mail.AHEAD_MILLIS - LATE_MILLIS;
   }
 
   private boolean runs(Parcels.Address id) {
@@ -115,7 +112,7 @@ final class Alarms {
     if (dueMillis != nextMillis) {
       nextMillis = dueMillis;
       var _ = next.cancel();
-      long delay = dueMillis - AHEAD_MILLIS - clock.millis();
+      long delay = dueMillis - Mail.AHEAD_MILLIS - clock.millis();
       next = timers.after(Duration.ofMillis(Math.max(0, delay)), this::ring);
     }
   }

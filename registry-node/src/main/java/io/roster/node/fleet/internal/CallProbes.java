@@ -10,6 +10,7 @@ import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.protocol.CallCycle;
 import io.roster.node.fleet.internal.protocol.CallCycle.Hop;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
@@ -111,7 +112,7 @@ final class CallProbes {
 
   /** Fails a call whose caller monitors another process, because that one passed the call on. */
   void failUnmonitored(Alias call, ExitReason reason) {
-    deliver(new FleetMessage.CallFailed(call, WorkerFailures.describe(reason), true));
+    deliver(new FleetMessage.CallFailed(call, Ending.describe(reason), true));
   }
 
   /** Refuses a call that is queued here, so that it never runs. */

@@ -8,6 +8,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
 import io.roster.net.internal.mail.OnceCall;
+import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.internal.metrics.NodeMeters;
@@ -63,7 +64,7 @@ record CallerMeter(
       case CallResult.Failed<?>(CallFailure.Cancelled _) ->
           "timed out or cancelled after " + millis + " ms";
       case CallResult.Failed<?>(CallFailure.ServerDown(_, ExitReason reason)) ->
-          WorkerFailures.describe(reason);
+          Ending.describe(reason);
       case CallResult.Failed<?>(CallFailure failure) -> Words.of(failure);
       case CallResult.Replied<?> replied -> detailOf(replied.value());
     };

@@ -7,8 +7,9 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.supervisor.Restart;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.shard.ShardNode;
-import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -156,21 +157,21 @@ public final class ExportAccess {
           return holds.isCurrent(hold);
         });
     if (passivates) {
-      var asked = new HashSet<Slot>();
+      var asked = new HashSet<Activation>();
       await(
           "the workers to replace have not ended",
           () -> {
-            List<Slot> running =
-                node.slots()
+            List<Activation> running =
+                node.activations()
                     .filter(it -> holds.covers(hold, it.name()) && survivesItsEnd(it))
                     .toList();
-            running.stream().filter(asked::add).forEach(it -> it.requestStop(Slot.PASSIVATED));
+            running.stream().filter(asked::add).forEach(it -> it.requestStop(Ending.PASSIVATED));
             return running.isEmpty();
           });
     }
   }
 
-  private boolean survivesItsEnd(Slot worker) {
+  private boolean survivesItsEnd(Activation worker) {
     var type = requireNonNull(types.get(worker.lease().type()));
     return type.isMovable() && type.restart() != Restart.TEMPORARY;
   }

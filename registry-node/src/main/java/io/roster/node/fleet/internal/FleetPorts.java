@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
+import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.names.GlobalNames;
 import java.time.InstantSource;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.roster.node.fleet.internal;
 import io.roster.core.identity.NodeId;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
+import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
-import io.roster.node.fleet.internal.shard.Slot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -130,7 +130,7 @@ final class Freeze {
 
   private synchronized void save() {
     if (saving == null) {
-      saving = new ArrayList<>(node.slots().map(Slot::save).toList());
+      saving = new ArrayList<>(node.activations().map(Activation::save).toList());
     }
     saving.removeIf(BooleanSupplier::getAsBoolean);
     if (saving.isEmpty() && !node.hasErrands() && sharesStore()) {

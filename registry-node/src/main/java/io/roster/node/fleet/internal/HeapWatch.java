@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal;
 import com.google.common.util.concurrent.RateLimiter;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.internal.codec.Snapshot;
-import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.fleet.internal.activation.Activation;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -74,13 +74,14 @@ final class HeapWatch {
   }
 
   /** Passivates the least recently used workers with an id, if that is due. */
-  void relieve(ProcessSystem system, Supplier<Stream<Slot>> slots, long storeBytes) {
+  void relieve(ProcessSystem system, Supplier<Stream<Activation>> activations, long storeBytes) {
     double share = Math.max(estimatedExcess(storeBytes), excess());
     if (share == 0) {
       return;
     }
     long now = system.ticker().nowNanos();
-    long[] ages = withIds(slots.get()).mapToLong(it -> now - it.usedNanos()).sorted().toArray();
+    long[] ages =
+        withIds(activations.get()).mapToLong(it -> now - it.usedNanos()).sorted().toArray();
     if (ages.length > 0) {
       int kept = (int) (ages.length * (1 - share));
       if (notices.tryAcquire()) {
@@ -89,16 +90,14 @@ final class HeapWatch {
             system.node().name(),
             ages.length - kept);
       }
-      withIds(slots.get())
+      withIds(activations.get())
           .filter(it -> now - it.usedNanos() >= ages[kept])
-          .forEach(ShardWorker::evict);
+          .forEach(Activation::evict);
     }
   }
 
-  private static Stream<ShardWorker<?, ?, ?>> withIds(Stream<Slot> slots) {
-    return slots
-        .filter(slot -> !slot.lease().shard().isDeclared())
-        .map(slot -> (ShardWorker<?, ?, ?>) slot.body());
+  private static Stream<Activation> withIds(Stream<Activation> activations) {
+    return activations.filter(activation -> !activation.isDeclared());
   }
 
   private double estimatedExcess(long storeBytes) {

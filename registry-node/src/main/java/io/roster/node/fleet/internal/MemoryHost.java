@@ -2,13 +2,13 @@ package io.roster.node.fleet.internal;
 
 import com.google.common.util.concurrent.RateLimiter;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.memory.Census;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.memory.WorkersFile;
 import io.roster.node.fleet.internal.shard.ShardNode;
-import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
@@ -98,7 +98,7 @@ final class MemoryHost implements StoreHost {
     isOutdated = true;
     node.shards().stream()
         .filter(shard -> partition.test(Keys.partition(shard.lease().shard())))
-        .forEach(shard -> shard.slots().forEach(Slot::check));
+        .forEach(shard -> shard.activations().forEach(Activation::check));
   }
 
   @Override

@@ -13,6 +13,8 @@ import io.roster.core.server.ServerRef;
 import io.roster.core.time.Timers;
 import io.roster.net.codec.CodecException;
 import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.activation.WorkerLoop;
+import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.MailDesk;
 import io.roster.node.groups.PublishResult;
@@ -23,14 +25,18 @@ import io.roster.worker.ObjectSource;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
+import io.roster.worker.Workers;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
 /** The services of this node for one process of a worker. */
-record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implements WorkerContext {
+record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessContext self)
+    implements WorkerContext {
 
   private static final int MESSAGE_BYTES_MAX = 1 << 20;
   private static final int KEY_CHARS_MAX = 255;
@@ -38,28 +44,38 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
   private static final Duration PERIOD_MAX = Duration.ofDays(36_500);
   private static final Instant TIME_MAX = Instant.parse("9999-12-31T23:59:59Z");
 
-  private WorkerRuntime fleet() {
-    return host.fleet;
+  /** What the contexts of a node share. Modules supply the {@code provided} objects. */
+  record Services(
+      Workers workers,
+      GlobalNames names,
+      WorkerTypes types,
+      Map<Class<?>, Object> provided,
+      InstantSource clock) {}
+
+  /** Whether this thread runs code of the server whose changes are stored. */
+  private boolean isInHandler() {
+    return self.system().self().equals(loop.activation().pid())
+        && loop.handlers().current() != null;
   }
 
   @Override
   public ProcessName name() {
-    return host.name;
+    return loop.activation().name();
   }
 
   @Override
   public String id() {
-    return host.type.idOf(host.name).orElse(host.name.value());
+    return loop.type().idOf(name()).orElse(name().value());
   }
 
   @Override
   public NodeName node() {
-    return fleet().self;
+    return self.pid().nodeName();
   }
 
   @Override
   public GlobalNames names() {
-    return fleet().ports.names();
+    return services.names;
   }
 
   @Override
@@ -69,29 +85,30 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String otherId) {
-    return fleet().api.worker(type, otherId);
+    return services.workers.worker(type, otherId);
   }
 
   @Override
   public boolean exists(WorkerType<?, ?, ?> type, String otherId) {
-    return fleet().api.exists(type, otherId);
+    return services.workers.exists(type, otherId);
   }
 
   @Override
   public List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
-    return fleet().api.ids(type, prefix, after, limit);
+    return services.workers.ids(type, prefix, after, limit);
   }
 
   @Override
   public List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
-    return fleet().api.idsTagged(type, tag, after, limit);
+    return services.workers.idsTagged(type, tag, after, limit);
   }
 
   @Override
   public <M> void send(WorkerType<?, M, ?> type, String otherId, M message) {
     MailDesk desk = desk("send");
     var to =
-        new Addressee(fleet().nameOf(type, otherId).value(), type.isPerId() ? "" : type.alias());
+        new Addressee(
+            services.types.nameOf(type, otherId).value(), type.isPerId() ? "" : type.alias());
     checkArgument(
         type.durability().holdsAnswers(),
         "expected a receiver with the default durability, got: %s with %s",
@@ -102,14 +119,16 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
 
   @Override
   public void schedule(String key, Instant time, Object message) {
-    desk("schedule").schedule(checked(key), millisOf(time), 0, pack(host.type, message));
+    desk("schedule").schedule(checked(key), millisOf(time), 0, pack(loop.type(), message));
   }
 
   /** A timer starts its idle worker, and would never fire if that start put it off. */
   @Override
   public void schedule(String key, Duration delay, Object message) {
     Instant time =
-        dueOf(key, Duration.ZERO).filter(_ -> host.isStarting()).orElseGet(() -> now().plus(delay));
+        dueOf(key, Duration.ZERO)
+            .filter(_ -> loop.handlers().isStarting())
+            .orElseGet(() -> now().plus(delay));
     schedule(key, time, message);
   }
 
@@ -122,10 +141,10 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
     long firstMillis = millisOf(first);
     long periodMillis = period.toMillis();
     MailDesk desk = desk("schedule");
-    if (host.isStarting()) {
-      desk.scheduleAtStart(checked(key), firstMillis, periodMillis, pack(host.type, message));
+    if (loop.handlers().isStarting()) {
+      desk.scheduleAtStart(checked(key), firstMillis, periodMillis, pack(loop.type(), message));
     } else {
-      desk.schedule(checked(key), firstMillis, periodMillis, pack(host.type, message));
+      desk.schedule(checked(key), firstMillis, periodMillis, pack(loop.type(), message));
     }
   }
 
@@ -149,17 +168,17 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
 
   private MailDesk desk(String method) {
     checkState(
-        host.isInHandler(),
+        isInHandler(),
         "worker %s: expected %s in a handler or in onStart, on its thread",
         name(),
         method);
     checkState(
-        host.type.durability().holdsAnswers(),
+        loop.type().durability().holdsAnswers(),
         "%s: expected the default durability for %s, got: %s",
-        host.type,
+        loop.type(),
         method,
-        host.type.durability());
-    return host.row.mail().desk;
+        loop.type().durability());
+    return loop.handlers().desk();
   }
 
   private static String checked(String key) {
@@ -184,9 +203,9 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
         receiver,
         message.getClass().getName());
     try {
-      Packed packed = fleet().ports.messages().pack(message);
+      Packed packed = services.types.codec().pack(message);
       int bytes = packed.bytes() - packed.layouts().length;
-      int bytesMax = Math.min(MESSAGE_BYTES_MAX, fleet().messageBytesMax / 2);
+      int bytesMax = Math.min(MESSAGE_BYTES_MAX, services.types.messageBytesMax() / 2);
       checkArgument(
           bytes <= bytesMax,
           "expected a stored message of at most %s bytes, got: %s",
@@ -200,7 +219,7 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
 
   @Override
   public Instant now() {
-    return Instant.ofEpochMilli(fleet().ports.clock().millis());
+    return Instant.ofEpochMilli(services.clock.millis());
   }
 
   @Override
@@ -214,28 +233,28 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
   }
 
   private Optional<MailDesk> current() {
-    return Optional.ofNullable(host.isInHandler() ? host.row.mailIfAny() : null).map(it -> it.desk);
+    return isInHandler() ? loop.handlers().deskIfAny() : Optional.empty();
   }
 
   @Override
   public Timers.Scheduled sendAfter(Duration delay, Object message) {
-    if (host.type.idleTimeout().filter(idle -> delay.compareTo(idle) > 0).isPresent()) {
-      host.office.onFleetingTimer(host.type);
+    if (loop.type().idleTimeout().filter(idle -> delay.compareTo(idle) > 0).isPresent()) {
+      TypeAdvice.onFleetingTimer(TypeWarnings.of(self.system()), loop.type());
     }
     return WorkerContext.super.sendAfter(delay, message);
   }
 
   @Override
   public Timers timers() {
-    ProcessRuntime.of(fleet().system).onEffect();
-    return fleet().system.timers();
+    ProcessRuntime.of(self.system()).onEffect();
+    return self.system().timers();
   }
 
   @Override
   public void subscribe(String topic) {
     var _ = topics().subscribe(topic, self.pid());
-    if (host.type.isPerId()) {
-      host.office.onFleetingSubscription(host.type);
+    if (loop.type().isPerId()) {
+      TypeAdvice.onFleetingSubscription(TypeWarnings.of(self.system()), loop.type());
     }
   }
 
@@ -252,12 +271,12 @@ record NodeWorkerContext(ServerHost<?, ?, ?> host, ProcessContext self) implemen
   }
 
   private Topics topics() {
-    return Toolbox.of(fleet().system).topics();
+    return Toolbox.of(self.system()).topics();
   }
 
   @Override
   public <T> T provided(Class<T> type) {
-    var objects = fleet().ports.provided();
+    var objects = services.provided;
     Object found = type == GlobalNames.class ? names() : objects.get(type);
     if (found == null && objects.get(ObjectSource.class) instanceof ObjectSource source) {
       found = source.find(type).orElse(null);

@@ -1,25 +1,31 @@
 package io.roster.node.fleet.internal;
 
+import com.google.common.collect.Iterables;
 import io.roster.core.identity.Alias;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
-import io.roster.core.internal.process.HostedProcess;
+import io.roster.core.internal.process.Boundary;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
+import io.roster.node.fleet.internal.activation.Callers;
+import io.roster.node.fleet.internal.activation.Handlers;
+import io.roster.node.fleet.internal.activation.Parcel;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which of a worker's unanswered calls outlast a restart. All do, unless the worker has
- * certainly lost their reply address. Confined to the worker's process, except for {@link #fail}.
+ * Reaches a worker's callers, and decides which unanswered calls outlast a restart. All do, unless
+ * the worker has certainly lost their reply address. Confined to the worker's process, except for
+ * {@link #reply}.
  */
-final class OpenCalls implements Consumer<Alias> {
+final class OpenCalls implements Callers {
 
-  private final WorkerRuntime fleet;
+  private final WorkerProcess process;
 
   /**
    * Calls that came with a state or a backlog. Their callers may have followed a move, and their
@@ -32,8 +38,8 @@ final class OpenCalls implements Consumer<Alias> {
 
   private int pruneAt = 16;
 
-  OpenCalls(WorkerRuntime fleet) {
-    this.fleet = fleet;
+  OpenCalls(WorkerProcess process) {
+    this.process = process;
   }
 
   /** A caller's monitor has the id of its reply address. */
@@ -41,9 +47,8 @@ final class OpenCalls implements Consumer<Alias> {
     return new Alias(monitor.node(), monitor.id());
   }
 
-  /** Adds a restored call. */
   @Override
-  public void accept(Alias call) {
+  public void onRestored(Alias call) {
     if (restored == null) {
       restored = new HashSet<>();
     }
@@ -55,14 +60,15 @@ final class OpenCalls implements Consumer<Alias> {
   }
 
   /** After a restart, the monitors are marked as calls. */
-  void forgetRestored() {
+  @Override
+  public void forgetRestored() {
     restored = null;
   }
 
   /** Notes a handled message of a worker whose state does not outlast its process. */
-  void addIfDeferred(Object item, HostedProcess process) {
+  void addIfDeferred(Object item) {
     Ref call = item instanceof Signal.Message message ? message.monitor() : null;
-    if (call == null || !process.isAwaited(call)) {
+    if (call == null || !process.hosted.isAwaited(call)) {
       return;
     }
     if (deferred == null) {
@@ -70,41 +76,91 @@ final class OpenCalls implements Consumer<Alias> {
     }
     deferred.add(call);
     if (deferred.size() >= pruneAt) {
-      deferred.removeIf(known -> !process.isAwaited(known));
+      deferred.removeIf(known -> !process.hosted.isAwaited(known));
       pruneAt = 16 + 2 * deferred.size();
     }
   }
 
   /** A message without a monitor has come with a move, or another process has passed it on. */
-  Optional<Alias> callerOf(Object item) {
+  @Override
+  public Optional<Alias> callerOf(Object item) {
     if (!(item instanceof Signal.Message message)) {
       return Optional.empty();
     }
     Ref monitor = message.monitor();
     return monitor == null
-        ? fleet.ports.messages().replyAddressOf(message.body())
+        ? process.shared.ports().codec().replyAddressOf(message.body())
         : Optional.of(addressOf(monitor));
   }
 
   /** The call in a message that ends with the process, unless the state has it too. */
   Optional<Alias> lostWith(Object body) {
-    return fleet
-        .ports
-        .messages()
+    return process
+        .shared
+        .ports()
+        .codec()
         .replyAddressOf(body)
         .filter(call -> restored == null || !restored.contains(call));
   }
 
-  /** Removes and returns the deferred calls that still wait. */
-  List<Alias> takeDeferred(HostedProcess process) {
-    List<Ref> calls = deferred == null ? List.of() : deferred;
-    deferred = null;
-    return calls.stream().filter(process::isAwaited).map(OpenCalls::addressOf).toList();
+  /** The call of the failed message, and those whose reply address ends with the process. */
+  List<Alias> endingWith(Handlers.Crash crash) {
+    var failed = new ArrayList<Alias>();
+    if (deferred != null) {
+      deferred.stream().filter(process.hosted::isAwaited).forEach(it -> failed.add(addressOf(it)));
+      deferred = null;
+    }
+    crash.caller().ifPresent(failed::add);
+    for (Object message : Iterables.concat(crash.dropped(), process.hosted.timerMessages())) {
+      lostWith(message instanceof Boundary.Own own ? own.body() : message).ifPresent(failed::add);
+    }
+    return failed;
   }
 
-  void fail(HostedProcess process, Alias call, ExitReason reason) {
-    if (!process.fail(call, reason)) {
-      fleet.probes.failUnmonitored(call, reason);
+  @Override
+  public boolean dropIfExpired(Signal.Message message) {
+    return process.shared.system().dropIfExpired(message);
+  }
+
+  @Override
+  public boolean isDue(Signal.Message message) {
+    return message.monitor() != null && Parcels.isDue(message.deadlineNanos());
+  }
+
+  @Override
+  @SuppressWarnings("NullAway") // a local caller takes null
+  public void reply(Pid from, Alias call, @Nullable Object reply) {
+    var _ =
+        SignalGateway.of(process.shared.system()).deliver(from, call, new Signal.Message(reply));
+  }
+
+  @Override
+  public void refuse(Alias call, String reason) {
+    process.shared.probes().refuse(call, reason);
+  }
+
+  @Override
+  public void fail(Alias call, ExitReason reason) {
+    if (!process.hosted.fail(call, reason)) {
+      process.shared.probes().failUnmonitored(call, reason);
     }
+  }
+
+  @Override
+  public void failIfAwaited(Signal.Message message, ExitReason reason) {
+    Ref monitor = message.monitor();
+    if (monitor != null) {
+      var _ = process.hosted.fail(addressOf(monitor), reason);
+    }
+  }
+
+  @Override
+  public void forward(Signal.Message message, Pid successor) {
+    process.shared.parcels().forward(process.loop.activation().lease(), successor, message);
+  }
+
+  @Override
+  public Optional<Parcel> takeBack(Signal.Message message, boolean wasHandled) {
+    return process.shared.parcels().takeBack(process.loop.activation(), message, wasHandled);
   }
 }

@@ -63,7 +63,7 @@ final class OutageWatch {
         : before.isPresent()) {
       sweptNanos = loop.nowNanos();
       Optional<CallFailure> failure = outage.map(CallFailure.NotSent::new);
-      node.slots().forEach(slot -> slot.expire(failure));
+      node.activations().forEach(activation -> activation.expire(failure));
     }
   }
 }

@@ -26,13 +26,13 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.ReplyAddresses;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
-import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
-import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -159,8 +159,8 @@ final class Parcels {
   }
 
   /** Detaches a message from a process that exits before the message has had a stored effect. */
-  Optional<Parcel> takeBack(Slot slot, Signal.Message message, boolean wasHandled) {
-    var to = new Address(slot.lease().shard(), slot.name(), slot.lease().type());
+  Optional<Parcel> takeBack(Activation activation, Signal.Message message, boolean wasHandled) {
+    var to = new Address(activation.lease().shard(), activation.name(), activation.lease().type());
     Ref monitor = message.monitor();
     if (monitor == null) {
       return Optional.of(new Outgoing(to, Parcel.Kind.MESSAGE, null, message));

@@ -10,15 +10,13 @@ import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.Signal;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.internal.mail.MailMessage.Answer;
+import io.roster.node.fleet.internal.activation.ActivationPorts;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.mail.Addressee;
-import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.store.ShardId;
-import io.roster.worker.WorkerType;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -29,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Carries {@link MailMessage}s to workers, and has what the mail of all workers shares.
  * Thread-safe.
  */
-final class PostOffice {
+final class PostOffice implements ActivationPorts.Carrier {
 
   private static final Logger LOG = LoggerFactory.getLogger(PostOffice.class);
 
@@ -47,7 +45,7 @@ final class PostOffice {
   private final ShardLoop loop;
   private final StoreHost store;
   private final SecureRandom random = new SecureRandom();
-  private final Set<String> advised = ConcurrentHashMap.newKeySet();
+
   private final RateLimiter warnings = RateLimiter.create(0.1);
 
   PostOffice(
@@ -63,7 +61,8 @@ final class PostOffice {
     this.store = store;
   }
 
-  long random() {
+  @Override
+  public long random() {
     return random.nextLong();
   }
 
@@ -71,7 +70,8 @@ final class PostOffice {
    * A post or release with this stamp or an earlier one may come from a state that the database has
    * lost. It would have an effect without a cause. A sender that still has the message repeats it.
    */
-  long lostUntilMillis() {
+  @Override
+  public long lostUntilMillis() {
     return store.goneBack().map(it -> it.plus(CLOCK_MARGIN).toEpochMilli()).orElse(Long.MIN_VALUE);
   }
 
@@ -88,7 +88,8 @@ final class PostOffice {
   }
 
   /** {@code done} runs once, and must not block. */
-  void call(
+  @Override
+  public void call(
       Addressee to, Function<ReplyTo<Answer>, ? extends MailMessage> build, Consumer<Answer> done) {
     call(addressOf(to), build, TIMEOUT, done);
   }
@@ -111,7 +112,8 @@ final class PostOffice {
     parcels.call(to, Parcel.Kind.MESSAGE, request, build.apply(ReplyTo.of(system, request)));
   }
 
-  void cast(Addressee to, MailMessage message) {
+  @Override
+  public void cast(Addressee to, MailMessage message) {
     cast(addressOf(to), message);
   }
 
@@ -132,36 +134,18 @@ final class PostOffice {
     arrive.run();
   }
 
-  void onUnreadable(ProcessName worker, String problem) {
+  @Override
+  public void onUnreadable(ProcessName worker, String problem) {
     if (warnings.tryAcquire()) {
       LOG.warn("worker {}: cannot read a stored message, which stays stored: {}", worker, problem);
     }
   }
 
-  void onStuck(ProcessName sender, Addressee to) {
+  @Override
+  public void onStuck(ProcessName sender, Addressee to) {
     if (warnings.tryAcquire()) {
       LOG.warn(
           "worker {}: {} does not take its reliable sends; they stay stored", sender, to.worker());
-    }
-  }
-
-  /** Warns once for each type. */
-  void onFleetingTimer(WorkerType<?, ?, ?> type) {
-    advise(type, "a timer", "WorkerContext.schedule sets one");
-  }
-
-  /** Warns once for each type. */
-  void onFleetingSubscription(WorkerType<?, ?, ?> type) {
-    advise(type, "a subscription", "WorkerType.withTopics makes one");
-  }
-
-  private void advise(WorkerType<?, ?, ?> type, String what, String durable) {
-    if (advised.add(type.alias() + what)) {
-      LOG.warn(
-          "{}: {} ends when its worker is passivated; {} that wakes the worker",
-          type,
-          what,
-          durable);
     }
   }
 }

@@ -7,6 +7,7 @@ import io.roster.core.process.SendResult;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.signal.Signal;
+import io.roster.node.fleet.internal.codec.MessageCodec;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -11,10 +11,11 @@ import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.FleetStats;
 import io.roster.node.fleet.MoveView;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
 import io.roster.node.fleet.internal.shard.ShardNode;
-import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.internal.metrics.NodeMeters;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,20 +61,23 @@ final class RunningWorkers {
     failures = WorkerFailures.of(system);
   }
 
-  /** Why a worker must wait for its next start. Thread-safe, like the methods that take a slot. */
+  /**
+   * Why a worker must wait for its next start. Thread-safe, like the methods that take an
+   * activation.
+   */
   Optional<String> delay(ProcessName worker) {
     return delays.reason(worker, part.nowNanos());
   }
 
-  void onStarted(Slot slot, boolean hasRun) {
-    if (!slot.hasMoved()) {
-      countStart(hasRun && failed.asMap().remove(slot.name()) != null);
+  void onStarted(Activation activation, boolean hasRun) {
+    if (!activation.hasMoved()) {
+      countStart(hasRun && failed.asMap().remove(activation.name()) != null);
     }
   }
 
-  void onRestarted(Slot slot, ExitReason reason) {
+  void onRestarted(Activation activation, ExitReason reason) {
     countStart(true);
-    report(slot, WorkerFailures.describe(reason), Kind.RESTARTS);
+    report(activation, Ending.describe(reason), Kind.RESTARTS);
   }
 
   private void countStart(boolean isRestart) {
@@ -85,29 +89,31 @@ final class RunningWorkers {
   }
 
   /** An id that has never run is not kept, so there is nothing to delay. */
-  void onFailedStart(Slot slot, String reason, boolean hasNeverRun) {
-    if (hasNeverRun && slot.lease().shard().isDeclared()) {
-      delays.addFirstStart(slot.name(), reason, part.nowNanos());
+  void onFailedStart(Activation activation, String reason, boolean hasNeverRun) {
+    if (hasNeverRun && activation.lease().shard().isDeclared()) {
+      delays.addFirstStart(activation.name(), reason, part.nowNanos());
     }
-    boolean isDelayed = hasNeverRun || delays.add(slot.name(), reason, part.nowNanos());
-    report(slot, reason, isDelayed ? Kind.CANNOT_START : Kind.RESTARTS);
+    boolean isDelayed = hasNeverRun || delays.add(activation.name(), reason, part.nowNanos());
+    report(activation, reason, isDelayed ? Kind.CANNOT_START : Kind.RESTARTS);
   }
 
-  void onExited(Slot slot, ExitReason reason, boolean hasServed) {
-    if (hasServed || reason.equals(Slot.STOPPED)) {
-      delays.forget(slot.name());
+  void onExited(Activation activation, ExitReason reason, boolean hasServed) {
+    if (hasServed || reason.equals(Ending.STOPPED)) {
+      delays.forget(activation.name());
     }
-    if (reason.isRelinquished() || reason.equals(Slot.PASSIVATED) || reason.equals(Slot.STOPPED)) {
+    if (reason.isRelinquished()
+        || reason.equals(Ending.PASSIVATED)
+        || reason.equals(Ending.STOPPED)) {
       return;
     }
-    String text = WorkerFailures.describe(reason);
-    boolean mayLoop = slot.lease().shard().isDeclared() || !hasServed;
-    if (mayLoop && !reason.equals(Slot.REPLACED)) {
-      var _ = delays.add(slot.name(), text, part.nowNanos());
+    String text = Ending.describe(reason);
+    boolean mayLoop = activation.lease().shard().isDeclared() || !hasServed;
+    if (mayLoop && !reason.equals(Ending.REPLACED)) {
+      var _ = delays.add(activation.name(), text, part.nowNanos());
     }
     if (!reason.isExpected()) {
-      onFailed(slot.name());
-      report(slot, text, Kind.RESTARTS);
+      onFailed(activation.name());
+      report(activation, text, Kind.RESTARTS);
     }
   }
 
@@ -121,10 +127,10 @@ final class RunningWorkers {
     delays.forget(worker);
   }
 
-  private void report(Slot slot, String reason, Kind kind) {
-    meters.ofType(slot.lease().type()).onFailure(slot.name(), reason);
-    failures.add(slot.name(), reason, kind == Kind.CANNOT_START);
-    links.broadcast(new FleetMessage.Failed(slot.name(), reason, kind));
+  private void report(Activation activation, String reason, Kind kind) {
+    meters.ofType(activation.lease().type()).onFailure(activation.name(), reason);
+    failures.add(activation.name(), reason, kind == Kind.CANNOT_START);
+    links.broadcast(new FleetMessage.Failed(activation.name(), reason, kind));
   }
 
   // On the part

@@ -2,8 +2,8 @@ package io.roster.node.fleet.internal;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.shard.ShardNode;
-import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.GlobalNames;
@@ -49,7 +49,7 @@ record ShardAddresses(
   }
 
   /** Empty unless the worker runs on this node. */
-  Optional<Slot> slotOf(ProcessName worker) {
+  Optional<Activation> activationOf(ProcessName worker) {
     return shardOf(worker).flatMap(node::find).flatMap(shard -> shard.find(worker));
   }
 

@@ -25,7 +25,7 @@ import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
-import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.standin.FleetRequest;

@@ -7,7 +7,6 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.scheduler.ThreadContext;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
@@ -19,17 +18,21 @@ import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.Fleet;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.ActivationPorts;
+import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.WorkerLoop;
+import io.roster.node.fleet.internal.codec.MessageCodec;
+import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.memory.WorkersFile;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
-import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.Ring;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
-import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.side.DatabaseSide;
 import io.roster.node.fleet.internal.side.MemorySide;
 import io.roster.node.fleet.internal.side.QuorumSide;
@@ -101,7 +104,6 @@ final class ShardHost {
   final StandingWatch standing;
   final FrameReceiver frames;
   final HeapWatch heap = new HeapWatch();
-  final WorkerRuntime runtime;
 
   private final FleetPorts ports;
   private final ShardSetup setup;
@@ -118,6 +120,7 @@ final class ShardHost {
   private final StorePeers peers;
   private final SideAdmission admission;
   private final TrafficReceiver traffic;
+  private final WorkerProcess.Shared processes;
 
   ShardHost(Fleet api, FleetPorts ports, ShardSetup setup, FleetOptions options) {
     this.ports = ports;
@@ -185,7 +188,36 @@ final class ShardHost {
     frames = new FrameReceiver(traffic, peers, probes, this::onFailed, this::onOldFrame);
 
     // The processes of workers
-    runtime = new WorkerRuntime(api, ports, types, part, probes);
+    var services =
+        new NodeWorkerContext.Services(api, ports.names(), types, ports.provided(), ports.clock());
+    processes =
+        new WorkerProcess.Shared(
+            system,
+            newActivationPorts(),
+            parcels,
+            probes,
+            new HandlerWatch(loop.nowNanos()),
+            heap,
+            options.messageBytesMax(),
+            services);
+  }
+
+  private ActivationPorts newActivationPorts() {
+    var clocks =
+        new ActivationPorts.Clocks(
+            ports.clock(),
+            system.ticker(),
+            system.timers(),
+            loop::nowNanos,
+            loop.part().timers(),
+            ShardLoop::nowMicros);
+    return new ActivationPorts(
+        ports.messages(),
+        TypeWarnings.of(system),
+        clocks,
+        new NodeLimits(changes::refusal, idLimits, outage::reason),
+        office,
+        new ActivationReports(names, running, links::announce));
   }
 
   private WorkingSide newSide(WorkingSide.Host host) {
@@ -252,7 +284,7 @@ final class ShardHost {
     store.tick();
     boolean isBusy = node.tick();
     isBusy |= names.tick();
-    runtime.handlers.tick(loop.nowNanos());
+    processes.handlers().tick(loop.nowNanos());
     drain.tick();
     freeze.tick();
     outage.tick();
@@ -262,7 +294,7 @@ final class ShardHost {
         && freeze.refusal().isEmpty()) {
       alarms.tick(types);
     }
-    heap.relieve(system, node::slots, setup.partitions().localBytes());
+    heap.relieve(system, node::activations, setup.partitions().localBytes());
     return isBusy;
   }
 
@@ -278,7 +310,7 @@ final class ShardHost {
     var leaving = new ExitReason.NodeLeaving(node.self.name());
     for (Shard shard : node.shards()) {
       shard.lose(leaving);
-      shard.slots().forEach(slot -> system.exit(slot.body().pid(), leaving));
+      shard.activations().forEach(activation -> system.exit(activation.pid(), leaving));
     }
   }
 
@@ -323,7 +355,7 @@ final class ShardHost {
     }
     WorkerFailures.of(system).onRunning(name);
     if (addresses.otherOwner(name).isPresent()) {
-      addresses.slotOf(name).ifPresent(slot -> slot.requestStop(NAME_TAKEN));
+      addresses.activationOf(name).ifPresent(activation -> activation.requestStop(NAME_TAKEN));
     }
   }
 
@@ -416,13 +448,10 @@ final class ShardHost {
       running.onShutDown(workers);
     }
 
-    /** Outside the sender's process, which would become the worker's parent. */
     @Override
-    public Slot.Body spawn(Slot slot) {
-      var worker =
-          new ShardWorker<>(ShardHost.this, slot, requireNonNull(types.get(slot.lease().type())));
-      ThreadContext.runOutsideProcess(worker::start);
-      return worker;
+    public WorkerLoop<?> spawn(Activation worker) {
+      return WorkerProcess.start(
+          processes, worker, requireNonNull(types.get(worker.lease().type())));
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
-import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.Optional;
 
@@ -34,7 +34,7 @@ record StartChecks(
                 Optional.ofNullable(types.get(to.shard().name()))
                     .filter(type -> type.hasIdsMax() && !to.shard().isDeclared())
                     .flatMap(type -> idLimits.refusal(type, to.worker())))
-        .map(reason -> Shard.cannotStart(to.worker(), reason));
+        .map(reason -> Activation.cannotStart(to.worker(), reason));
   }
 
   /** Whether the worker has a node, and a declaration if it needs one. */

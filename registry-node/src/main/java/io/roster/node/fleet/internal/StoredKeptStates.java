@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.codec.CodecException;
 import io.roster.node.fleet.KeptStates;
+import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.RowBytes;

@@ -1,10 +1,10 @@
 package io.roster.node.fleet.internal;
 
 import io.roster.core.identity.NodeId;
+import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
-import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.names.internal.WorkerNames;
 import java.util.List;
 
@@ -33,7 +33,8 @@ record TrafficReceiver(
       }
       case ShardTraffic.FirstStart start -> loop.execute(() -> starts.onFirstStart(from, start));
       case ShardTraffic.StartFailed failed -> loop.execute(() -> starts.onStartFailed(failed));
-      case ShardTraffic.NewKept(var worker) -> addresses.slotOf(worker).ifPresent(Slot::load);
+      case ShardTraffic.NewKept(var worker) ->
+          addresses.activationOf(worker).ifPresent(Activation::load);
       case ShardTraffic.Frozen frozen -> freeze.onFrozen(from, frozen);
       case ShardMessage.Resend message ->
           loop.execute(

@@ -4,9 +4,9 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.roster.core.machine.Part;
 import io.roster.net.transport.Transport;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.memory.Census;
 import io.roster.node.fleet.internal.memory.MemoryStore;
-import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.standin.FleetRequest;
@@ -61,7 +61,7 @@ record UpgradeHost(
 
   @Override
   public ByteString emptyArgs() {
-    return types.emptyArgs();
+    return types.codec().noArgs();
   }
 
   @Override

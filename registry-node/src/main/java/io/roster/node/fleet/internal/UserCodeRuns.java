@@ -1,10 +1,6 @@
 package io.roster.node.fleet.internal;
 
-import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.process.HostedProcess;
 import java.time.Duration;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,31 +9,24 @@ final class UserCodeRuns implements HandlerWatch.Watched {
 
   private static final Logger LOG = LoggerFactory.getLogger(UserCodeRuns.class);
 
-  private final WorkerRuntime fleet;
-  private final ProcessName name;
-  private final Consumer<Duration> onLongRun;
+  private final WorkerProcess process;
 
   // Guarded by this.
   private long runs;
   private boolean isWatched;
-  private @Nullable HostedProcess process;
 
   /** The number of the current run, or zero. */
   private long run;
 
-  /** {@code onLongRun} runs on the fleet's part, while code that takes long is still running. */
-  UserCodeRuns(WorkerRuntime fleet, ProcessName name, Consumer<Duration> onLongRun) {
-    this.fleet = fleet;
-    this.name = name;
-    this.onLongRun = onLongRun;
+  UserCodeRuns(WorkerProcess process) {
+    this.process = process;
   }
 
-  synchronized void enter(HostedProcess in) {
-    process = in;
+  synchronized void enter() {
     run = ++runs;
     if (!isWatched) {
       isWatched = true;
-      fleet.handlers.add(this);
+      process.shared.handlers().add(this);
     }
   }
 
@@ -54,19 +43,19 @@ final class UserCodeRuns implements HandlerWatch.Watched {
 
   @Override
   public synchronized void onRunning(long id, Duration duration, boolean isReportDue) {
-    if (run != id || process == null) {
+    if (run != id) {
       return;
     }
 
     if (duration.isPositive()) {
-      onLongRun.accept(duration);
+      process.loop.handlers().onLongRun(duration);
     }
     if (isReportDue) {
-      var stack = new Throwable("the stack of worker " + name);
-      stack.setStackTrace(process.stack());
+      var stack = new Throwable("the stack of worker " + process.name());
+      stack.setStackTrace(process.hosted.stack());
       LOG.warn(
           "worker {}: its code has been running for {} s, and its other messages wait",
-          name,
+          process.name(),
           duration.toSeconds(),
           stack);
     }

@@ -1,13 +1,10 @@
 package io.roster.node.fleet.internal;
 
-import com.google.common.base.Ascii;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.signal.ExitReason;
-import io.roster.node.internal.text.Words;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -21,7 +18,6 @@ public final class WorkerFailures {
 
   private static final int WORKERS_MAX = 10_000;
   private static final Duration KEPT = Duration.ofDays(1);
-  private static final int REASON_CHARS_MAX = 1_000;
 
   /**
    * The failures of one worker.
@@ -40,12 +36,6 @@ public final class WorkerFailures {
 
   public static WorkerFailures of(ProcessSystem system) {
     return system.extension(WorkerFailures.class, WorkerFailures::new);
-  }
-
-  /** An exit reason in words, short enough for a frame and a table. */
-  static String describe(ExitReason reason) {
-    String text = reason instanceof ExitReason.Crashed crash ? crash.summary() : Words.of(reason);
-    return Ascii.truncate(text, REASON_CHARS_MAX, "...");
   }
 
   public Optional<Failures> find(ProcessName worker) {

@@ -5,6 +5,7 @@ import io.roster.net.codec.CodecException;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.shard.ShardNode;

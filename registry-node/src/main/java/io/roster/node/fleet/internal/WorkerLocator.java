@@ -9,7 +9,7 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
-import io.roster.node.fleet.internal.shard.Parcel.Kind;
+import io.roster.node.fleet.internal.activation.Parcel.Kind;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.internal.text.Words;
 import io.roster.node.names.internal.WorkerNames;

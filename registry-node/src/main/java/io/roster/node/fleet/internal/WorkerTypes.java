@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.codec.CodecException;
 import io.roster.net.membership.Membership;
+import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.store.StoredArgs;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.worker.WorkerType;
@@ -25,7 +26,7 @@ final class WorkerTypes {
   private final MessageCodec codec;
   private final NodeMeters meters;
   private final int messageBytesMax;
-  private final ByteString emptyArgs;
+
   private final Map<String, WorkerType<?, ?, ?>> types = new ConcurrentHashMap<>();
 
   WorkerTypes(Membership membership, MessageCodec codec, NodeMeters meters, int messageBytesMax) {
@@ -33,11 +34,6 @@ final class WorkerTypes {
     this.codec = codec;
     this.meters = meters;
     this.messageBytesMax = messageBytesMax;
-    try {
-      emptyArgs = codec.encodeValue(String.class, "");
-    } catch (CodecException e) {
-      throw new IllegalStateException("invariant: a string can be encoded", e);
-    }
   }
 
   /** Adds a type. See {@code Fleet.register}. */
@@ -94,11 +90,6 @@ final class WorkerTypes {
         bytesMax,
         bytes);
     return encoded;
-  }
-
-  /** The arguments of a worker with an id. */
-  ByteString emptyArgs() {
-    return emptyArgs;
   }
 
   MessageCodec codec() {

@@ -27,6 +27,7 @@ import io.roster.net.transport.LoopbackNetwork;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.Fleet;
+import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.LocalPartitions;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;

@@ -8,6 +8,7 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.KeptStates.KeptState;
 import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.store.Kept;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

@@ -10,6 +10,7 @@ import io.roster.fuzz.Fuzz;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.codec.MessageCodec;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -18,7 +18,7 @@ import io.roster.core.server.ServerRef;
 import io.roster.core.server.ServerSignal;
 import io.roster.net.codec.MessageTypes;
 import io.roster.node.fleet.internal.FleetCluster.Node;
-import io.roster.node.fleet.internal.shard.Slot;
+import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.proto.memory.wire.MemoryCommand.Kind;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
@@ -141,10 +141,10 @@ final class WorkerProcessIT {
   @Test
   void the_mailbox_fills_once_too_many_messages_wait_for_a_write() {
     cluster.delays = (_, kind) -> kind == Kind.PUT;
-    for (int sent = 0; sent < Slot.WAITING_MAX; ) {
+    for (int sent = 0; sent < Activation.WAITING_MAX; ) {
       sent += meter().cast(new Cast(1)).equals(SendResult.delivered()) ? 1 : 0;
     }
-    var handled = Optional.of((Object) (long) Slot.WAITING_MAX);
+    var handled = Optional.of((Object) (long) Activation.WAITING_MAX);
     await().atMost(TIMEOUT).until(() -> handled.equals(state()));
 
     await().atMost(TIMEOUT).until(() -> meter().cast(new Cast(1)) instanceof SendResult.Overloaded);

@@ -139,7 +139,7 @@ final class WorkerStartIT {
   @Test
   void a_worker_that_is_stopped_before_it_has_run_has_not_lost_its_state() {
     try (var cluster = cluster(Tally.type());
-        var log = new LogLines(ShardWorker.class)) {
+        var log = new LogLines(ActivationReports.class)) {
       Node a = cluster.start("a", 0);
       var _ = a.fleet.startAsync(NAME, "tally", "");
       await().atMost(TIMEOUT).until(() -> a.fleet.isDesired(NAME));

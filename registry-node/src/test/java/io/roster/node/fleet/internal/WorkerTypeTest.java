@@ -10,6 +10,7 @@ import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.net.codec.MessageTypes;
+import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.worker.Durability;
 import io.roster.worker.WorkerType;
 import java.nio.file.Path;

@@ -24,6 +24,6 @@ class DrainTest {
     var _ = world.inject(new FaultSchedule.Fault<>(ShardsSim.Kind.DRAIN, 0, 0, index, 0));
     var _ = world.simulation.runUntil("drained", Duration.ofSeconds(10), source.node::isEmpty);
 
-    assertThat(target.processes.values()).isNotEmpty().allMatch(process -> process.hasLoaded);
+    assertThat(target.processes.values()).isNotEmpty().allMatch(SimProcess::hasLoaded);
   }
 }

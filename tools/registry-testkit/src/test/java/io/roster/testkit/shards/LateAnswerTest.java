@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;

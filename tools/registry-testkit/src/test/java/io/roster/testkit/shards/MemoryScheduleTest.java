@@ -2,10 +2,9 @@ package io.roster.testkit.shards;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.shard.Parcel;
-import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -89,7 +88,7 @@ class MemoryScheduleTest {
   }
 
   private static boolean isLost(ShardsSim world, SimParcel read) {
-    return world.lost(read.worker()) && Shard.unreachable(read.worker()).equals(read.failure);
+    return world.lost(read.worker()) && Activation.unreachable(read.worker()).equals(read.failure);
   }
 
   private static void checkReplies(ShardsSim world, ProcessName worker, char first) {
@@ -110,11 +109,11 @@ class MemoryScheduleTest {
   private static void checkStored(ShardsSim world, ProcessName worker) {
     var load = new WorkerStore.Load(Header.unopened(ShardsSim.shardOf(worker)), worker, true);
     Row row = world.nodes().getFirst().query(store -> store.load(List.of(load)).getFirst());
-    ByteString stored =
+    String stored =
         row.kept().stream()
-            .map(it -> it.state())
-            .reduce(row.state().orElseThrow(), ByteString::concat);
-    assertThat(entries(stored.toStringUtf8()))
+            .map(it -> SimWorker.entriesOf(it.state()))
+            .reduce(SimWorker.entriesOf(row.state().orElseThrow()), String::concat);
+    assertThat(entries(stored))
         .as("the states of %s", worker)
         .containsAll(
             parcels(world, worker).flatMap(it -> entries(it.reply).stream()).distinct().toList());

@@ -3,7 +3,7 @@ package io.roster.testkit.shards;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.testkit.shards.ShardsSim.Kind;
 import io.roster.testkit.shards.ShardsSim.Plan;

@@ -8,8 +8,8 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.memory.Keys;
-import io.roster.node.fleet.internal.shard.Parcel;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.store.Header;
@@ -282,7 +282,7 @@ final class ShardsSim {
   }
 
   private static void kill(SimProcess process) {
-    process.exit(ExitReason.killed(), List.of());
+    process.exit(ExitReason.killed(), null);
   }
 
   Runnable kill(SimShardNode node) {
@@ -393,7 +393,7 @@ final class ShardsSim {
     ProcessName worker = WORKERS.get(random.nextInt(WORKERS.size()));
     int choice = random.nextInt(10);
     if (choice == 0) {
-      node.run(() -> List.copyOf(node.processes.values()).forEach(SimProcess::passivate));
+      node.run(() -> List.copyOf(node.processes.values()).forEach(it -> it.activation.evict()));
     } else if (choice == 1 || (choice < 5 && worker.equals(WORKERS.getLast()))) {
       var kind = choice == 1 ? Parcel.Kind.WAKE : Parcel.Kind.STOP;
       node.run(() -> send(new SimParcel(node, worker, kind, SimParcel.READ, choice == 1)));
@@ -469,7 +469,7 @@ final class ShardsSim {
         && side.stream().mapToInt(node -> node.node.shards().size()).sum() == headers.size()
         && side.stream()
             .flatMap(node -> node.processes.values().stream())
-            .anyMatch(it -> it.hasLoaded && it.slot.lease().shard().isDeclared());
+            .anyMatch(it -> it.hasLoaded() && it.activation.lease().shard().isDeclared());
   }
 
   private boolean knows(SimShardNode node, Header header) {

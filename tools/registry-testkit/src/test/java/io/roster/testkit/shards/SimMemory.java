@@ -5,11 +5,11 @@ import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toList;
 
 import io.roster.core.identity.NodeId;
+import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.LocalPartitions;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
-import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -67,7 +67,7 @@ final class SimMemory implements MemoryPartitions {
       throw new AssertionError(e);
     }
     if (lost > before) {
-      node.node.shards().forEach(shard -> shard.slots().forEach(Slot::check));
+      node.node.shards().forEach(shard -> shard.activations().forEach(Activation::check));
     }
   }
 

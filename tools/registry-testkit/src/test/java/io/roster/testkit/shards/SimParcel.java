@@ -3,9 +3,10 @@ package io.roster.testkit.shards;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
-import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.store.Header;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,9 @@ final class SimParcel implements Parcel {
   SimShardNode router;
 
   SimShardNode at;
+
+  /** That of the worker that has it. */
+  Executor output = Runnable::run;
 
   boolean isAnswered;
   String reply = "";

@@ -1,190 +1,139 @@
 package io.roster.testkit.shards;
 
-import com.google.protobuf.ByteString;
+import com.google.common.reflect.Reflection;
+import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.internal.codec.Snapshot;
-import io.roster.node.fleet.internal.shard.Cue;
-import io.roster.node.fleet.internal.shard.Parcel;
-import io.roster.node.fleet.internal.shard.Shard;
-import io.roster.node.fleet.internal.shard.Slot;
-import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Kept;
-import io.roster.node.fleet.internal.store.Row;
-import java.time.Duration;
+import io.roster.core.signal.Signal;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Callers;
+import io.roster.node.fleet.internal.activation.Life;
+import io.roster.node.fleet.internal.activation.Origin;
+import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ProcessPort;
+import io.roster.node.fleet.internal.activation.Step;
+import io.roster.node.fleet.internal.activation.WorkerLoop;
+import io.roster.worker.WorkerContext;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
-import java.util.stream.Stream;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The process of a worker that appends entries to its state. It follows the cues of its slot. */
-final class SimProcess implements Slot.Body {
+/** A mailbox that runs the real {@link WorkerLoop}. Each step with user code takes some time. */
+final class SimProcess implements ProcessPort, Callers {
+  private static final ProcessContext SELF =
+      Reflection.newProxy(ProcessContext.class, (_, _, _) -> null);
+  private static final WorkerContext CONTEXT =
+      Reflection.newProxy(WorkerContext.class, (_, _, _) -> SELF);
 
-  private record State(String entries) implements Snapshot {
-    @Override
-    public ByteString bytes() {
-      return ByteString.copyFromUtf8(entries);
-    }
-
-    @Override
-    public int size() {
-      return bytes().size();
-    }
-  }
-
-  /** A handled message whose reply is held. */
-  private record Output(long number, SimParcel parcel, String reply) {}
-
-  final Slot slot;
+  final Activation activation;
+  final WorkerLoop<?> loop;
   private final ShardsSim world;
   private final SimShardNode node;
   private final Pid pid;
-  private final Deque<SimParcel> mailbox = new ArrayDeque<>();
-  private final Deque<Output> output = new ArrayDeque<>();
-  private State state = new State("");
-  private long handled;
-  private @Nullable ExitReason stopRequest;
+  private final Deque<Object> mailbox = new ArrayDeque<>();
   private boolean isScheduled;
-  private boolean isAlive = true;
-  private boolean isUnreachable;
-  boolean hasLoaded;
 
-  SimProcess(SimShardNode node, Slot slot, Pid pid) {
+  SimProcess(SimShardNode node, Activation activation, Pid pid) {
     this.node = node;
-    this.slot = slot;
+    this.activation = activation;
     this.pid = pid;
     world = node.world;
+    loop =
+        new WorkerLoop<>(
+            activation,
+            SimWorker.type(activation.isDeclared(), world.plan.holdsAnswers()),
+            node.ports,
+            this);
+  }
+
+  boolean hasLoaded() {
+    return activation.life().compareTo(Life.STARTING) > 0;
   }
 
   void deliver(SimParcel parcel) {
-    mailbox.add(parcel);
-    nudge();
+    parcel.output = loop.output();
+    offer(
+        new Signal.Message(parcel)
+            .withMonitor(parcel.isCall ? new Ref(node.id, world.sent.lastIndexOf(parcel)) : null));
   }
 
   @Override
-  public void nudge() {
+  public void send(WorkerLoop.Task task) {
+    offer(task);
+  }
+
+  private void offer(Object item) {
+    mailbox.add(item);
     if (!isScheduled) {
-      then(1, () -> {});
+      isScheduled = true;
+      then(1, this::receive);
     }
   }
 
   private void then(int millisMax, Runnable action) {
-    isScheduled = true;
     world.later(
         millisMax,
         () ->
             node.run(
                 () -> {
-                  if (isAlive) {
+                  if (isAlive()) {
                     action.run();
-                    isScheduled = false;
-                    step();
                   }
                 }));
   }
 
+  private void receive() {
+    Object item = mailbox.poll();
+    switch (item) {
+      case null -> isScheduled = false;
+      case WorkerLoop.Task task -> {
+        task.action().run();
+        step();
+      }
+      default -> {
+        loop.held().add(item, Origin.OTHERS);
+        step();
+      }
+    }
+  }
+
   private void step() {
-    if (stopRequest != null && mailbox.isEmpty()) {
-      slot.stop(stopRequest, false);
-      stopRequest = null;
+    Step step = loop.next();
+    Runnable take =
+        () -> {
+          if (loop.take(step, this)) {
+            step();
+          } else if (isAlive()) {
+            receive();
+          }
+        };
+    switch (step) {
+      case Step.Start _, Step.Merge _ -> then(2, take);
+      case Step.Serve _ -> then(world.random.nextInt(40) == 0 ? 400 : 2, take);
+      default -> take.run();
     }
-    switch (slot.next(!mailbox.isEmpty())) {
-      case Cue.Wait() when Slot.STOPPED.equals(stopRequest) -> {
-        stopRequest = null;
-        slot.stop(Slot.STOPPED, false);
-      }
-      case Cue.Wait() when isUnreachable -> {
-        mailbox.forEach(parcel -> parcel.fail(Shard.unreachable(slot.name())));
-        mailbox.clear();
-      }
-      case Cue.Wait() -> {}
-      case Cue.Start(Row row) -> then(2, () -> start(row));
-      case Cue.Serve() -> then(world.random.nextInt(40) == 0 ? 400 : 2, this::serve);
-      case Cue.Merge(List<Kept> states) -> then(1, () -> merge(states));
-      case Cue.Move(Pid to) -> {
-        for (SimParcel parcel : mailbox) {
-          var _ = node.send(to.node(), slot.lease().shard(), next -> forward(parcel, next, to));
-        }
-        exit(new ExitReason.Moved(to), List.of());
-      }
-      case Cue.Exit end -> exit(end.reason(), unhandled(end));
-    }
-  }
-
-  private static void forward(SimParcel parcel, SimShardNode node, Pid to) {
-    parcel.at = node;
-    parcel.router = node;
-    node.deliver(to, parcel);
-  }
-
-  private void start(Row row) {
-    hasLoaded = true;
-    isUnreachable = row.isLost();
-    if (isUnreachable) {
-      world.simulation.after(Duration.ofSeconds(1), () -> node.run(slot::load));
-      slot.unreachable();
-      return;
-    }
-    state = new State(row.state().map(ByteString::toStringUtf8).orElse(""));
-    slot.started(0, state);
-  }
-
-  private void serve() {
-    SimParcel parcel = mailbox.remove();
-    if (parcel.entry != SimParcel.READ) {
-      state = new State(state.entries + parcel.entry);
-    }
-    output.add(new Output(++handled, parcel, state.entries));
-    if (!world.plan.holdsAnswers()) {
-      release(handled);
-      world.later(600, () -> node.run(slot::flush));
-    }
-    slot.handled(handled, state);
-  }
-
-  private void merge(List<Kept> states) {
-    for (Kept other : states) {
-      for (char entry : other.state().toStringUtf8().toCharArray()) {
-        state = state.entries.indexOf(entry) < 0 ? new State(state.entries + entry) : state;
-      }
-    }
-    slot.merged(states.stream().map(Kept::id).toList(), state);
-  }
-
-  private List<Parcel> unhandled(Cue.Exit end) {
-    boolean keepsCasts = end.isReplaced() || end.reason().equals(Slot.PASSIVATED);
-    return Stream.concat(
-            output.stream()
-                .filter(
-                    it -> it.number > end.uncertain() && !(it.parcel.isCall && slot.takesParcels()))
-                .map(Output::parcel),
-            mailbox.stream())
-        .filter(parcel -> parcel.isCall || keepsCasts)
-        .map(Parcel.class::cast)
-        .toList();
-  }
-
-  void passivate() {
-    if (isAlive && !isScheduled && !slot.lease().shard().isDeclared()) {
-      var _ = slot.passivate(mailbox::isEmpty, false);
-    }
-  }
-
-  void exit(ExitReason reason, List<Parcel> unhandled) {
-    world.simulation.note(() -> "%s: %s %s exits: %s".formatted(node, slot.name(), pid, reason));
-    isAlive = false;
-    node.processes.remove(pid);
-    slot.exited(reason, false, unhandled);
   }
 
   @Override
-  public void release(long count) {
-    while (!output.isEmpty() && output.element().number <= count) {
-      Output next = output.remove();
-      next.parcel.reply(next.reply);
+  public void exit(ExitReason reason, @Nullable Throwable thrown) {
+    if (thrown != null) {
+      throw new AssertionError(thrown);
+    }
+    world.simulation.note(
+        () -> "%s: %s %s exits: %s".formatted(node, activation.name(), pid, reason));
+    node.processes.remove(pid);
+    loop.onExit(reason);
+    if (loop.isMoving()) {
+      loop.onMoved(reason);
     }
   }
+
+  @Override
+  public void killSoon(ExitReason reason) {}
 
   @Override
   public Pid pid() {
@@ -192,32 +141,92 @@ final class SimProcess implements Slot.Body {
   }
 
   @Override
-  public void requestStop(ExitReason reason) {
-    stopRequest = reason;
-    nudge();
-  }
-
-  @Override
   public boolean isAlive() {
-    return isAlive;
+    return node.processes.containsKey(pid);
   }
 
   @Override
-  public void onCreated() {}
+  public boolean isKilled() {
+    return !isAlive();
+  }
 
   @Override
-  public void onRejected(Change.Result result) {
-    if (!world.lost(slot.name())) {
-      throw new AssertionError("expected no " + result + " without a loss, for " + slot.name());
+  public boolean isMailboxEmpty() {
+    return mailbox.isEmpty();
+  }
+
+  @Override
+  public Callers callers() {
+    return this;
+  }
+
+  @Override
+  public WorkerContext newContext() {
+    return CONTEXT;
+  }
+
+  @Override
+  public ExitReason reasonFor(Throwable thrown) {
+    throw new AssertionError(thrown);
+  }
+
+  // The callers
+
+  @Override
+  public Optional<Alias> callerOf(Object item) {
+    return Optional.ofNullable(((Signal.Message) item).monitor())
+        .map(it -> new Alias(it.node(), it.id()));
+  }
+
+  @Override
+  public boolean dropIfExpired(Signal.Message message) {
+    return false;
+  }
+
+  @Override
+  public boolean isDue(Signal.Message message) {
+    return false;
+  }
+
+  @Override
+  public void reply(Pid from, Alias call, @Nullable Object reply) {
+    throw new AssertionError("expected no mail, got: " + reply);
+  }
+
+  @Override
+  public void refuse(Alias call, String reason) {
+    world.sent.get((int) call.id()).fail(new CallFailure.NotSent(reason));
+  }
+
+  @Override
+  public void fail(Alias call, ExitReason reason) {
+    var failure = new CallFailure.ServerDown(null, reason);
+    if (failure.certainlyNotRun()) {
+      world.sent.get((int) call.id()).fail(failure);
     }
   }
 
   @Override
-  public void onRemoved(boolean isDeleted) {}
+  public void failIfAwaited(Signal.Message message, ExitReason reason) {
+    callerOf(message).ifPresent(call -> fail(call, reason));
+  }
 
   @Override
-  public Kept unsaved(ByteString bytes, long baseHash) {
-    return new Kept(
-        slot.lease().type(), slot.name(), pid.toString(), pid.nodeName(), 0, baseHash, bytes);
+  public void forward(Signal.Message message, Pid successor) {
+    var parcel = (SimParcel) message.body();
+    var _ =
+        node.send(
+            successor.node(),
+            activation.lease().shard(),
+            next -> {
+              parcel.at = next;
+              parcel.router = next;
+              next.deliver(successor, parcel);
+            });
+  }
+
+  @Override
+  public Optional<Parcel> takeBack(Signal.Message message, boolean wasHandled) {
+    return Optional.of((Parcel) message.body());
   }
 }

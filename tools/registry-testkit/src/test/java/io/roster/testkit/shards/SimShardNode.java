@@ -5,7 +5,10 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.transport.Sent;
-import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.ActivationPorts;
+import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.WorkerLoop;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.Ring;
 import io.roster.node.fleet.internal.shard.Router;
@@ -13,7 +16,6 @@ import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
-import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.side.DatabaseSide;
 import io.roster.node.fleet.internal.side.MemorySide;
 import io.roster.node.fleet.internal.side.QuorumSide;
@@ -57,6 +59,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   final ShardsSim world;
   final NodeId id;
   final Router router;
+  final ActivationPorts ports = new SimPorts(this).all();
   final ShardNode node;
   final Optional<SimVoters> lease;
   final Map<Pid, SimProcess> processes = new LinkedHashMap<>();
@@ -188,7 +191,9 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
       tickWithin(node.tick() ? 100 : 200);
       wasStoreAway = node.side.isStoreAway();
       if (wasAway) {
-        node.shards().forEach(it -> it.slots().forEach(slot -> slot.expire(Optional.empty())));
+        node.shards()
+            .forEach(
+                it -> it.activations().forEach(activation -> activation.expire(Optional.empty())));
       }
     }
   }
@@ -317,10 +322,10 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   }
 
   @Override
-  public Slot.Body spawn(Slot slot) {
-    var process = new SimProcess(this, slot, new Pid(id, ++serials));
+  public WorkerLoop<?> spawn(Activation activation) {
+    var process = new SimProcess(this, activation, new Pid(id, ++serials));
     processes.put(process.pid(), process);
-    return process;
+    return process.loop;
   }
 
   @Override

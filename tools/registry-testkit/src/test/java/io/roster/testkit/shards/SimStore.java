@@ -1,6 +1,5 @@
 package io.roster.testkit.shards;
 
-import com.google.protobuf.ByteString;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreClient;
@@ -48,7 +47,7 @@ final class SimStore implements StoreClient {
             "%s: %s %s on %d: %s"
                 .formatted(node, change.kind(), change.name(), change.base(), result));
     if (!world.plan.isInMemory() && !after.state().equals(before.state())) {
-      world.ledger.onRow(change.name(), after.state().map(ByteString::toStringUtf8));
+      world.ledger.onRow(change.name(), after.state().map(SimWorker::entriesOf));
     }
     return result;
   }

@@ -39,6 +39,9 @@ public record Mail(
   /** The due time of a row whose worker has to run at once. */
   public static final long AT_ONCE = 1;
 
+  /** How early an idle worker is started. That is enough for some ten thousand of them. */
+  public static final long AHEAD_MILLIS = 3_000;
+
   private static final MessageTypes TYPES = MessageTypes.standard();
   private static final TypeCodec CODEC = TYPES.codecOf(Mail.class);
   private static final LocalCodec<?> LOCAL = TYPES.unwrap(LocalCodec.class);

@@ -196,7 +196,9 @@ final class Handovers {
     move.stragglers.onPauseEnded(shard.restless(), host.nowNanos());
     enter(move, Stage.YIELDING, PAUSE_NANOS);
     shard.open(
-        move.lease, slot -> !host.isAwaited(slot.pid()) && !move.stragglers.admit(slot.name()));
+        move.lease,
+        activation ->
+            !host.isAwaited(activation.pid()) && !move.stragglers.admit(activation.name()));
   }
 
   private void pauseAgain(Move move) {

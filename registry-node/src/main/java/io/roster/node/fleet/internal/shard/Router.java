@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal.shard;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.server.CallFailure;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.ArrayDeque;

@@ -4,6 +4,11 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Ending;
+import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardPort;
+import io.roster.node.fleet.internal.activation.WorkerLoop;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
@@ -18,18 +23,21 @@ import java.util.function.Predicate;
 
 /**
  * A shard that this node has opened, with the workers that run in it. Thread-safe. Its lock also
- * guards its {@link Slot}s, so a parcel either reaches a worker before that decides to exit, or
- * waits for the next process.
+ * guards its {@link Activation}s, so a parcel either reaches a worker before that decides to exit,
+ * or waits for the next process.
  */
-public final class Shard {
+public final class Shard implements ShardPort {
 
   /** What a shard needs of its node. Thread-safe and non-blocking; called under the lock. */
   public interface Host {
 
     StoreClient store();
 
-    /** Starts the process of a slot. Throws {@link IllegalStateException} if the node is full. */
-    Slot.Body spawn(Slot slot);
+    /**
+     * Starts the process of an activation. Throws {@link IllegalStateException} if the node is
+     * full.
+     */
+    WorkerLoop<?> spawn(Activation worker);
 
     /** Why a worker must not start now. */
     Optional<String> refusal(ProcessName worker);
@@ -65,14 +73,14 @@ public final class Shard {
 
   private static final int UNCERTAIN_MAX = 1_000;
 
-  final Host host;
-  final boolean holdsAnswers;
-  private final Map<ProcessName, Slot> slots = new LinkedHashMap<>();
+  private final Host host;
+  private final boolean holdsAnswers;
+  private final Map<ProcessName, Activation> activations = new LinkedHashMap<>();
 
-  /** While it is paused: the slots that still run code or write. */
-  private final Set<Slot> restless = new HashSet<>();
+  /** While it is paused: the activations that still run code or write. */
+  private final Set<Activation> restless = new HashSet<>();
 
-  private Predicate<Slot> heldBack = _ -> false;
+  private Predicate<Activation> heldBack = _ -> false;
 
   private volatile Header lease;
   private volatile Phase phase = Phase.ARRIVING;
@@ -87,6 +95,7 @@ public final class Shard {
     this.host = host;
   }
 
+  @Override
   public Header lease() {
     return lease;
   }
@@ -95,16 +104,16 @@ public final class Shard {
     return phase;
   }
 
-  public synchronized List<Slot> slots() {
-    return List.copyOf(slots.values());
+  public synchronized List<Activation> activations() {
+    return List.copyOf(activations.values());
   }
 
   public synchronized int size() {
-    return slots.size();
+    return activations.size();
   }
 
-  public synchronized Optional<Slot> find(ProcessName worker) {
-    return Optional.ofNullable(slots.get(worker));
+  public synchronized Optional<Activation> find(ProcessName worker) {
+    return Optional.ofNullable(activations.get(worker));
   }
 
   /** Takes a parcel, unless {@code term} is closed. */
@@ -118,27 +127,28 @@ public final class Shard {
     return true;
   }
 
-  boolean takesParcels() {
+  @Override
+  public boolean takesParcels() {
     return phase == Phase.OPEN || phase == Phase.PAUSED;
   }
 
   private void dispatch(Parcel parcel) {
     ProcessName worker = parcel.worker();
-    Slot slot = slots.get(worker);
-    if (slot == null) {
+    Activation activation = activations.get(worker);
+    if (activation == null) {
       Optional<String> refusal = parcel.kind().isStop() ? Optional.empty() : host.refusal(worker);
       if (refusal.isPresent()) {
-        parcel.fail(cannotStart(worker, refusal.get()));
+        parcel.fail(Activation.cannotStart(worker, refusal.get()));
         return;
       }
       try {
-        slot = add(worker, false);
+        activation = add(worker, false);
       } catch (IllegalStateException full) {
-        parcel.fail(cannotStart(worker, String.valueOf(full.getMessage())));
+        parcel.fail(Activation.cannotStart(worker, String.valueOf(full.getMessage())));
         return;
       }
     }
-    slot.take(parcel);
+    activation.take(parcel);
   }
 
   /** Fails a parcel that expects another type than its worker has. Returns whether it did. */
@@ -153,25 +163,17 @@ public final class Shard {
     return true;
   }
 
-  public static CallFailure.NotSent cannotStart(ProcessName worker, String reason) {
-    return new CallFailure.NotSent("worker " + worker + " cannot start: " + reason);
-  }
-
-  public static CallFailure unreachable(ProcessName worker) {
-    return new CallFailure.ServerDown(null, new ExitReason.StateUnreachable(worker));
-  }
-
-  private Slot add(ProcessName worker, boolean hasMoved) {
-    var slot = new Slot(this, worker, hasMoved);
-    slots.put(worker, slot);
-    slot.load();
-    return slot;
+  private Activation add(ProcessName worker, boolean hasMoved) {
+    var activation = new Activation(this, worker, hasMoved);
+    activations.put(worker, activation);
+    activation.load();
+    return activation;
   }
 
   /** Starts the declared worker if it has no process. Returns false if it has to wait. */
   synchronized boolean startDeclared() {
     ProcessName worker = lease.shard().key();
-    if (phase != Phase.OPEN || !slots.isEmpty()) {
+    if (phase != Phase.OPEN || !activations.isEmpty()) {
       return true;
     }
     try {
@@ -181,7 +183,7 @@ public final class Shard {
     } catch (IllegalStateException _) {
       // The node is full. Senders learn that.
     }
-    return !slots.isEmpty();
+    return !activations.isEmpty();
   }
 
   /** Creates the successors of workers that move here. Empty if the node is full. */
@@ -195,7 +197,7 @@ public final class Shard {
 
   /** Whether all workers that have moved here run. */
   synchronized boolean hasSettled() {
-    return slots.values().stream().noneMatch(Slot::isArriving);
+    return activations.values().stream().noneMatch(Activation::isArriving);
   }
 
   /** Opens or continues, perhaps under a new lease that has followed the last one directly. */
@@ -204,7 +206,7 @@ public final class Shard {
   }
 
   /** Workers that {@code isHeldBack} matches begin nothing new. It is called under the lock. */
-  synchronized void open(Header current, Predicate<Slot> isHeldBack) {
+  synchronized void open(Header current, Predicate<Activation> isHeldBack) {
     if (phase != Phase.LOST && phase != Phase.ENDING) {
       if (current.term() != lease.term()) {
         uncertain.clear();
@@ -224,7 +226,7 @@ public final class Shard {
   private void enter(Phase next) {
     phase = next;
     restless.clear();
-    slots().forEach(Slot::advance);
+    activations().forEach(Activation::advance);
   }
 
   /** Stops taking parcels if every worker is at rest. Returns the workers then. */
@@ -233,16 +235,16 @@ public final class Shard {
       return Optional.empty();
     }
     phase = Phase.SEALED;
-    return Optional.of(List.copyOf(slots.keySet()));
+    return Optional.of(List.copyOf(activations.keySet()));
   }
 
   /** Sends each worker of a sealed shard to its successor. */
   synchronized void moveTo(List<ProcessName> workers, List<Pid> successors) {
     phase = Phase.ENDING;
     for (int i = 0; i < workers.size(); i++) {
-      Slot slot = slots.get(workers.get(i));
-      if (slot != null) {
-        slot.moveTo(successors.get(i));
+      Activation activation = activations.get(workers.get(i));
+      if (activation != null) {
+        activation.moveTo(successors.get(i));
       }
     }
   }
@@ -251,67 +253,112 @@ public final class Shard {
   synchronized void shutDown(ExitReason reason) {
     if (phase != Phase.LOST) {
       enter(Phase.ENDING);
-      slots().forEach(slot -> slot.requestStop(reason));
+      activations().forEach(activation -> activation.requestStop(reason));
     }
   }
 
   /** Each worker exits without another write. */
+  @Override
   public synchronized void lose(ExitReason reason) {
     if (phase != Phase.LOST) {
       phase = Phase.LOST;
-      slots().forEach(slot -> slot.lose(reason));
+      activations().forEach(activation -> activation.lose(reason));
       host.onChanged(this);
     }
   }
 
-  /** Whether workers may run their code. */
-  boolean isRunning() {
+  @Override
+  public StoreClient store() {
+    return host.store();
+  }
+
+  @Override
+  public WorkerLoop<?> spawn(Activation worker) {
+    return host.spawn(worker);
+  }
+
+  @Override
+  public boolean holdsAnswers() {
+    return holdsAnswers;
+  }
+
+  @Override
+  public boolean isStoreAway() {
+    return host.side().isStoreAway();
+  }
+
+  @Override
+  public void checkMayRun() {
+    if (!host.side().mayRun()) {
+      lose(Ending.QUORUM_LOST);
+    }
+  }
+
+  @Override
+  public boolean checkMayAcknowledge() {
+    boolean may = host.side().mayAcknowledge();
+    if (!may) {
+      lose(Ending.QUORUM_LOST);
+    }
+    return may;
+  }
+
+  @Override
+  public void keep(Kept state) {
+    host.keep(lease, state);
+  }
+
+  @Override
+  public boolean isSealed() {
+    return phase == Phase.SEALED;
+  }
+
+  @Override
+  public boolean isRunning() {
     return phase == Phase.OPEN || phase == Phase.ENDING;
   }
 
-  /** Whether a worker that has work must leave it for its successor. */
-  boolean holdsBack(Slot slot) {
-    return phase == Phase.OPEN && heldBack.test(slot);
+  @Override
+  public boolean holdsBack(Activation activation) {
+    return phase == Phase.OPEN && heldBack.test(activation);
   }
 
   /** The workers that keep a paused shard from being sealed. */
   synchronized List<ProcessName> restless() {
-    return restless.stream().map(Slot::name).toList();
+    return restless.stream().map(Activation::name).toList();
   }
 
-  /** Whether an earlier attempt to write may still be on its way to the store. */
-  boolean hasUncertainWrite(ProcessName worker) {
+  @Override
+  public boolean hasUncertainWrite(ProcessName worker) {
     return uncertain.size() >= UNCERTAIN_MAX || uncertain.contains(worker);
   }
 
-  void onUncertainWrite(ProcessName worker) {
+  @Override
+  public void onUncertainWrite(ProcessName worker) {
     if (uncertain.size() < UNCERTAIN_MAX) {
       uncertain.add(worker);
     }
   }
 
-  void onAdvanced(Slot slot, boolean isAtRest) {
+  @Override
+  public void onAdvanced(Activation activation, boolean isAtRest) {
     if (phase == Phase.PAUSED) {
       if (!isAtRest) {
-        restless.add(slot);
-      } else if (restless.remove(slot) && restless.isEmpty()) {
+        restless.add(activation);
+      } else if (restless.remove(activation) && restless.isEmpty()) {
         host.onChanged(this);
       }
     }
   }
 
-  /**
-   * Removes a slot, and passes its parcels to the next process.
-   *
-   * @return those to give back
-   */
-  List<Parcel> remove(Slot slot, List<Parcel> parcels) {
-    slots.remove(slot.name(), slot);
-    onAdvanced(slot, true);
+  @Override
+  public List<Parcel> remove(Activation activation, List<Parcel> parcels) {
+    activations.remove(activation.name(), activation);
+    onAdvanced(activation, true);
     if (takesParcels()) {
       parcels.forEach(this::dispatch);
     }
-    if (slots.isEmpty() && (lease.shard().isDeclared() || !takesParcels())) {
+    if (activations.isEmpty() && (lease.shard().isDeclared() || !takesParcels())) {
       host.onChanged(this);
     }
     return takesParcels() ? List.of() : parcels;

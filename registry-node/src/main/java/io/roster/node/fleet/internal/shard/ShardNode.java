@@ -10,6 +10,9 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.transport.Sent;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Ending;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.shard.Shard.Phase;
 import io.roster.node.fleet.internal.side.SideMessage;
 import io.roster.node.fleet.internal.side.Standing;
@@ -199,8 +202,8 @@ public final class ShardNode {
   }
 
   /** The workers of all shards. Thread-safe. */
-  public Stream<Slot> slots() {
-    return shards.values().stream().flatMap(shard -> shard.slots().stream());
+  public Stream<Activation> activations() {
+    return shards.values().stream().flatMap(shard -> shard.activations().stream());
   }
 
   /** Passes a parcel to a shard. Returns false if that term is not open here. Thread-safe. */
@@ -394,7 +397,7 @@ public final class ShardNode {
     lingering.forEach(
         (shard, since) -> {
           if (now - since >= LINGER_NANOS) {
-            shard.slots().forEach(Slot::abandonWrite);
+            shard.activations().forEach(Activation::abandonWrite);
           }
         });
     List<ShardId> waiting = router.tick(host::obstacle);
@@ -559,7 +562,7 @@ public final class ShardNode {
       if (opening.over() == (header == null ? 0 : header.term())) {
         side.onRefused();
       }
-      find(id).ifPresent(shard -> lose(shard, Slot.REPLACED));
+      find(id).ifPresent(shard -> lose(shard, Ending.REPLACED));
       var _ = handovers.onOpened(id, Optional.empty());
       onStored(id, header, opening.next().generation());
     }
@@ -570,7 +573,7 @@ public final class ShardNode {
     boolean isOutdated =
         directory.find(id).map(it -> it.term() > lease.term()).orElse(directory.isBuried(lease));
     if (isOutdated || !side.contains(self) || !side.mayAcknowledge()) {
-      find(id).ifPresent(shard -> lose(shard, Slot.REPLACED));
+      find(id).ifPresent(shard -> lose(shard, Ending.REPLACED));
       var _ = handovers.onOpened(id, Optional.empty());
       learn(lease);
       return;
@@ -722,7 +725,7 @@ public final class ShardNode {
   private void onGone(Header header) {
     if (directory.bury(header)) {
       router.suspend(header.shard());
-      find(header.shard()).ifPresent(shard -> lose(shard, Slot.STOPPED));
+      find(header.shard()).ifPresent(shard -> lose(shard, Ending.STOPPED));
     }
   }
 
@@ -752,9 +755,9 @@ public final class ShardNode {
       boolean isSame =
           header.filter(it -> it.generation() == shard.lease().generation()).isPresent();
       if (!isSame && id.isDeclared()) {
-        lose(shard, Slot.STOPPED);
+        lose(shard, Ending.STOPPED);
       } else if (!handovers.isOffered(id) && !busy.contains(id)) {
-        lose(shard, Slot.REPLACED);
+        lose(shard, Ending.REPLACED);
       }
     }
     if (header.isEmpty() && id.isDeclared()) {

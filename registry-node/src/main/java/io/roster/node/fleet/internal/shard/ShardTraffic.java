@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.shard;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.internal.WorkerNames;

@@ -5,7 +5,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.net.membership.Member;
 import io.roster.node.fleet.WorkerView;
-import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.List;

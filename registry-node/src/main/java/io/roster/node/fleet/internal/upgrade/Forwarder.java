@@ -7,7 +7,8 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.node.fleet.WorkerStart;
-import io.roster.node.fleet.internal.shard.Parcel;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.standin.FleetRequest;
@@ -187,7 +188,7 @@ final class Forwarder {
     if (list.table.count(alias) >= idsMax) {
       String excess =
           "expected at most %d ids of %s (withIdsMax), got: one more".formatted(idsMax, alias);
-      parcel.fail(Shard.cannotStart(parcel.worker(), excess));
+      parcel.fail(Activation.cannotStart(parcel.worker(), excess));
       return true;
     }
     var _ = change(() -> list.declare(parcel.worker(), alias, host.emptyArgs()));
@@ -229,7 +230,7 @@ final class Forwarder {
   }
 
   void refuse(ProcessName name, String reason) {
-    CallFailure refusal = Shard.cannotStart(name, reason);
+    CallFailure refusal = Activation.cannotStart(name, reason);
     fail(name, parcel -> !parcel.kind().isStop(), () -> refusal);
   }
 

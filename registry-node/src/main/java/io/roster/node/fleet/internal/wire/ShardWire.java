@@ -10,8 +10,8 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.IdentityWire;
 import io.roster.net.wire.WireException;
-import io.roster.node.fleet.internal.shard.Parcel;
-import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
@@ -221,7 +221,7 @@ public final class ShardWire {
         switch (refusal.getWhyCase()) {
           case OVERLOADED -> new CallFailure.Overloaded(null, refusal.getOverloaded());
           case NOT_ENCODABLE -> new CallFailure.NotEncodable(refusal.getNotEncodable());
-          case STATE_UNREACHABLE -> Shard.unreachable(processName(refusal.getWorker()));
+          case STATE_UNREACHABLE -> Activation.unreachable(processName(refusal.getWorker()));
           case NOT_SENT, WHY_NOT_SET -> new CallFailure.NotSent(refusal.getNotSent());
         });
   }

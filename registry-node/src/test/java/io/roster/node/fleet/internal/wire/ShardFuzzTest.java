@@ -9,9 +9,9 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.fuzz.Fuzz;
 import io.roster.net.wire.WireException;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
-import io.roster.node.fleet.internal.shard.Parcel;
-import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
@@ -52,7 +52,7 @@ class ShardFuzzTest {
           new ShardTraffic.FirstStart(JOB, 3, 0, "failed"),
           new ShardTraffic.StartFailed(JOB, 3, "failed"),
           new ShardTraffic.NewKept(CART),
-          new ShardTraffic.Refusal(CART, 9, Shard.unreachable(CART)),
+          new ShardTraffic.Refusal(CART, 9, Activation.unreachable(CART)),
           new ShardMessage.Resend(),
           new ShardMessage.OfSide(new SideMessage.Beats(7)),
           new ShardMessage.OfSide(new SideMessage.Shares(true, false)),

@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.fleet.internal.activation;
 
 import io.roster.core.internal.process.SteppedOutput;
 import io.roster.core.signal.Signal;

@@ -1,7 +1,7 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.fleet.internal.activation;
 
 /** What has caused a message or signal to a worker. It decides what a restart keeps. */
-enum Origin {
+public enum Origin {
   /** Another process, or the worker while it handled such a message. A restart keeps it. */
   OTHERS,
 

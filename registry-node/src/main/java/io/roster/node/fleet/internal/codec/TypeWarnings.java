@@ -1,7 +1,8 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.fleet.internal.codec;
 
 import io.roster.core.process.ProcessSystem;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +21,8 @@ public final class TypeWarnings {
   private record Key(String type, String topic) {}
 
   private final Map<Key, String> warnings = new ConcurrentHashMap<>();
+
+  private final Set<Key> hints = ConcurrentHashMap.newKeySet();
 
   private TypeWarnings() {}
 
@@ -40,6 +43,13 @@ public final class TypeWarnings {
       if (warnings.putIfAbsent(new Key(type, topic), warning) == null) {
         LOG.warn("{}", warning);
       }
+    }
+  }
+
+  /** Like {@link #warnOnce}, but only for the log, because the author may well intend it. */
+  public void hintOnce(String type, String constantText) {
+    if (hints.add(new Key(type, constantText))) {
+      LOG.warn("worker type {}: {}", type, constantText);
     }
   }
 

@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.fleet.internal.codec;
 
 import static java.util.Objects.requireNonNull;
 
@@ -34,6 +34,7 @@ public final class MessageCodec {
   private final ReplyAddresses replies;
   private final LocalCodec<CodecException> local;
   private final TypeWarnings warnings;
+  private final ByteString noArgs;
 
   @SuppressWarnings("unchecked") // it throws no other checked exception
   private MessageCodec(MessageTypes types, ProcessSystem system) {
@@ -41,14 +42,24 @@ public final class MessageCodec {
     this.types = types;
     replies = to -> ReplyTo.of(system, to);
     warnings = TypeWarnings.of(system);
+    try {
+      noArgs = encodeValue(String.class, "");
+    } catch (CodecException e) {
+      throw new IllegalStateException("invariant: a string can be encoded", e);
+    }
   }
 
   public static MessageCodec of(MessageTypes types, ProcessSystem system) {
     return new MessageCodec(types, system);
   }
 
-  MessageTypes types() {
+  public MessageTypes types() {
     return types;
+  }
+
+  /** The arguments of a worker with an id. */
+  public ByteString noArgs() {
+    return noArgs;
   }
 
   private ReplyAddresses reporting(Consumer<Alias> restored) {
@@ -58,12 +69,12 @@ public final class MessageCodec {
     };
   }
 
-  Packed pack(@Nullable Object message) throws CodecException {
+  public Packed pack(@Nullable Object message) throws CodecException {
     return local.pack(message);
   }
 
   /** Tells requests apart; zero if the request cannot be encoded. */
-  long fingerprint(Object request) {
+  public long fingerprint(Object request) {
     try {
       return local.fingerprint(request);
     } catch (CodecException _) {
@@ -72,13 +83,13 @@ public final class MessageCodec {
   }
 
   /** Refuses a message that it would misread. The codec does not change the array. */
-  Object unpack(Packed message) throws CodecException {
+  public Object unpack(Packed message) throws CodecException {
     local.checkPacked(message);
     return types.decode(message.type(), UnsafeByteOperations.unsafeWrap(message.value()), replies);
   }
 
   /** Why a link would refuse a message: its size, or a fault of encoding that {@code counts}. */
-  Optional<SendResult> refusalOf(
+  public Optional<SendResult> refusalOf(
       Object message, int bytesMax, Predicate<CodecException.Kind> counts) {
     try {
       int bytes = types.encode(message).value().size();
@@ -116,7 +127,7 @@ public final class MessageCodec {
    * @throws CodecException if the state cannot be loaded or is larger than {@code bytesMax}
    */
   @SuppressWarnings("ReferenceEquality") // an unchanged state has the same snapshot
-  <S> StateSnapshot snapshot(
+  public <S> StateSnapshot snapshot(
       WorkerType<S, ?, ?> type, S state, @Nullable StateSnapshot previous, int bytesMax)
       throws CodecException {
     var form = type.form();
@@ -148,7 +159,7 @@ public final class MessageCodec {
   }
 
   /** Encodes arguments. The empty string stands for none, and needs no layout. */
-  ByteString encodeValue(Type type, Object value) throws CodecException {
+  public ByteString encodeValue(Type type, Object value) throws CodecException {
     if (!TypeToken.of(type).getRawType().isInstance(value)) {
       throw new IllegalArgumentException(
           "expected a %s, got: %s".formatted(type.getTypeName(), value.getClass().getName()));
@@ -159,22 +170,22 @@ public final class MessageCodec {
     return new StoredArgs(layouts, UnsafeByteOperations.unsafeWrap(packed.value())).encode();
   }
 
-  Object decodeValue(Type type, ByteString bytes) throws CodecException {
+  public Object decodeValue(Type type, ByteString bytes) throws CodecException {
     StoredArgs stored = StoredArgs.decode(bytes);
     local.checkPacked(type, stored.layouts().toByteArray());
     return local.loadValue(type, stored.value(), replies::replyTo);
   }
 
-  <S> ByteString encodeState(WorkerType<S, ?, ?> type, S state) throws CodecException {
+  public <S> ByteString encodeState(WorkerType<S, ?, ?> type, S state) throws CodecException {
     return snapshot(type, state, null, Integer.MAX_VALUE).bytes();
   }
 
-  <S> S decodeState(WorkerType<S, ?, ?> type, StateSnapshot state) throws CodecException {
+  public <S> S decodeState(WorkerType<S, ?, ?> type, StateSnapshot state) throws CodecException {
     return decodeState(type, state, _ -> {});
   }
 
   /** Passes each reply address in the state to {@code restored}. */
-  <S> S decodeState(WorkerType<S, ?, ?> type, StateSnapshot state, Consumer<Alias> restored)
+  public <S> S decodeState(WorkerType<S, ?, ?> type, StateSnapshot state, Consumer<Alias> restored)
       throws CodecException {
     Traits.Migration<S> reader = readerOf(type, state.version(type));
     return requireNonNull(
@@ -183,7 +194,8 @@ public final class MessageCodec {
   }
 
   /** The state as it is stored, without the conversion of a stored form or a migration. */
-  Object decodeStoredForm(WorkerType<?, ?, ?> type, StateSnapshot state) throws CodecException {
+  public Object decodeStoredForm(WorkerType<?, ?, ?> type, StateSnapshot state)
+      throws CodecException {
     return load(readerOf(type, state.version(type)).form(), state, replies);
   }
 
@@ -212,11 +224,11 @@ public final class MessageCodec {
     return migration;
   }
 
-  ByteString layoutOf(WorkerType<?, ?, ?> type) {
+  public ByteString layoutOf(WorkerType<?, ?, ?> type) {
     return local.layoutOf(type.form().type());
   }
 
-  void requireEncodable(WorkerType<?, ?, ?> type) {
+  public void requireEncodable(WorkerType<?, ?, ?> type) {
     requireEncodable(type.args(), type + ": its arguments cannot be sent to other nodes. ");
     type.traits()
         .migrations()

@@ -1,10 +1,9 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.fleet.internal.activation;
 
 import static java.util.Objects.requireNonNull;
 
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
-import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.Signal;
 import io.roster.core.time.Timers;
@@ -15,6 +14,7 @@ import io.roster.net.internal.mail.MailMessage.Post;
 import io.roster.net.internal.mail.MailMessage.Release;
 import io.roster.net.internal.mail.OnceCall;
 import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.DeadLetter;
 import io.roster.node.fleet.internal.mail.Labels;
@@ -42,9 +42,6 @@ final class WorkerMail implements MailDesk.Host {
 
   private static final long POLL_MILLIS = 500;
 
-  /** A task for the worker's process. */
-  record Chore(Runnable task) {}
-
   /** Stands for the message of a durable timer, or of a dead letter to retry. */
   record Due(Object message) {}
 
@@ -59,7 +56,7 @@ final class WorkerMail implements MailDesk.Host {
   }
 
   final MailDesk desk = new MailDesk(this);
-  private final ServerHost<?, ?, ?> worker;
+  private final WorkerLoop<?> worker;
 
   private volatile Timers.@Nullable Scheduled alarm;
 
@@ -73,7 +70,7 @@ final class WorkerMail implements MailDesk.Host {
   private boolean needsWrite;
   private boolean isPolling;
 
-  WorkerMail(ServerHost<?, ?, ?> worker) {
+  WorkerMail(WorkerLoop<?> worker) {
     this.worker = worker;
   }
 
@@ -126,7 +123,7 @@ final class WorkerMail implements MailDesk.Host {
   private @Nullable Object read(Packed stored) {
     String problem;
     try {
-      Object message = worker.fleet.ports.messages().unpack(stored);
+      Object message = worker.ports.codec().unpack(stored);
       if (worker.type.messages().isInstance(message)) {
         return message;
       }
@@ -134,7 +131,7 @@ final class WorkerMail implements MailDesk.Host {
     } catch (CodecException e) {
       problem = String.valueOf(e.getMessage());
     }
-    worker.office.onUnreadable(worker.name, problem);
+    worker.ports.carrier().onUnreadable(worker.activation.name(), problem);
     var _ = desk.fail("the message cannot be read: " + problem);
     storeSoon();
     return null;
@@ -154,7 +151,7 @@ final class WorkerMail implements MailDesk.Host {
     switch (body) {
       case OnceCall call -> {
         Mail before = desk.mail();
-        if (desk.admit(call, worker.row.isDeleted)) {
+        if (desk.admit(call, worker.row.isDeleted())) {
           return Verdict.RUN;
         }
         if (isFrozen && desk.mail() != before) {
@@ -163,15 +160,15 @@ final class WorkerMail implements MailDesk.Host {
         }
       }
       case Post post when isFrozen -> answer(post.replyTo().alias(), Answer.BUSY);
-      case Post post when post.stampMillis() <= worker.office.lostUntilMillis() ->
+      case Post post when post.stampMillis() <= worker.ports.carrier().lostUntilMillis() ->
           answer(
               post.replyTo().alias(),
-              new Answer(Answer.Kind.STALE, worker.office.lostUntilMillis()));
+              new Answer(Answer.Kind.STALE, worker.ports.carrier().lostUntilMillis()));
       case Post post -> {
         if (!desk.admit(post)) {
           return Verdict.ANSWERED;
         }
-        if (worker.row.isDeleted) {
+        if (worker.row.isDeleted()) {
           return Verdict.RUN; // it creates the worker, and is then admitted again
         }
         posted = read(post.message());
@@ -181,7 +178,7 @@ final class WorkerMail implements MailDesk.Host {
         return worker.row.hasLabel(Labels.topic(notice.topic())) ? Verdict.RUN : Verdict.NOTED;
       }
       case Release release
-          when !isFrozen && release.stampMillis() > worker.office.lostUntilMillis() -> {
+          when !isFrozen && release.stampMillis() > worker.ports.carrier().lostUntilMillis() -> {
         desk.onRelease(release);
         return Verdict.NOTED;
       }
@@ -200,7 +197,7 @@ final class WorkerMail implements MailDesk.Host {
 
   /** The message as the server gets it. */
   Object open(Object item) throws CodecException {
-    MessageCodec codec = worker.fleet.ports.messages();
+    MessageCodec codec = worker.ports.codec();
     return switch (item instanceof Signal.Message message ? message.body() : item) {
       case OnceCall call -> new Signal.Message(call.body());
       case Post _ -> {
@@ -226,7 +223,7 @@ final class WorkerMail implements MailDesk.Host {
   /** Sets the alarm after a step. */
   void setAlarm() {
     long due = desk.handlerMillis();
-    long end = due == 0 ? desk.mail().endMillis(worker.row.isDeleted) : 0;
+    long end = due == 0 ? desk.mail().endMillis(worker.row.isDeleted()) : 0;
     if ((due == 0 && end == 0) || hasRung) {
       return;
     }
@@ -237,13 +234,14 @@ final class WorkerMail implements MailDesk.Host {
     }
     cancelAlarm();
     alarmMillis = Math.max(1, Math.min(next, now + ALARM_MILLIS_MAX));
-    var ring = new Chore(this::ring);
+    Runnable ring = this::ring;
     if (next <= now) {
       worker.send(ring);
     } else {
       alarm =
           worker
-              .system
+              .ports
+              .clocks()
               .timers()
               .after(Duration.ofMillis(alarmMillis - now), () -> worker.send(ring));
     }
@@ -265,13 +263,13 @@ final class WorkerMail implements MailDesk.Host {
 
   /** Whether the next scan would start the worker again. */
   boolean isDueSoon() {
-    long due = desk.mail().dueMillis(worker.row.isDeleted);
-    return due != 0 && due <= nowMillis() + Alarms.AHEAD_MILLIS;
+    long due = desk.mail().dueMillis(worker.row.isDeleted());
+    return due != 0 && due <= nowMillis() + Mail.AHEAD_MILLIS;
   }
 
   /** Whether the state has expired, or the row of a deleted worker may go. */
   boolean hasEnded() {
-    long end = desk.mail().endMillis(worker.row.isDeleted);
+    long end = desk.mail().endMillis(worker.row.isDeleted());
     return end != 0 && end <= nowMillis();
   }
 
@@ -279,7 +277,7 @@ final class WorkerMail implements MailDesk.Host {
 
   @Override
   public String name() {
-    return worker.name.value();
+    return worker.activation.name().value();
   }
 
   @Override
@@ -289,36 +287,34 @@ final class WorkerMail implements MailDesk.Host {
 
   @Override
   public long nowMillis() {
-    return worker.fleet.ports.clock().millis();
+    return worker.ports.clocks().wall().millis();
   }
 
   @Override
   public long random() {
-    return worker.office.random();
+    return worker.ports.carrier().random();
   }
 
   @Override
   public Optional<Packed> pack(@Nullable Object reply) {
     try {
-      return Optional.of(worker.fleet.ports.messages().pack(reply));
+      return Optional.of(worker.ports.codec().pack(reply));
     } catch (CodecException _) {
       return Optional.empty();
     }
   }
 
   @Override
-  @SuppressWarnings("NullAway") // a local caller takes null
   public void answer(Alias to, @Nullable Object reply) {
-    Object own = reply == null ? null : worker.fleet.ports.messages().isolate(reply);
-    Pid from = worker.pid();
-    worker.output.execute(
-        () -> SignalGateway.of(worker.system).deliver(from, to, new Signal.Message(own)));
+    Object own = reply == null ? null : worker.ports.codec().isolate(reply);
+    Pid from = worker.process.pid();
+    worker.output.execute(() -> worker.process.callers().reply(from, to, own));
   }
 
   @Override
   public void replay(Alias to, Packed reply) {
     try {
-      answer(to, worker.fleet.ports.messages().unpack(reply));
+      answer(to, worker.ports.codec().unpack(reply));
     } catch (CodecException e) {
       answer(
           to,
@@ -330,18 +326,19 @@ final class WorkerMail implements MailDesk.Host {
   @Override
   public void post(Addressee to, Function<ReplyTo<Answer>, Post> build, Consumer<Answer> done) {
     worker.output.execute(
-        () -> worker.office.call(to, build, it -> worker.send(new Chore(() -> done.accept(it)))));
+        () -> worker.ports.carrier().call(to, build, it -> worker.send(() -> done.accept(it))));
   }
 
   @Override
   public void release(Addressee to, Release release) {
-    worker.output.execute(() -> worker.office.cast(to, release));
+    worker.output.execute(() -> worker.ports.carrier().cast(to, release));
   }
 
   @Override
   public void later(long millis, boolean isUsers, Runnable task) {
-    Timers timers = isUsers ? worker.system.timers() : worker.fleet.part.timers();
-    var _ = timers.after(Duration.ofMillis(millis), () -> worker.send(new Chore(task)));
+    Timers timers =
+        isUsers ? worker.ports.clocks().timers() : worker.ports.clocks().protocolTimers();
+    var _ = timers.after(Duration.ofMillis(millis), () -> worker.send(task));
   }
 
   @Override
@@ -358,21 +355,24 @@ final class WorkerMail implements MailDesk.Host {
 
   @Override
   public long fingerprint(Object request) {
-    return worker.fleet.ports.messages().fingerprint(request);
+    return worker.ports.codec().fingerprint(request);
   }
 
   @Override
   public void onReusedKey() {
-    worker.fleet.warnings.warnOnce(
-        worker.type.alias(),
-        "reused key",
-        () ->
-            "a key was used again for another request, which got the first reply and did not run;"
-                + " use a new key for each request, or refuse such calls with withStrictKeys");
+    worker
+        .ports
+        .warnings()
+        .warnOnce(
+            worker.type.alias(),
+            "reused key",
+            () ->
+                "a key was used again for another request, which got the first reply and did not run;"
+                    + " use a new key for each request, or refuse such calls with withStrictKeys");
   }
 
   @Override
   public void onStuck(Addressee to) {
-    worker.office.onStuck(worker.name, to);
+    worker.ports.carrier().onStuck(worker.activation.name(), to);
   }
 }

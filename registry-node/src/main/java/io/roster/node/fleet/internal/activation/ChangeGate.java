@@ -1,9 +1,9 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.fleet.internal.activation;
 
 import java.util.Optional;
 
 /** Decides whether a worker's state may change. A refused message is undone, and has not run. */
-interface ChangeGate {
+public interface ChangeGate {
 
   ChangeGate OPEN = (_, _) -> Optional.empty();
 

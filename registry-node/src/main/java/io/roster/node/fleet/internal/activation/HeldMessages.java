@@ -1,8 +1,7 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.fleet.internal.activation;
 
 import com.google.common.collect.Iterables;
 import io.roster.core.identity.Ref;
-import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.Signal;
 import java.util.ArrayDeque;
@@ -15,35 +14,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Messages that a worker's process has received but not handled. Confined to the process. */
-final class HeldMessages {
-
-  /** The continuation of {@code init}, which is handled first. */
-  private Signal.@Nullable Message first;
+public final class HeldMessages {
 
   /** Messages and {@link ServerSignal}s. */
   private final Deque<Object> items = new ArrayDeque<>(0);
 
-  private final ProcessSystem system;
-
   /** The origins other than {@code OTHERS}. Null until there is one. */
   private @Nullable IdentityHashMap<Object, Origin> origins;
 
-  HeldMessages(ProcessSystem system) {
-    this.system = system;
-  }
+  HeldMessages() {}
 
-  void add(Object item, Origin origin) {
+  public void add(Object item, Origin origin) {
     items.add(item);
     if (origin != Origin.OTHERS) {
       setOrigin(item, origin);
     }
-  }
-
-  /** Queues the continuation of {@code init} ahead of everything else. */
-  void addContinuation(Object body) {
-    var message = new Signal.Message(body);
-    first = message;
-    setOrigin(message, Origin.INIT);
   }
 
   /** Makes the item that {@link #next} has returned the next one again. */
@@ -65,18 +50,17 @@ final class HeldMessages {
   }
 
   /** Removes the next signal or unexpired message. */
-  @Nullable Object next() {
+  @Nullable Object next(Callers callers) {
     while (true) {
-      Object item = first == null ? items.poll() : first;
-      first = null;
-      if (!(item instanceof Signal.Message message) || !system.dropIfExpired(message)) {
+      Object item = items.poll();
+      if (!(item instanceof Signal.Message message) || !callers.dropIfExpired(message)) {
         return item;
       }
     }
   }
 
-  int size() {
-    return (first == null ? 0 : 1) + items.size();
+  public int size() {
+    return items.size();
   }
 
   /** The held messages. */
@@ -93,7 +77,7 @@ final class HeldMessages {
   }
 
   /** Whether a message with this monitor of its caller is held. */
-  boolean hasCall(Ref call) {
+  public boolean hasCall(Ref call) {
     return Iterables.any(
         items, item -> item instanceof Signal.Message message && call.equals(message.monitor()));
   }
@@ -112,9 +96,7 @@ final class HeldMessages {
 
   /** Removes everything. Returns the messages, even expired ones. */
   List<Signal.Message> drain() {
-    var messages = new ArrayList<Signal.Message>(first == null ? List.of() : List.of(first));
-    messages().forEach(messages::add);
-    first = null;
+    List<Signal.Message> messages = messages().toList();
     items.clear();
     origins = null;
     return messages;

@@ -1,9 +1,8 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.fleet.internal.activation;
 
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
-import io.roster.core.identity.Alias;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.server.Follow;
 import io.roster.core.server.GenServer;
@@ -13,12 +12,13 @@ import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
+import io.roster.node.fleet.internal.codec.MessageCodec;
+import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,7 @@ final class UserServer<S, M, A> {
 
   private final MessageCodec codec;
   private final WorkerType<S, M, A> type;
-  private final Consumer<Alias> restoredCalls;
+  private final Callers callers;
 
   private @Nullable GenServer<S, M> server;
   private @Nullable S state;
@@ -39,15 +39,19 @@ final class UserServer<S, M, A> {
   /** Null before the first start, and always if the type stores no state. */
   private @Nullable StateSnapshot snapshot;
 
-  /** {@code restoredCalls} gets the reply addresses of each state that is loaded. */
-  UserServer(WorkerRuntime fleet, WorkerType<S, M, A> type, Consumer<Alias> restoredCalls) {
+  UserServer(MessageCodec codec, WorkerType<S, M, A> type, Callers callers) {
+    this.codec = codec;
     this.type = type;
-    this.restoredCalls = restoredCalls;
-    codec = fleet.ports.messages();
+    this.callers = callers;
   }
 
   boolean isStarted() {
     return server != null;
+  }
+
+  /** Whether it has had a server, which has ended. */
+  boolean isTerminated() {
+    return server == null && state != null;
   }
 
   Optional<S> state() {
@@ -59,23 +63,20 @@ final class UserServer<S, M, A> {
     return snapshot;
   }
 
-  /** Makes an earlier state the last good one again. {@link #rollBack} must follow. */
+  /** Sets the last good state. {@link #rollBack} or {@link #start} must follow. */
   void revertTo(@Nullable StateSnapshot earlier) {
     snapshot = earlier;
   }
 
   /**
-   * Creates the server and runs its {@code init}. A stored state replaces the one from {@code
+   * Creates the server and runs its {@code init}. The last good state replaces the one from {@code
    * init}, whose continuation then does not apply.
    *
    * @param output takes all that the server sends after {@code init}
    */
-  Init<S> start(
-      WorkerContext context,
-      ByteString encodedArgs,
-      Optional<StateSnapshot> stored,
-      Executor output)
-      throws Exception {
+  Init<S> start(WorkerContext context, ByteString encodedArgs, Executor output) throws Exception {
+
+    boolean isNew = snapshot == null;
     A args = type.args().cast(codec.decodeValue(type.args(), encodedArgs));
     ProcessContext self = context.self();
     GenServer<S, M> created = type.factory().create(context, args);
@@ -85,8 +86,7 @@ final class UserServer<S, M, A> {
     }
     server = created;
     state = null;
-    if (stored.isPresent()) {
-      snapshot = stored.get();
+    if (!isNew) {
       rollBack();
     } else {
       accept(first); // a state that cannot be stored fails the start instead of the first reply
@@ -96,7 +96,7 @@ final class UserServer<S, M, A> {
     if (created instanceof Worker<S, M> worker) {
       worker.onStart(context, loaded);
     }
-    boolean applies = stored.isEmpty() || follow instanceof Follow.IdleAfter;
+    boolean applies = isNew || follow instanceof Follow.IdleAfter;
     return applies ? new Init.Ok<>(loaded, follow) : Init.ok(loaded);
   }
 
@@ -189,7 +189,7 @@ final class UserServer<S, M, A> {
     if (good != null) {
       state = null;
       try {
-        state = codec.decodeState(type, good, restoredCalls);
+        state = codec.decodeState(type, good, callers::onRestored);
       } catch (CodecException e) {
         throw new IllegalStateException("its state cannot be loaded: " + e.getMessage(), e);
       }
@@ -204,7 +204,7 @@ final class UserServer<S, M, A> {
     if (server == null) {
       rollBack(); // terminate has had the state
     }
-    S theirs = codec.decodeState(type, other, restoredCalls);
+    S theirs = codec.decodeState(type, other, callers::onRestored);
     try {
       accept(type.merge().get().apply(requireNonNull(state), theirs));
       return true;
@@ -216,7 +216,7 @@ final class UserServer<S, M, A> {
 
   /** Replaces the state with one that continues it. */
   void adopt(StateSnapshot later) throws CodecException {
-    accept(codec.decodeState(type, later, restoredCalls));
+    accept(codec.decodeState(type, later, callers::onRestored));
   }
 
   /** Runs {@code terminate} at most once for each start. */

@@ -1,16 +1,20 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.fleet.internal.activation;
 
 import com.google.protobuf.ByteString;
+import io.roster.core.server.Next;
+import io.roster.core.time.Ticker;
 import io.roster.net.internal.codec.Snapshot;
+import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.mail.MailDesk;
-import io.roster.node.fleet.internal.shard.Slot;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Joins a worker's last good state, its labels and its mail into the row that is stored. Confined
@@ -19,10 +23,18 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ReferenceEquality") // what has not changed is the same instance
 final class WorkerRow<S> {
 
+  private static final Logger LOG = LoggerFactory.getLogger(WorkerRow.class);
+
+  /** Encoding is worth a warning if it is slow so often in a row. Small states are not timed. */
+  private static final int SLOW_ENCODINGS = 5;
+
+  private static final long SLOW_ENCODING_NANOS = 500_000;
+  private static final int TIMED_BYTES = 16 << 10;
+
   private static final Snapshot NO_STATE =
       new StateSnapshot.Loaded(Row.NO_STATE, 1, ByteString.EMPTY);
 
-  private final ServerHost<S, ?, ?> worker;
+  private final WorkerLoop<S> worker;
 
   /** Null until it is needed, because a node has many workers. */
   private @Nullable WorkerMail mail;
@@ -39,10 +51,9 @@ final class WorkerRow<S> {
   /** The state that the labels were derived from. */
   private @Nullable StateSnapshot labelled;
 
-  /** Whether only its mail is left. Its server does not run. */
-  boolean isDeleted;
+  private byte slowEncodings;
 
-  WorkerRow(ServerHost<S, ?, ?> worker) {
+  WorkerRow(WorkerLoop<S> worker) {
     this.worker = worker;
   }
 
@@ -71,6 +82,11 @@ final class WorkerRow<S> {
     return state;
   }
 
+  /** Whether only its mail is left. */
+  boolean isDeleted() {
+    return worker.type.isMovable() && worker.server.good() == null;
+  }
+
   boolean hasLabel(String label) {
     return labels.contains(label);
   }
@@ -86,19 +102,68 @@ final class WorkerRow<S> {
     commit(labelsNow(), isNew);
   }
 
-  /** The server has encoded the state of earlier handlers. */
-  void onEncoded() {
-    commit(labelsNow(), blank != null);
+  /** Makes the state of the handlers that ran without rollback the last good one. */
+  void encodeState() {
+    if (worker.activation.hasUnencodedState()) {
+      try {
+        worker.server.accept(worker.server.state().orElseThrow());
+        commit(labelsNow(), blank != null);
+      } catch (RuntimeException e) {
+        LOG.warn("{}", named("the store keeps an earlier state: " + e.getMessage()));
+      }
+      worker.activation.onEncoded(snapshot());
+    }
   }
 
   /**
-   * Completes a handler whose state the server has accepted.
+   * Takes the state and the mail of a handler, or neither.
    *
-   * @param before the last good state before that handler
    * @param mayOverfill whether only bytes limit its sends
-   * @throws ChangeGate.Refused if its mail has no room now
+   * @throws ChangeGate.Refused if there is no room for them now
    */
-  void onHandled(
+  void accept(Next<S> next, ChangeGate gate, boolean mayOverfill) {
+    StateSnapshot before = worker.server.good();
+    if (worker.activation.hasUnencodedState()) {
+      worker.server.continueWith(next.state());
+    } else if (before == null
+        || worker.type.durability().holdsAnswers()
+        || before.size() < TIMED_BYTES) {
+      worker.server.accept(next.state(), gate);
+    } else {
+      acceptTimed(next.state(), gate);
+    }
+    try {
+      acceptMail(before, next instanceof Next.Stop, gate, mayOverfill);
+    } catch (RuntimeException | Error e) {
+      worker.server.revertTo(before);
+      throw e;
+    }
+  }
+
+  private void acceptTimed(S state, ChangeGate gate) {
+    Ticker ticker = worker.ports.clocks().protocolTicker();
+    long startNanos = ticker.nowNanos();
+    worker.server.accept(state, gate);
+    if (ticker.nowNanos() - startNanos < SLOW_ENCODING_NANOS) {
+      slowEncodings = 0;
+    } else if (++slowEncodings == SLOW_ENCODINGS) {
+      adviseNoRollback("its large state is encoded after every message");
+    }
+  }
+
+  /** Thread-safe. */
+  void adviseNoRollback(String cost) {
+    if (worker.type.traits().rollsBack()) {
+      String advice =
+          ", so that a handler that throws can be undone. withoutRollback() turns that off";
+      worker
+          .ports
+          .warnings()
+          .warnOnce(worker.type.alias(), "cost of the rollback", () -> cost + advice);
+    }
+  }
+
+  private void acceptMail(
       @Nullable StateSnapshot before, boolean isStopping, ChangeGate gate, boolean mayOverfill) {
     List<String> next = labelsNow();
     if (mail != null) {
@@ -123,15 +188,15 @@ final class WorkerRow<S> {
   }
 
   /** Why the reliable sends that the running handler has made so far cannot be stored. */
-  Optional<String> refusalOfSends(ChangeGate gate) {
+  Optional<String> refusalOfSends() {
     MailDesk desk = mail == null ? null : mail.desk;
     return desk == null || !desk.isSending()
         ? Optional.empty()
-        : gate.refuseChange(0, 1).or(() -> desk.fullOutbox().map(this::named));
+        : worker.ports.limits().refuseChange(0, 1).or(() -> desk.fullOutbox().map(this::named));
   }
 
   private String named(String refusal) {
-    return "worker " + worker.name + ": " + refusal;
+    return "worker " + worker.activation.name() + ": " + refusal;
   }
 
   private boolean differsFrom(@Nullable StateSnapshot other) {
@@ -172,9 +237,9 @@ final class WorkerRow<S> {
     if (!worker.type.isMovable()) {
       return NO_STATE;
     }
-    StateSnapshot state = isDeleted || blank != null ? null : worker.server.good();
+    StateSnapshot state = blank != null ? null : worker.server.good();
     if (state == null && mailNow() == Mail.NONE) {
-      return Slot.NOTHING;
+      return RowWriter.NOTHING;
     }
     RowSnapshot known = current;
     if (known == null
@@ -188,6 +253,24 @@ final class WorkerRow<S> {
     return known;
   }
 
+  /**
+   * What stays of a row whose worker is deleted. A declared worker stays only for its messages,
+   * because callers would start it again and again. Thread-safe.
+   */
+  Optional<ByteString> remainsOf(Snapshot last) {
+    try {
+      Mail all =
+          last instanceof RowSnapshot known
+              ? known.mail
+              : Mail.decode(RowBytes.decode(last.bytes()).mail());
+      return all.remains(worker.ports.clocks().wall().millis())
+          .filter(rest -> !worker.activation.isDeclared() || rest.hasMessages())
+          .map(RowSnapshot::remainsOf);
+    } catch (IllegalArgumentException _) {
+      return Optional.empty(); // a damaged row can be deleted
+    }
+  }
+
   /** A row of an earlier format stays as it is until its worker changes. */
   private boolean hasState(RowSnapshot row, @Nullable StateSnapshot state) {
     if (state != null && asLoaded != null && state.isSame(asLoaded, worker.type)) {
@@ -198,7 +281,7 @@ final class WorkerRow<S> {
   }
 
   private RowSnapshot compose(@Nullable StateSnapshot state) {
-    ByteString layout = worker.fleet.ports.messages().layoutOf(worker.type);
+    ByteString layout = worker.ports.codec().layoutOf(worker.type);
     return new RowSnapshot(worker.type, layout, state, labels, mailNow());
   }
 }

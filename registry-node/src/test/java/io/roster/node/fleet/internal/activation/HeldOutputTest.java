@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.fleet.internal.activation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,8 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.fleet.internal.activation;
 
 import com.google.protobuf.ByteString;
 import io.roster.net.internal.codec.Snapshot;
+import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.store.RowBytes;

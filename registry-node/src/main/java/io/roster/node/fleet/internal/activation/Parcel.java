@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal.shard;
+package io.roster.node.fleet.internal.activation;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;

@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal;
+package io.roster.node.fleet.internal.codec;
 
 import com.google.protobuf.ByteString;
 import io.roster.net.internal.codec.Snapshot;
@@ -10,21 +10,21 @@ import java.util.Optional;
 public final class StateSnapshot {
 
   /** A state as a row had it, which another version of its type may have written. */
-  record Loaded(ByteString bytes, int version, ByteString layout) implements Snapshot {
+  public record Loaded(ByteString bytes, int version, ByteString layout) implements Snapshot {
     @Override
     public int size() {
       return bytes.size();
     }
   }
 
-  final Snapshot encoded;
+  public final Snapshot encoded;
 
-  StateSnapshot(Snapshot encoded) {
+  public StateSnapshot(Snapshot encoded) {
     this.encoded = encoded;
   }
 
   /** Empty if the row has no state. */
-  static Optional<StateSnapshot> of(RowBytes row) {
+  public static Optional<StateSnapshot> of(RowBytes row) {
     return row.state().map(it -> new StateSnapshot(new Loaded(it, row.version(), row.layout())));
   }
 
@@ -37,13 +37,13 @@ public final class StateSnapshot {
     return encoded.size();
   }
 
-  int version(WorkerType<?, ?, ?> type) {
+  public int version(WorkerType<?, ?, ?> type) {
     return encoded instanceof Loaded loaded ? loaded.version : type.traits().version();
   }
 
   /** May take linear time. */
   @SuppressWarnings("ReferenceEquality") // an unchanged state has the same snapshot
-  boolean isSame(StateSnapshot other, WorkerType<?, ?, ?> type) {
+  public boolean isSame(StateSnapshot other, WorkerType<?, ?, ?> type) {
     return other == this
         || (size() == other.size()
             && version(type) == other.version(type)

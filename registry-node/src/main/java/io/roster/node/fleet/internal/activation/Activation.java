@@ -1,0 +1,617 @@
+package io.roster.node.fleet.internal.activation;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallFailure;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.internal.codec.Snapshot;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.StoreClient;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One worker on one node, from the load of its row to its exit. It follows a {@link Life}, and
+ * decides which {@link Step} its {@link WorkerLoop} may take and when its {@link RowWriter} writes.
+ * Thread-safe; guarded by the shard's lock.
+ *
+ * <p>It outlasts its process until its last write has ended, so the next activation loads a row
+ * that no earlier write can change.
+ */
+public final class Activation {
+  /** How many handled messages can wait for a write, and how many parcels for a process. */
+  public static final int WAITING_MAX = 10_000;
+
+  /** What the process does, as of its last call. */
+  private enum Turn {
+    IDLE,
+    /** It has work that it may not begin, and needs a nudge when it may. */
+    WAITING,
+    RUNNING
+  }
+
+  final ShardPort shard;
+  final WorkerLoop<?> loop;
+  private final ProcessName name;
+  private final boolean hasMoved;
+  private final RowWriter writer = new RowWriter(this);
+
+  private volatile Life life = Life.LOADING;
+
+  /** Present from {@link Life#ENDING} on. */
+  private @Nullable Ending ending;
+
+  private Turn turn = Turn.IDLE;
+
+  /** What the process starts with, or has to merge. */
+  private @Nullable Row row;
+
+  /** Whether the process has a later state than the writer, and encodes it on demand. */
+  private boolean hasUnencodedState;
+
+  /** The stop that waits for the deletion. */
+  private @Nullable Parcel stop;
+
+  /** Wakes before the start, or any parcels for the next activation. Null while there are none. */
+  private @Nullable List<Parcel> waiting;
+
+  /** Starts the process. {@link #load} must follow. */
+  public Activation(ShardPort shard, ProcessName name, boolean hasMoved) {
+    this.shard = shard;
+    this.name = name;
+    this.hasMoved = hasMoved;
+    loop = shard.spawn(this);
+  }
+
+  public static CallFailure.NotSent cannotStart(ProcessName worker, String reason) {
+    return new CallFailure.NotSent("worker " + worker + " cannot start: " + reason);
+  }
+
+  public static CallFailure unreachable(ProcessName worker) {
+    return new CallFailure.ServerDown(null, new ExitReason.StateUnreachable(worker));
+  }
+
+  public ProcessName name() {
+    return name;
+  }
+
+  public Header lease() {
+    return shard.lease();
+  }
+
+  public boolean isDeclared() {
+    return lease().shard().isDeclared();
+  }
+
+  /** Changes with each restart. */
+  public Pid pid() {
+    return loop.process.pid();
+  }
+
+  public Life life() {
+    return life;
+  }
+
+  /** Whether it continues a process of another node. */
+  public boolean hasMoved() {
+    return hasMoved;
+  }
+
+  /** When it last handled a message. */
+  public long usedNanos() {
+    return loop.usedNanos;
+  }
+
+  /** Passivates a worker with an id, unless it has messages. */
+  public void evict() {
+    loop.evict();
+  }
+
+  // The shard's side. These methods need its lock.
+
+  /** Whether it has moved here, and has yet to start. */
+  public boolean isArriving() {
+    return hasMoved && !writer.hasStarted() && !life.isOver() && life != Life.UNREACHABLE;
+  }
+
+  public void take(Parcel parcel) {
+    boolean takesMessages = takesMessages();
+    if (takesMessages && life == Life.UNREACHABLE && isWake(parcel)) {
+      parcel.fail(unreachable(name));
+    } else if (!takesMessages || (isWake(parcel) && !isUp())) {
+      addWaiting(parcel);
+    } else if (parcel.kind().isStop()) {
+      stop = parcel;
+      loop.requestStop(Ending.STOPPED);
+      advance();
+    } else {
+      parcel.deliver(pid());
+    }
+  }
+
+  private boolean takesMessages() {
+    return !isStopping() && loop.process.isAlive();
+  }
+
+  private boolean isStopping() {
+    return ending != null || stop != null;
+  }
+
+  private static boolean isWake(Parcel parcel) {
+    return parcel.kind() == Parcel.Kind.WAKE;
+  }
+
+  private boolean isUp() {
+    return writer.hasStarted() && !writer.isNew();
+  }
+
+  private void addWaiting(Parcel parcel) {
+    if (waiting == null) {
+      waiting = new ArrayList<>(1);
+    }
+    if (waiting.size() >= WAITING_MAX) {
+      parcel.fail(new CallFailure.Overloaded(pid(), WAITING_MAX));
+    } else {
+      waiting.add(parcel);
+      advance();
+    }
+  }
+
+  private List<Parcel> takeWaiting() {
+    List<Parcel> parcels = waiting == null ? List.of() : waiting;
+    waiting = null;
+    return parcels;
+  }
+
+  public void moveTo(Pid successor) {
+    lose(new ExitReason.Moved(successor));
+    ending = requireNonNull(ending).movingTo(successor);
+  }
+
+  /** Ends it without another write. */
+  public void lose(ExitReason reason) {
+    if (isCutOff()) {
+      return;
+    }
+    Ending before = end(reason, false);
+    ending = before.cutOff(writer.write().hasDeleted() ? before.reason() : reason);
+    if (reason.equals(Ending.REPLACED)) {
+      loop.starter.releaseName();
+    } else if (reason.equals(Ending.QUORUM_LOST)) {
+      loop.starter.releaseName();
+      loop.process.killSoon(reason);
+      writer.abandon();
+    }
+    advance();
+  }
+
+  /** Does what has become possible. */
+  public void advance() {
+    if (life == Life.GONE) {
+      return;
+    }
+    if (hasUnencodedState && wantsState()) {
+      loop.nudge();
+      shard.onAdvanced(this, false);
+      return;
+    }
+    if (writer.write().phase() == Write.Phase.IDLE && !isCutOff()) {
+      if (deletes()) {
+        writer.delete();
+      } else {
+        writer.storeIfDue(
+            ending != null || !shard.isRunning() || (writer.isNew() && waiting != null));
+      }
+    }
+    if (life == Life.ENDING && isSettled() && turn != Turn.RUNNING) {
+      life = life.to(Life.EXITING);
+      loop.nudge();
+    } else if (ending == null && turn == Turn.WAITING && mayRun()) {
+      turn = Turn.IDLE;
+      loop.nudge();
+    }
+    shard.onAdvanced(this, turn != Turn.RUNNING && !writer.write().isRunning() && !isStopping());
+  }
+
+  // The node's side
+
+  /** Reads the row. Later, this only looks for states to merge. */
+  public void load() {
+    var reply =
+        new StoreClient.Reply<Row>() {
+          @Override
+          public void onResult(Row result) {
+            update(() -> onLoaded(result));
+          }
+
+          @Override
+          public void onFailure(StoreException failure) {
+            synchronized (shard) {
+              if (!isCutOff() && life != Life.GONE) {
+                load();
+              }
+            }
+          }
+        };
+    shard.store().load(new WorkerStore.Load(lease(), name, !shard.holdsAnswers()), reply);
+  }
+
+  private void onLoaded(Row result) {
+    if (!writer.isLoaded() || life == Life.UNREACHABLE) {
+      writer.onLoaded(result);
+      row = result;
+    } else if (row == null && writer.hasStarted() && !result.kept().isEmpty()) {
+      row = result;
+    }
+    writer.onKept(result.kept());
+    turn = turn == Turn.RUNNING ? turn : Turn.WAITING;
+  }
+
+  /** Ends the process after its earlier messages, unless it is about to be deleted. */
+  public void requestStop(ExitReason reason) {
+    synchronized (shard) {
+      if (stop == null) {
+        loop.requestStop(reason);
+      }
+    }
+  }
+
+  /** Stops waiting for the write, if it has lost the right to write. */
+  public void abandonWrite() {
+    update(
+        () -> {
+          if (isCutOff()) {
+            writer.abandon();
+          }
+        });
+  }
+
+  /**
+   * Lets the process look at its messages again, because the store is away or back.
+   *
+   * @param outage fails the waiting parcels that are due
+   */
+  public void expire(Optional<CallFailure> outage) {
+    synchronized (shard) {
+      if (waiting != null && outage.isPresent()) {
+        var due = new ArrayList<Parcel>();
+        waiting.removeIf(parcel -> parcel.isDue() && due.add(parcel));
+        due.forEach(parcel -> parcel.fail(outage.get()));
+      }
+      if (turn == Turn.WAITING || writer.write().isRunning() || !writer.isLoaded()) {
+        loop.nudge();
+      }
+    }
+  }
+
+  /** Lets the store get the row back, in case it has lost it. */
+  public void check() {
+    demand(RowWriter.Demand.CHECK);
+  }
+
+  void demand(RowWriter.Demand demand) {
+    synchronized (shard) {
+      writer.demand(demand);
+      advance();
+    }
+  }
+
+  /**
+   * Stores the state, with the result of a handler that runs now. Only for a worker whose further
+   * changes are refused.
+   *
+   * @return tells whether that is done, and must be asked until it is
+   */
+  public BooleanSupplier save() {
+    synchronized (shard) {
+      long steps = writer.steps() + (turn == Turn.RUNNING ? 1 : 0);
+      return () -> isSaved(steps);
+    }
+  }
+
+  private boolean isSaved(long steps) {
+    synchronized (shard) {
+      demand(RowWriter.Demand.FLUSH);
+      boolean hasAllSteps = !hasUnencodedState && (turn != Turn.RUNNING || writer.steps() >= steps);
+      return life == Life.GONE || (hasAllSteps && writer.isUpToDate() && !isStopping());
+    }
+  }
+
+  // The process's side
+
+  /** A step that runs code ends with {@link #onStep}, {@link #stop} or {@link #onUnreachable}. */
+  Step next(boolean hasWork) {
+    synchronized (shard) {
+      turn = Turn.IDLE;
+      shard.checkMayRun();
+      if (ending != null) {
+        return life == Life.EXITING ? lastStep(ending) : Step.WAIT;
+      }
+      Row due = row;
+      if (!hasWork && due == null) {
+        writer.demand(writer.isNew() ? RowWriter.Demand.FLUSH : RowWriter.Demand.NONE);
+        advance();
+        return Step.WAIT;
+      }
+      if (!mayRun() || (!writer.hasStarted() && stop != null)) {
+        turn = Turn.WAITING;
+        return Step.WAIT;
+      }
+      if (due == null && life == Life.UNREACHABLE) {
+        return Step.WAIT;
+      }
+      turn = Turn.RUNNING;
+      return due == null ? Step.SERVE : stepFor(due);
+    }
+  }
+
+  private Step stepFor(Row loaded) {
+    if (writer.hasStarted()) {
+      row = null;
+      return new Step.Merge(loaded.kept());
+    }
+    row = loaded.kept().isEmpty() ? null : loaded;
+    var start = new Step.Start(loaded, life == Life.UNREACHABLE);
+    life = life.to(Life.STARTING);
+    return start;
+  }
+
+  private boolean mayRun() {
+    return writer.isLoaded()
+        && shard.isRunning()
+        && (stop != null || !shard.holdsBack(this))
+        && (!shard.holdsAnswers() || (writer.unreleased() < WAITING_MAX && !shard.isStoreAway()));
+  }
+
+  private Step lastStep(Ending end) {
+    Pid successor = end.successor();
+    boolean isReplaced = end.isCutOff() && !writer.write().hasDeleted() && !end.isStop();
+    return successor == null
+        ? new Step.Exit(end.reason(), writer.possiblyStored(), isReplaced)
+        : new Step.Move(successor);
+  }
+
+  /** Does nothing if another thread has ended the activation during the step. */
+  void enter(Life next) {
+    synchronized (shard) {
+      life = life.isOver() ? life : life.to(next);
+    }
+  }
+
+  /** Whether a sender waits for the worker to run. */
+  boolean hasWake() {
+    synchronized (shard) {
+      return waiting != null && waiting.stream().anyMatch(Activation::isWake);
+    }
+  }
+
+  /** The process has taken {@code count} steps, and has this row. */
+  void onStep(long count, Snapshot latest) {
+    synchronized (shard) {
+      boolean isFirst = !writer.hasStarted();
+      turn = Turn.IDLE;
+      writer.onStep(count, latest);
+      if (isFirst && isUp()) {
+        answerWakes();
+      }
+      advance();
+    }
+  }
+
+  /** Like {@link #onStep} and {@link #stop}, with one write for both. */
+  void onLastStep(long count, Snapshot latest, ExitReason reason, boolean deletes) {
+    synchronized (shard) {
+      writer.onStep(count, latest);
+      stop(reason, deletes);
+    }
+  }
+
+  /** The row contains the kept states with these ids. */
+  void onMerged(List<String> ids, Snapshot latest) {
+    synchronized (shard) {
+      writer.onMerged(ids);
+      onStep(writer.steps(), latest);
+    }
+  }
+
+  /** A hash of the latest row, which tells whether a kept state continues it. */
+  long rowHash() {
+    synchronized (shard) {
+      return writer.latestHash();
+    }
+  }
+
+  /** The running handler's state is not encoded until the activation {@link #wantsState}. */
+  void onUnencoded() {
+    synchronized (shard) {
+      hasUnencodedState = true;
+    }
+  }
+
+  /** Only the process changes this, so it needs no lock to ask. */
+  boolean hasUnencodedState() {
+    return hasUnencodedState;
+  }
+
+  /** Whether the process must encode its state, and call {@link #onEncoded}. */
+  boolean wantsState() {
+    synchronized (shard) {
+      return !life.hasExited()
+          && (writer.hasDemand() || ending != null || row != null || !shard.isRunning());
+    }
+  }
+
+  void onEncoded(Snapshot latest) {
+    synchronized (shard) {
+      hasUnencodedState = false;
+      writer.onStep(writer.steps(), latest);
+      advance();
+    }
+  }
+
+  /** The server does not start, because the row is lost. The process may {@link #load} again. */
+  void onUnreachable() {
+    synchronized (shard) {
+      turn = Turn.IDLE;
+      enter(Life.UNREACHABLE);
+      failWakes(unreachable(name));
+      advance();
+    }
+  }
+
+  /** Like {@link #stop}, for a start that has failed. */
+  void failStart(ExitReason reason, boolean deletes, CallFailure failure) {
+    synchronized (shard) {
+      failWakes(failure);
+      stop(reason, deletes);
+    }
+  }
+
+  private void answerWakes() {
+    if (takesMessages()) {
+      takeWaiting().forEach(wake -> wake.deliver(pid()));
+    }
+  }
+
+  private void failWakes(CallFailure failure) {
+    if (!isStopping()) {
+      takeWaiting().forEach(wake -> wake.fail(failure));
+    }
+  }
+
+  /** Ends an idle worker. {@code isIdle} runs while no parcel can arrive. */
+  boolean passivate(BooleanSupplier isIdle, boolean deletes) {
+    synchronized (shard) {
+      boolean isWanted = waiting != null && !waiting.isEmpty();
+      if (ending != null || !shard.isRunning() || isWanted || !isIdle.getAsBoolean()) {
+        return false;
+      }
+      stop(Ending.PASSIVATED, deletes);
+      return true;
+    }
+  }
+
+  /** The process wants to exit. */
+  void stop(ExitReason reason, boolean deletes) {
+    synchronized (shard) {
+      endTurn(reason, deletes);
+      advance();
+    }
+  }
+
+  private void endTurn(ExitReason reason, boolean deletes) {
+    turn = Turn.IDLE;
+    Ending end = end(reason, deletes);
+    ending = stop == null ? end : end.deleting();
+  }
+
+  /** The first reason stays. */
+  private Ending end(ExitReason reason, boolean deletes) {
+    if (ending == null) {
+      ending = new Ending(reason, deletes, false, null);
+      life = life.to(Life.ENDING);
+    }
+    return ending;
+  }
+
+  /**
+   * The process has exited. Only the first call counts.
+   *
+   * @param unhandled what the next activation gets first
+   */
+  void onExited(ExitReason reason, boolean deletes, List<Parcel> unhandled) {
+    update(
+        () -> {
+          if (!life.hasExited()) {
+            var parcels = new ArrayList<>(unhandled);
+            parcels.addAll(takeWaiting());
+            waiting = parcels;
+            if (shard.isSealed()) {
+              lose(reason);
+            }
+            endTurn(reason, deletes);
+            life = life.to(Life.EXITED);
+          }
+        });
+  }
+
+  // The writer's side
+
+  boolean isCutOff() {
+    return ending != null && ending.isCutOff();
+  }
+
+  private boolean deletes() {
+    return ending != null && ending.deletes();
+  }
+
+  /** What stays of the row when the worker is deleted; empty if the row goes. */
+  Optional<ByteString> remainsOf(Snapshot last) {
+    return stop != null && stop.kind() == Parcel.Kind.PURGE
+        ? Optional.empty()
+        : loop.row.remainsOf(last);
+  }
+
+  void onCreated() {
+    loop.starter.releaseId();
+    answerWakes();
+  }
+
+  void onDeleted() {
+    if (stop != null) {
+      stop.deliver(pid());
+      stop = null;
+    }
+  }
+
+  /** Makes a change after which the activation may be gone. The caller must not hold the lock. */
+  void update(Runnable change) {
+    List<Parcel> unwanted;
+    synchronized (shard) {
+      change.run();
+      advance();
+      unwanted = life == Life.EXITED && isSettled() ? remove(requireNonNull(ending)) : List.of();
+    }
+    for (Parcel parcel : unwanted) {
+      parcel.giveBack(lease());
+    }
+  }
+
+  /** Whether the store has all that it will get. */
+  private boolean isSettled() {
+    return !writer.write().isRunning() && (writer.isLoaded() || isCutOff() || !deletes());
+  }
+
+  private List<Parcel> remove(Ending end) {
+    life = life.to(Life.GONE);
+    if (!shard.holdsAnswers() && !end.deletes() && !end.isStop()) {
+      writer
+          .unsaved()
+          .ifPresent(latest -> shard.keep(loop.starter.kept(latest, writer.storedHash())));
+    }
+    loop.starter.onGone(writer.write().hasDeleted());
+    var parcels = new ArrayList<>(takeWaiting());
+    if (!isUp()
+        && shard.takesParcels()
+        && !end.isStop()
+        && !end.reason().equals(Ending.PASSIVATED)) {
+      // Each wake would start another process that ends in the same way.
+      var failure = cannotStart(name, "its process has exited: " + end.reason());
+      parcels.stream().filter(Activation::isWake).forEach(wake -> wake.fail(failure));
+      parcels.removeIf(Activation::isWake);
+    }
+    if (stop != null && !(end.deletes() && writer.write().phase() == Write.Phase.ABANDONED)) {
+      parcels.addFirst(stop);
+    }
+    return shard.remove(this, parcels);
+  }
+}

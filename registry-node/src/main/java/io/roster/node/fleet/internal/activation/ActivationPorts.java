@@ -1,0 +1,103 @@
+package io.roster.node.fleet.internal.activation;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.time.Ticker;
+import io.roster.core.time.Timers;
+import io.roster.net.internal.mail.MailMessage;
+import io.roster.node.fleet.internal.codec.MessageCodec;
+import io.roster.node.fleet.internal.codec.TypeWarnings;
+import io.roster.node.fleet.internal.mail.Addressee;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.worker.WorkerType;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/** What the activations of a node need of it, in production or in the simulator. Thread-safe. */
+public record ActivationPorts(
+    MessageCodec codec,
+    TypeWarnings warnings,
+    Clocks clocks,
+    Limits limits,
+    Carrier carrier,
+    Listener listener) {
+  /**
+   * The first three give the time that users see and their tests move. The others are Roster's.
+   *
+   * @param micros since 1970
+   */
+  public record Clocks(
+      InstantSource wall,
+      Ticker ticker,
+      Timers timers,
+      Ticker protocolTicker,
+      Timers protocolTimers,
+      LongSupplier micros) {}
+
+  /** What the node and its store have room for. */
+  public interface Limits extends ChangeGate {
+    /** Reserves a place for a new id, or returns why there is none. May block. */
+    Optional<String> acquireId(WorkerType<?, ?, ?> type);
+
+    /** The id is in the store now, or never will be. */
+    void releaseId(WorkerType<?, ?, ?> type);
+
+    /** Why the store does not reply, if it does not. */
+    Optional<String> outage();
+  }
+
+  /** Carries reliable sends between workers. Nothing blocks. */
+  public interface Carrier {
+    long random();
+
+    /** {@code done} runs once, on any thread. */
+    void call(
+        Addressee to,
+        Function<ReplyTo<MailMessage.Answer>, ? extends MailMessage> build,
+        Consumer<MailMessage.Answer> done);
+
+    void cast(Addressee to, MailMessage message);
+
+    /** Mail with a stamp up to this time may come from a state that the store has lost. */
+    long lostUntilMillis();
+
+    /** A receiver has taken no message for a while. */
+    void onStuck(ProcessName sender, Addressee to);
+
+    /** A stored message does not fit the code of this node. */
+    void onUnreadable(ProcessName worker, String problem);
+  }
+
+  /** Keeps the names, counts and restart delays of workers. May run under a shard's lock. */
+  public interface Listener {
+    /** The process takes the worker's global name. {@code term} is zero if it only refuses. */
+    default void onNamed(Activation worker, Pid process, long term, long startMicros) {}
+
+    /** {@code successor} is present if the name should stay until that process takes it. */
+    default void onUnnamed(Activation worker, Pid process, Optional<Pid> successor) {}
+
+    default void onStarted(Activation worker, boolean isNew) {}
+
+    default void onRestarted(Activation worker, ExitReason reason) {}
+
+    default void onFailedStart(
+        Activation worker, ExitReason reason, String why, boolean hasNeverRun) {}
+
+    /** A write has failed for good, and the worker exits. */
+    default void onRejected(Activation worker, Change.Result result) {}
+
+    /** A message that has no caller was refused. */
+    default void onDropped(Activation worker, String reason) {}
+
+    /** Not called after a failed start. */
+    default void onExited(Activation worker, ExitReason reason, boolean hasServed) {}
+
+    /** {@code startFailure} has no text if {@code init} has returned "ignore". */
+    default void onDeleted(Activation worker, Optional<String> startFailure) {}
+  }
+}

@@ -1,0 +1,306 @@
+package io.roster.node.fleet.internal.activation;
+
+import com.google.common.collect.Comparators;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.internal.codec.Snapshot;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.RowBytes;
+import io.roster.node.fleet.internal.store.StoreClient;
+import io.roster.node.fleet.internal.store.StoreException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the row of one activation, and then lets its output leave. Guarded by the shard's lock.
+ *
+ * <p>One {@link Write} is in flight, and is repeated until the store replies. It covers all steps
+ * that had ended before it began.
+ */
+@SuppressWarnings("ReferenceEquality") // an unchanged row has the same snapshot
+final class RowWriter implements StoreClient.Reply<Change.Result> {
+  /** The row of a worker that has nothing to store. It is not written, unless there is a row. */
+  static final Snapshot NOTHING =
+      new Stored(
+          new RowBytes(1, List.of(), 1, ByteString.EMPTY, ByteString.EMPTY, Optional.empty())
+              .encode());
+
+  /** A write for which no output waits. Each includes those before it. */
+  enum Demand {
+    NONE,
+    /** Stores the row if it has changed. */
+    FLUSH,
+    /** Lets the store get the row back, in case it has lost it. */
+    CHECK
+  }
+
+  private record Stored(ByteString bytes) implements Snapshot {
+    @Override
+    public int size() {
+      return bytes.size();
+    }
+  }
+
+  private final Activation worker;
+  private Write write = Write.UNREAD;
+  private Demand demand = Demand.NONE;
+  private long version;
+
+  /** The row after the last step; null before the start. */
+  private @Nullable Snapshot latest;
+
+  /** The row in the store; null if there is none, and one is needed. */
+  private @Nullable Snapshot stored;
+
+  /** Whether the store has a state or remains. Otherwise {@code stored} may be {@link #NOTHING}. */
+  private boolean hasRow;
+
+  /** The ids of the kept states at the last load, which a deletion removes. */
+  private List<String> kept = List.of();
+
+  /** The ids of the kept states that the next write removes. */
+  private List<String> merged = List.of();
+
+  private long steps;
+  private long released;
+
+  RowWriter(Activation worker) {
+    this.worker = worker;
+  }
+
+  Write write() {
+    return write;
+  }
+
+  boolean isLoaded() {
+    return write.phase() != Write.Phase.UNREAD;
+  }
+
+  boolean hasStarted() {
+    return latest != null;
+  }
+
+  /** Whether the worker has yet to be created in the store. */
+  boolean isNew() {
+    return stored == null;
+  }
+
+  boolean hasDemand() {
+    return demand != Demand.NONE;
+  }
+
+  long steps() {
+    return steps;
+  }
+
+  long unreleased() {
+    return steps - released;
+  }
+
+  /** How many steps the store has, or may have. */
+  long possiblyStored() {
+    return write.phase() == Write.Phase.ABANDONED ? write.last().steps() : released;
+  }
+
+  boolean isUpToDate() {
+    return !(write.isRunning() && write.last().changesRow())
+        && (latest == null || latest == stored);
+  }
+
+  /** The latest row, if the store has an earlier one. */
+  Optional<ByteString> unsaved() {
+    return latest == null || stored == null || latest.bytes().equals(stored.bytes())
+        ? Optional.empty()
+        : Optional.of(latest.bytes());
+  }
+
+  long latestHash() {
+    return hash(latest);
+  }
+
+  long storedHash() {
+    return hash(stored);
+  }
+
+  private static long hash(@Nullable Snapshot row) {
+    return row == null
+        ? 0
+        : Hashing.murmur3_128().hashBytes(row.bytes().asReadOnlyByteBuffer()).asLong();
+  }
+
+  // Inputs
+
+  void onLoaded(Row row) {
+    write = write.loaded();
+    version = Math.max(0, row.version());
+    stored = row.state().map(Stored::new).orElse(null);
+    hasRow = stored != null;
+  }
+
+  void onKept(List<Kept> states) {
+    kept = List.copyOf(states.stream().map(Kept::id).toList());
+  }
+
+  void onMerged(List<String> ids) {
+    merged = Stream.concat(merged.stream(), ids.stream()).distinct().toList();
+  }
+
+  void onStep(long count, Snapshot row) {
+    if (latest == null && (stored == null ? row == NOTHING : stored.bytes().equals(row.bytes()))) {
+      stored = row;
+    }
+    steps = count;
+    latest = row;
+  }
+
+  void demand(Demand more) {
+    demand = Comparators.max(demand, more);
+  }
+
+  // Writing
+
+  /** Begins a write if output waits for it, if there is a demand, or if {@code isDue}. */
+  void storeIfDue(boolean isDue) {
+    Snapshot row = latest;
+    boolean isAwaited =
+        (worker.shard.holdsAnswers() && steps > released)
+            || !merged.isEmpty()
+            || demand == Demand.CHECK;
+    if (row == null || !(isAwaited || isDue || hasDemand())) {
+      return;
+    }
+    demand = Demand.NONE;
+    if (stored != null && stored != row && stored.bytes().equals(row.bytes())) {
+      stored = row;
+    }
+    if (stored != row || !merged.isEmpty()) {
+      send(Change.Kind.PUT, row, false);
+    } else if (isAwaited) {
+      send(Change.Kind.CONFIRM, row, false);
+    }
+  }
+
+  /** Begins the write that deletes the worker. */
+  void delete() {
+    Optional<ByteString> remains =
+        Optional.ofNullable(latest == null ? stored : latest).flatMap(worker::remainsOf);
+    if (remains.isPresent()) {
+      merged = kept;
+      send(Change.Kind.PUT, new Stored(remains.get()), true);
+    } else {
+      boolean erases = worker.shard.hasUncertainWrite(worker.name()) && !worker.isDeclared();
+      send(erases ? Change.Kind.ERASE : Change.Kind.DELETE, NOTHING, true);
+    }
+  }
+
+  private void send(Change.Kind kind, Snapshot row, boolean deletes) {
+    boolean isPut = kind == Change.Kind.PUT;
+    ByteString bytes = isPut ? row.bytes() : ByteString.EMPTY;
+    var before = Optional.ofNullable(hasRow ? stored : null).map(Snapshot::bytes);
+    List<String> ids = isPut ? merged : List.of();
+    var change =
+        new Change(worker.lease(), worker.name(), kind, version, bytes, ids, before, false);
+    write = write.sent(new Write.Attempt(change, row, steps, deletes));
+    merged = List.of();
+    worker.shard.store().commit(change, this);
+  }
+
+  /** Stops waiting for the store. A write whose output is leaving ends by itself. */
+  void abandon() {
+    if (write.isAwaited()) {
+      write = write.abandoned();
+    }
+  }
+
+  // The store's replies, which come without the lock
+
+  @Override
+  public void onResult(Change.Result result) {
+    if (!worker.shard.checkMayAcknowledge()) {
+      worker.abandonWrite();
+    } else if (result == Change.Result.COMMITTED) {
+      onCommitted();
+    } else {
+      worker.update(() -> onRejected(result));
+    }
+  }
+
+  private void onCommitted() {
+    Write.Attempt done;
+    synchronized (worker.shard) {
+      if (!write.isAwaited()) {
+        return;
+      }
+      write = write.committed();
+      done = write.last();
+      if (done.deletes()) {
+        worker.onDeleted();
+      } else if (done.changesRow()) {
+        version++;
+        stored = done.row();
+        if (!hasRow) {
+          hasRow = true;
+          worker.onCreated();
+        }
+      }
+    }
+    try {
+      worker.loop.output.release(done.steps());
+    } finally {
+      worker.update(() -> onReleased(done));
+    }
+  }
+
+  private void onReleased(Write.Attempt done) {
+    released = done.steps();
+    if (done.change().kind() == Change.Kind.DELETE && worker.isDeclared()) {
+      worker.shard.lose(Ending.STOPPED); // its header is deleted too
+    }
+    write = write.released();
+  }
+
+  private void onRejected(Change.Result result) {
+    if (!write.isAwaited()) {
+      return;
+    }
+    if (result == Change.Result.FENCED) {
+      worker.shard.lose(Ending.REPLACED);
+    } else {
+      worker.loop.ports.listener().onRejected(worker, result);
+      worker.lose(new ExitReason.Crashed("the store has not taken its state: " + result));
+    }
+    if (result == Change.Result.REFUSED) {
+      latest = stored;
+      write = write.abandoned(); // its messages would meet the same refusal again
+    } else {
+      write = write.rejected();
+    }
+  }
+
+  @Override
+  public void onFailure(StoreException failure) {
+    worker.update(() -> repeat(failure));
+  }
+
+  private void repeat(StoreException failure) {
+    if (!write.isAwaited()) {
+      return;
+    }
+    if (failure.mayHaveApplied() && write.last().changesRow()) {
+      write = write.doubted();
+      worker.shard.onUncertainWrite(worker.name());
+    }
+    if (worker.isCutOff()) {
+      write = write.rejected();
+    } else if (write.last().change().kind() == Change.Kind.DELETE) {
+      delete(); // it may have to leave a version now
+    } else {
+      worker.shard.store().commit(write.last().change(), this);
+    }
+  }
+}

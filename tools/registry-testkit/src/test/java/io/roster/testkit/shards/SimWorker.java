@@ -1,0 +1,58 @@
+package io.roster.testkit.shards;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.server.Next;
+import io.roster.net.codec.CodecException;
+import io.roster.node.fleet.internal.codec.StateSnapshot;
+import io.roster.node.fleet.internal.store.RowBytes;
+import io.roster.worker.Durability;
+import io.roster.worker.Worker;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.List;
+
+/** The user's code: appends entries to its state, and replies with all of them. */
+record SimWorker() implements Worker<String, SimParcel> {
+  private static final List<WorkerType<String, SimParcel, String>> TYPES =
+      List.of(
+          WorkerType.of(
+                  ShardsSim.DECLARED, SimWorker.class, String.class, (_, _) -> new SimWorker())
+              .withMerge(SimWorker::union),
+          WorkerType.perId(ShardsSim.PER_ID, SimWorker.class, _ -> new SimWorker())
+              .withMerge(SimWorker::union));
+  private static final List<WorkerType<String, SimParcel, String>> PERIODIC =
+      TYPES.stream()
+          .map(it -> it.withDurability(new Durability.Interval(Duration.ofMillis(300))))
+          .toList();
+
+  static WorkerType<String, SimParcel, String> type(boolean isDeclared, boolean holdsAnswers) {
+    return (holdsAnswers ? TYPES : PERIODIC).get(isDeclared ? 0 : 1);
+  }
+
+  static String entriesOf(ByteString row) {
+    try {
+      return SimPorts.CODEC.decodeState(
+          TYPES.getFirst(), StateSnapshot.of(RowBytes.decode(row)).orElseThrow());
+    } catch (CodecException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private static String union(String ours, String theirs) {
+    var all = new StringBuilder(ours);
+    theirs.chars().filter(entry -> ours.indexOf(entry) < 0).forEach(all::appendCodePoint);
+    return all.toString();
+  }
+
+  @Override
+  public String initialState() {
+    return "";
+  }
+
+  @Override
+  public Next<String> handle(SimParcel parcel, String entries) {
+    String next = parcel.entry == SimParcel.READ ? entries : entries + parcel.entry;
+    parcel.output.execute(() -> parcel.reply(next));
+    return Next.proceed(next);
+  }
+}
