@@ -202,7 +202,7 @@
 LEFT OUT of this build, because something that it needs is missing here:
 
 ${left.out}
-ROSTER_REQUIRE=netns,docker,promtool,systemd,postgres makes leaving out a failure.
+ROSTER_REQUIRE=netns,docker,promtool,systemd,postgres,pgbouncer,chromium makes leaving out a failure.
 ****************************************************************************************************</echo>
               </target>
             </configuration>
