@@ -38,7 +38,7 @@ class BusyDrainTest {
 
   /** Reports each long handler with its stack. */
   private final Logger reports =
-      (Logger) LoggerFactory.getLogger("io.roster.node.fleet.internal.UserCodeRuns");
+      (Logger) LoggerFactory.getLogger("io.roster.node.fleet.internal.host.process.UserCodeRuns");
 
   @BeforeEach
   void silenceReports() {

@@ -3,9 +3,9 @@ package io.roster.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.junit.Scripted.Message;
-import io.roster.node.fleet.internal.ExportAccess;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.mail.DeadLetter;
+import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.internal.export.Exporter;
 import io.roster.node.internal.export.Importer;
 import io.roster.node.toolbox.Toolbox;

@@ -58,8 +58,8 @@ class LostCommitTest {
       for (Object item : (List<?>) args[0]) {
         Change change = (Change) item;
         if (change.name().value().equals("words/" + victim) && change.kind() == Change.Kind.PUT) {
-          stored.complete(change.lease());
-          if (stored.join().equals(change.lease())) {
+          stored.complete(change.ownership());
+          if (stored.join().equals(change.ownership())) {
             throw new StoreException("the connection broke", true, null);
           }
         }

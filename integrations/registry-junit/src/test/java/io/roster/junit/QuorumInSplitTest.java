@@ -55,7 +55,7 @@ class QuorumInSplitTest {
     assertThat(d.names().register("m", former.pid)).isInstanceOf(Registration.Refused.class);
     assertThat(d.locks().lock("l", Duration.ofDays(1))).isInstanceOf(LockResult.Unavailable.class);
     assertThat(d.quorum().reachableVoters()).hasToString("[c]");
-    var heir = trapping(a, self -> a.names().register("n", self.pid()));
+    var successor = trapping(a, self -> a.names().register("n", self.pid()));
     assertThat(a.locks().tryLock("l")).isInstanceOf(LockResult.Acquired.class);
 
     cluster.heal();
@@ -64,7 +64,7 @@ class QuorumInSplitTest {
     assertThat(d.names().register("n", former.pid))
         .isInstanceOfSatisfying(
             Registration.AlreadyRegistered.class,
-            taken -> assertThat(taken.owner()).isEqualTo(heir.pid));
+            taken -> assertThat(taken.owner()).isEqualTo(successor.pid));
     assertThat(d.names().register("m", former.pid)).isInstanceOf(Registration.Registered.class);
   }
 

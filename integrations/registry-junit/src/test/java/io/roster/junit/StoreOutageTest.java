@@ -183,11 +183,11 @@ class StoreOutageTest {
       ids.forEach(id -> cluster.node().fleet().stop(words.perId.nameOf(id)));
 
       await().atMost(Scripted.TIMEOUT).until(() -> database.counts().isEmpty());
-      Header lease = database.headers(List.of(shard)).getFirst();
+      Header ownership = database.headers(List.of(shard)).getFirst();
       assertThat(
               database.load(
                   Lists.transform(
-                      ids, id -> new WorkerStore.Load(lease, words.perId.nameOf(id), false))))
+                      ids, id -> new WorkerStore.Load(ownership, words.perId.nameOf(id), false))))
           .map(Row::version)
           .containsExactly(2L, 0L);
     }
@@ -200,11 +200,12 @@ class StoreOutageTest {
       var _ = add(worker, "one", Scripted.TIMEOUT).join();
       var _ = add(worker, "two", Scripted.TIMEOUT).join();
       ProcessName name = words.perId.nameOf("x");
-      Header lease =
+      Header ownership =
           database.headers(List.of(ShardId.of("words", name, TestStore.SHARDS))).getFirst();
       var _ =
           database.commit(
-              List.of(new Change(lease, name, Change.Kind.DELETE, 2, ByteString.EMPTY, List.of())));
+              List.of(
+                  new Change(ownership, name, Change.Kind.DELETE, 2, ByteString.EMPTY, List.of())));
 
       CallFailure unstored = failureOf(add(worker, "three", Scripted.TIMEOUT).join());
 

@@ -7,7 +7,7 @@ import io.roster.net.client.RosterClient;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.fleet.internal.StoreStatus;
+import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.spring.TallyApplication.Count;
 import io.roster.spring.TallyApplication.Signature;
 import io.roster.spring.TallyApplication.Tally;

@@ -7,7 +7,7 @@ import io.roster.node.admin.picture.ClusterPicture;
 import io.roster.node.admin.picture.LoadSampler;
 import io.roster.node.admin.picture.PeerChannel;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.fleet.internal.WorkerFailures;
+import io.roster.node.fleet.internal.host.report.WorkerFailures;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.metrics.NodeMeters;

@@ -7,7 +7,7 @@ import io.roster.net.transport.internal.netty.LinkProblem;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.NodeView.Readiness;
-import io.roster.node.fleet.internal.StoreStatus;
+import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.side.SeedSearch;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.hazelcast.internal.HazelcastVersion;

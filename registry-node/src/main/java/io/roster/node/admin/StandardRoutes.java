@@ -8,7 +8,7 @@ import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.NodeView.MoveRow;
 import io.roster.node.admin.NodeView.WorkerRow;
-import io.roster.node.fleet.internal.WorkerFailures.Failures;
+import io.roster.node.fleet.internal.host.report.WorkerFailures.Failures;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;

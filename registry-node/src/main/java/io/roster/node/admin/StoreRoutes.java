@@ -2,7 +2,7 @@ package io.roster.node.admin;
 
 import io.roster.core.internal.process.Request;
 import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.fleet.internal.StoreStatus;
+import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.internal.metrics.StoreHealth;
 import java.time.Duration;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.time.Ticker;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.fleet.internal.StoreStatus;
+import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.internal.metrics.StoreHealth;
 import java.time.Duration;

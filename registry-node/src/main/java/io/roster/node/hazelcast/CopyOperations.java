@@ -80,7 +80,7 @@ final class CopyOperations {
       return new Outcomes(executed.outcomes());
     }
 
-    /** A primary that was replaced gets no answer from its backup, and so confirms no lease. */
+    /** A primary that was replaced gets no answer from its backup, and so confirms no ownership. */
     @Override
     public boolean shouldBackup() {
       return !executed.facts().isEmpty()

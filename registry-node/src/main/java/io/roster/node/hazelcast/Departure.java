@@ -39,7 +39,7 @@ final class Departure {
    * Waits until no node is left that could take this member's copies, and has not joined it.
    * Returns why it has given up.
    */
-  static Optional<String> awaitHeir(Supplier<List<NodeName>> unjoined, Ticker ticker) {
+  static Optional<String> awaitSuccessor(Supplier<List<NodeName>> unjoined, Ticker ticker) {
     return await(() -> holdsSoon(() -> unjoined.get().isEmpty()), List::of, ticker)
         .map(
             _ ->

@@ -50,10 +50,12 @@ class DepartureTest {
     var other = List.of(new NodeName("b"));
     Ticker fast = () -> Duration.ofSeconds(seconds.addAndGet(60)).toNanos();
 
-    assertThat(Departure.awaitHeir(() -> polls.incrementAndGet() < 5 ? other : List.of(), () -> 0))
+    assertThat(
+            Departure.awaitSuccessor(
+                () -> polls.incrementAndGet() < 5 ? other : List.of(), () -> 0))
         .isEmpty();
     assertThat(polls).hasValueGreaterThan(4);
-    assertThat(Departure.awaitHeir(() -> other, fast).orElseThrow()).contains("nodes [b]");
+    assertThat(Departure.awaitSuccessor(() -> other, fast).orElseThrow()).contains("nodes [b]");
   }
 
   /** A partition moves every five seconds until {@code lastMove}. */

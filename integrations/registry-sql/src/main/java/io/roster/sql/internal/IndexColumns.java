@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 record IndexColumns(long dueMillis, List<String> labels) {
 
   static IndexColumns of(Change change) {
-    return of(change.state(), change.lease().shard().isDeclared());
+    return of(change.state(), change.ownership().shard().isDeclared());
   }
 
   static IndexColumns of(Imported worker) {

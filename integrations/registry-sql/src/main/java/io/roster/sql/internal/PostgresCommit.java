@@ -22,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments and the result of the function {@code roster_commit}. Each lease is sent once, and
- * a confirmation is only its lease.
+ * The arguments and the result of the function {@code roster_commit}. Each ownership is sent once,
+ * and a confirmation is only its ownership.
  */
 final class PostgresCommit {
 
@@ -39,20 +39,20 @@ final class PostgresCommit {
   private final List<Change> writes;
 
   /** In the lock order. */
-  private final List<Header> leases;
+  private final List<Header> ownerships;
 
-  /** The position of each lease. In SQL, the first is 1. */
+  /** The position of each ownership. In SQL, the first is 1. */
   private final Map<Header, Integer> numbers = new HashMap<>();
 
   PostgresCommit(List<Change> changes) {
     this.changes = changes;
     writes = new ArrayList<>(changes);
     writes.removeIf(change -> change.kind() == Change.Kind.CONFIRM);
-    changes.forEach(change -> numbers.put(change.lease(), 0));
-    leases = new ArrayList<>(numbers.keySet());
-    leases.sort(Comparator.comparing(Header::shard));
-    for (int i = 0; i < leases.size(); i++) {
-      numbers.put(leases.get(i), i + 1);
+    changes.forEach(change -> numbers.put(change.ownership(), 0));
+    ownerships = new ArrayList<>(numbers.keySet());
+    ownerships.sort(Comparator.comparing(Header::shard));
+    for (int i = 0; i < ownerships.size(); i++) {
+      numbers.put(ownerships.get(i), i + 1);
     }
   }
 
@@ -65,7 +65,7 @@ final class PostgresCommit {
   }
 
   Object[] parameters(ClusterKey cluster) {
-    var shard = new String[leases.size()];
+    var shard = new String[ownerships.size()];
     var part = new int[shard.length];
     var typeKey = new long[shard.length];
     var generation = new long[shard.length];
@@ -73,8 +73,8 @@ final class PostgresCommit {
     var owner = new String[shard.length];
     var inserts = new int[shard.length];
     for (int i = 0; i < shard.length; i++) {
-      Header header = leases.get(i);
-      boolean isSameType = i > 0 && leases.get(i - 1).type().equals(header.type());
+      Header header = ownerships.get(i);
+      boolean isSameType = i > 0 && ownerships.get(i - 1).type().equals(header.type());
       shard[i] = header.shard().name();
       part[i] = header.shard().index();
       typeKey[i] = isSameType ? typeKey[i - 1] : cluster.typeKey(header.type());
@@ -82,19 +82,19 @@ final class PostgresCommit {
       term[i] = header.term();
       owner[i] = Columns.owner(header);
     }
-    var lease = new int[writes.size()];
-    var kind = new int[lease.length];
-    var name = new String[lease.length];
-    var base = new long[lease.length];
-    var state = new byte[lease.length][];
-    var due = new long[lease.length];
-    @Nullable String[] labels = new String[lease.length];
+    var ownership = new int[writes.size()];
+    var kind = new int[ownership.length];
+    var name = new String[ownership.length];
+    var base = new long[ownership.length];
+    var state = new byte[ownership.length][];
+    var due = new long[ownership.length];
+    @Nullable String[] labels = new String[ownership.length];
     int indexed = 0;
     var mergedBy = new ArrayList<Integer>();
     var merged = new ArrayList<String>();
-    for (int i = 0; i < lease.length; i++) {
+    for (int i = 0; i < ownership.length; i++) {
       Change write = writes.get(i);
-      lease[i] = Objects.requireNonNull(numbers.get(write.lease()));
+      ownership[i] = Objects.requireNonNull(numbers.get(write.ownership()));
       var index = IndexColumns.of(write);
       kind[i] = kindOf(write, index.labels());
       name[i] = write.name().value();
@@ -104,7 +104,7 @@ final class PostgresCommit {
       labels[i] = index.labelsText();
       indexed = due[i] == 0 && labels[i] == null ? indexed : i + 1;
       if (kind[i] == INSERT) {
-        inserts[lease[i] - 1]++;
+        inserts[ownership[i] - 1]++;
       } else if (kind[i] == STORE) {
         mergedBy.addAll(Collections.nCopies(write.merged().size(), i + 1));
         merged.addAll(write.merged());
@@ -119,7 +119,7 @@ final class PostgresCommit {
       term,
       owner,
       inserts,
-      lease,
+      ownership,
       kind,
       name,
       base,
@@ -160,7 +160,7 @@ final class PostgresCommit {
     Set<Change> conflicts = Sets.newIdentityHashSet();
     for (int problem : problems) {
       if (problem < 0) {
-        fenced.add(leases.get(-problem - 1));
+        fenced.add(ownerships.get(-problem - 1));
       } else {
         conflicts.add(writes.get(problem - 1));
       }
@@ -168,7 +168,7 @@ final class PostgresCommit {
     return changes.stream()
         .map(
             it ->
-                fenced.contains(it.lease())
+                fenced.contains(it.ownership())
                     ? FENCED
                     : conflicts.contains(it) ? CONFLICT : COMMITTED)
         .toList();

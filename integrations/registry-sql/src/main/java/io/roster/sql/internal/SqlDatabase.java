@@ -13,7 +13,7 @@ import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.StoreCall;
+import io.roster.node.fleet.internal.query.StoreCall;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Header;
@@ -197,7 +197,7 @@ final class SqlDatabase implements Database {
   }
 
   @Override
-  public void release(List<Header> leases) throws StoreException {
+  public void release(List<Header> ownerships) throws StoreException {
     Function<Header, List<Object>> columns =
         it ->
             List.of(
@@ -206,7 +206,7 @@ final class SqlDatabase implements Database {
                 it.generation(),
                 it.term(),
                 Columns.owner(it));
-    marks.write(session -> write(session, SqlRequest.RELEASE, leases, it -> it, columns));
+    marks.write(session -> write(session, SqlRequest.RELEASE, ownerships, it -> it, columns));
   }
 
   /** Sorts the items by shard, which is the lock order. */
@@ -272,12 +272,12 @@ final class SqlDatabase implements Database {
     var typeKeys = new HashMap<String, Long>();
     var keys = new ArrayList<List<Object>>(loads.size());
     for (Load load : loads) {
-      Long typeKey = typeKeys.computeIfAbsent(load.lease().type(), cluster::typeKey);
+      Long typeKey = typeKeys.computeIfAbsent(load.ownership().type(), cluster::typeKey);
       keys.add(
           List.of(
               typeKey,
               load.name().value(),
-              load.lease().shard().index(),
+              load.ownership().shard().index(),
               load.withKept() ? 1 : 0,
               bytesMax));
     }
@@ -293,7 +293,7 @@ final class SqlDatabase implements Database {
     if (!found.hasKept()) {
       return row;
     }
-    var kept = keptOf(session, load.name(), it -> it.type().equals(load.lease().type()));
+    var kept = keptOf(session, load.name(), it -> it.type().equals(load.ownership().type()));
     if (kept.isEmpty()) {
       // They may have been merged since, and then the row has changed too.
       return find(session, List.of(load), Integer.MAX_VALUE).getFirst().row();
@@ -307,9 +307,11 @@ final class SqlDatabase implements Database {
       return new Commits(backend, marks).apply(changes);
     }
     // A read needs no lock and no log record.
-    Stream<ShardId> shards = changes.stream().map(it -> it.lease().shard());
-    var current = new HashSet<>(marks.read(it -> headers(it, SqlRequest.LEASES, shards)));
-    return changes.stream().map(it -> current.contains(it.lease()) ? COMMITTED : FENCED).toList();
+    Stream<ShardId> shards = changes.stream().map(it -> it.ownership().shard());
+    var current = new HashSet<>(marks.read(it -> headers(it, SqlRequest.OWNERSHIPS, shards)));
+    return changes.stream()
+        .map(it -> current.contains(it.ownership()) ? COMMITTED : FENCED)
+        .toList();
   }
 
   @Override
@@ -340,11 +342,11 @@ final class SqlDatabase implements Database {
       }
     }
     if (!existing.isEmpty()) {
-      var shards = loads.stream().map(it -> it.lease().shard()).filter(ShardId::isDeclared);
+      var shards = loads.stream().map(it -> it.ownership().shard()).filter(ShardId::isDeclared);
       Map<ShardId, Header> declared = Maps.uniqueIndex(headers(shards.toList()), Header::shard);
       List<Row> rows = load(loads);
       for (int i = 0; i < rows.size(); i++) {
-        var header = Optional.ofNullable(declared.get(loads.get(i).lease().shard()));
+        var header = Optional.ofNullable(declared.get(loads.get(i).ownership().shard()));
         if (workers.get(existing.get(i)).matches(header, rows.get(i))) {
           results.set(existing.get(i), Imported.Result.SAME);
         }

@@ -20,8 +20,8 @@ enum SqlRequest {
       SELECT name, part, type, generation, epoch, owner FROM roster_shards
       WHERE cluster = ?1 AND name = ?2 AND part = ?3
       """),
-  /** The headers, only to check leases. */
-  LEASES(HEADERS),
+  /** The headers, only to check ownerships. */
+  OWNERSHIPS(HEADERS),
   DECLARE(
       """
       INSERT INTO roster_shards (cluster, name, part, type, type_key, generation, epoch, args)
@@ -130,12 +130,13 @@ enum SqlRequest {
   }
 
   /**
-   * Whether a synchronous standby must have all that the request has seen. A lease was replicated
-   * when it was opened. The other exceptions are hints, statistics and the nodes' own rows.
+   * Whether a synchronous standby must have all that the request has seen. An ownership was
+   * replicated when it was opened. The other exceptions are hints, statistics and the nodes' own
+   * rows.
    */
   boolean awaitsStandby() {
     return switch (this) {
-      case LEASES, DUE, COUNT, OLDEST_KEPT, JOIN, BEAT, CHOOSE, LEAVE, SEEDS -> false;
+      case OWNERSHIPS, DUE, COUNT, OLDEST_KEPT, JOIN, BEAT, CHOOSE, LEAVE, SEEDS -> false;
       default -> true;
     };
   }

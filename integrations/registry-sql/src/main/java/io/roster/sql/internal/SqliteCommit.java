@@ -67,14 +67,14 @@ final class SqliteCommit {
 
   List<Change.Result> apply(List<Change> changes) throws SQLException {
     var held = new HashSet<Header>();
-    for (ShardId shard : changes.stream().map(it -> it.lease().shard()).distinct().toList()) {
+    for (ShardId shard : changes.stream().map(it -> it.ownership().shard()).distinct().toList()) {
       held.addAll(
           session.query(
               SqlRequest.HEADERS, Columns::header, cluster.id(), shard.name(), shard.index()));
     }
     var results = new ArrayList<Change.Result>(changes.size());
     for (Change change : changes) {
-      results.add(held.contains(change.lease()) ? apply(change) : FENCED);
+      results.add(held.contains(change.ownership()) ? apply(change) : FENCED);
     }
     storeCounts();
     return results;
@@ -139,7 +139,7 @@ final class SqliteCommit {
   }
 
   private Change.Result apply(Change change) throws SQLException {
-    long type = cluster.typeKey(change.lease().type());
+    long type = cluster.typeKey(change.ownership().type());
     return switch (change.kind()) {
       case CONFIRM -> COMMITTED;
       case PUT -> put(type, change);
@@ -231,21 +231,21 @@ final class SqliteCommit {
   private Change.Result delete(long type, Change change) throws SQLException {
     String name = change.name().value();
     Stored before = find(type, name);
-    if (!before.isAbsentOr(change.base()) && !change.lease().shard().isDeclared()) {
+    if (!before.isAbsentOr(change.base()) && !change.ownership().shard().isDeclared()) {
       return CONFLICT;
     }
     count(change, before.hasState() ? -1 : 0);
     session.update("DELETE FROM roster_workers" + ROW, type, name);
     deleteLabels(before);
     session.update(DELETE_KEPT, type, name, cluster.id());
-    Header lease = change.lease();
-    if (lease.shard().isDeclared()) {
+    Header ownership = change.ownership();
+    if (ownership.shard().isDeclared()) {
       session.query(
           SqlRequest.REMOVE,
           Columns::ignore,
           cluster.id(),
-          lease.shard().name(),
-          lease.generation());
+          ownership.shard().name(),
+          ownership.generation());
     }
     return COMMITTED;
   }
@@ -281,8 +281,8 @@ final class SqliteCommit {
   }
 
   private void count(Change change, long ids) {
-    if (ids != 0 && !change.lease().shard().isDeclared()) {
-      added.merge(change.lease().type(), ids, Long::sum);
+    if (ids != 0 && !change.ownership().shard().isDeclared()) {
+      added.merge(change.ownership().type(), ids, Long::sum);
     }
   }
 }

@@ -78,7 +78,7 @@ class GoneBackIT extends PostgresFixture {
 
     assertRefusesAndThenFences();
     younger.verify();
-    assertThat(younger.headers()).containsExactly(lease);
+    assertThat(younger.headers()).containsExactly(ownership);
   }
 
   /** Afterwards, the nodes know both servers. */
@@ -102,7 +102,7 @@ class GoneBackIT extends PostgresFixture {
   }
 
   private void assertRefusesAndThenFences() throws StoreException {
-    var ofOtherWorker = List.of(put(lease, "y", 0, "new"));
+    var ofOtherWorker = List.of(put(ownership, "y", 0, "new"));
     eventually()
         .untilAsserted(
             () ->
@@ -115,7 +115,7 @@ class GoneBackIT extends PostgresFixture {
     assertThat(store.goneBack()).isPresent();
     assertThat(store.commit(ofOtherWorker)).containsExactly(FENCED);
     assertThat(store.counts()).isEqualTo(Map.of("cart", 1L));
-    lease = store.open(List.of(opening(store.headers().getFirst(), A))).getFirst();
+    ownership = store.open(List.of(opening(store.headers().getFirst(), A))).getFirst();
     assertThat(read(store)).isEqualTo(row(1, "one"));
     assertThat(write(store, 1, "two")).isEqualTo(COMMITTED);
   }

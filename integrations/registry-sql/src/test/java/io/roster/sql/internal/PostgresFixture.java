@@ -47,7 +47,7 @@ abstract class PostgresFixture {
   LocalPostgres server;
   NodeOptions options;
   Database store;
-  Header lease;
+  Header ownership;
 
   @BeforeAll
   void startServer() {
@@ -68,7 +68,7 @@ abstract class PostgresFixture {
             .withStoreTimeout(PATIENCE);
     store = connect(options);
     store.nodes().choose(new Side(1, Set.of(A, B)));
-    lease = store.open(List.of(opening(Header.unopened(SHARD), A))).getFirst();
+    ownership = store.open(List.of(opening(Header.unopened(SHARD), A))).getFirst();
     write(store, 0, "one");
   }
 
@@ -103,11 +103,11 @@ abstract class PostgresFixture {
   }
 
   Change.Result write(Database node, long base, String state) throws StoreException {
-    return node.commit(List.of(put(lease, "x", base, state))).getFirst();
+    return node.commit(List.of(put(ownership, "x", base, state))).getFirst();
   }
 
   Row read(Database node) throws StoreException {
-    return node.load(List.of(new Load(lease, name("x"), false))).getFirst();
+    return node.load(List.of(new Load(ownership, name("x"), false))).getFirst();
   }
 
   /** Completes with the call's failure, or with null. */

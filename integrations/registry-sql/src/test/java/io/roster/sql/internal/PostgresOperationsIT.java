@@ -111,7 +111,7 @@ class PostgresOperationsIT extends PostgresFixture {
 
     Database node = connectImpatiently(options);
 
-    eventually().until(() -> node.open(List.of(opening(lease, B))).getFirst().isOwnedBy(B));
+    eventually().until(() -> node.open(List.of(opening(ownership, B))).getFirst().isOwnedBy(B));
     assertThat(read(store)).isEqualTo(row(1, "one"));
   }
 
@@ -123,9 +123,9 @@ class PostgresOperationsIT extends PostgresFixture {
         DriverManager.getConnection(proxy.url())
             .prepareStatement("SELECT * FROM roster_release(?, '{cart}', '{7}', ?, ?, ?)");
     release.setLong(1, Long.parseUnsignedLong(store.id(), 16));
-    release.setObject(2, new long[] {lease.generation()});
-    release.setObject(3, new long[] {lease.term()});
-    release.setObject(4, new String[] {Columns.owner(lease)});
+    release.setObject(2, new long[] {ownership.generation()});
+    release.setObject(3, new long[] {ownership.term()});
+    release.setObject(4, new String[] {Columns.owner(ownership)});
     proxy.vanishBeforeLast(PostgresProxy.SYNC_BYTES);
     var _ = inBackground(release::execute);
     server.await("SELECT count(*) = 1" + HOLDING);
@@ -144,10 +144,11 @@ class PostgresOperationsIT extends PostgresFixture {
     server.await("SELECT query_start < now() - interval '2 s'" + HOLDING);
     var free = opening(Header.unopened(new ShardId("cart", 8)), B);
 
-    var headers = eventually().until(() -> node.open(List.of(opening(lease, B), free)), _ -> true);
+    var headers =
+        eventually().until(() -> node.open(List.of(opening(ownership, B), free)), _ -> true);
 
-    assertThat(headers).containsExactlyInAnyOrder(lease, free.next());
-    eventually().until(() -> node.open(List.of(opening(lease, B))).contains(lease));
+    assertThat(headers).containsExactlyInAnyOrder(ownership, free.next());
+    eventually().until(() -> node.open(List.of(opening(ownership, B))).contains(ownership));
     assertThat(program.isValid(0)).isTrue();
   }
 

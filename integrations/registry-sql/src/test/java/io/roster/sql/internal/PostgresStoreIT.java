@@ -121,24 +121,24 @@ class PostgresStoreIT extends SqlStoreContract {
     useShortTimeout();
     try (var _ = server.pause()) {
       // More than the sockets' buffers hold.
-      assertThat(failureOf(() -> commit(put(lease, "x", 0, "s".repeat(12 << 20))))).isNotNull();
+      assertThat(failureOf(() -> commit(put(ownership, "x", 0, "s".repeat(12 << 20))))).isNotNull();
       assertThat(failureOf(() -> store.nodes().beat(presence(A, 1)))).isNotNull();
     }
     await()
         .atMost(PATIENCE)
         .ignoreExceptions()
-        .until(() -> commit(put(lease, "x", 0, "")).contains(COMMITTED));
+        .until(() -> commit(put(ownership, "x", 0, "")).contains(COMMITTED));
   }
 
   @Test
   void acknowledged_writes_survive_a_crash_and_work_resumes() throws Exception {
-    commit(put(lease, "x", 0, "one"));
+    commit(put(ownership, "x", 0, "one"));
     useShortTimeout();
 
     server.kill();
     await()
         .atMost(PATIENCE)
-        .until(() -> !failureOf(() -> commit(put(lease, "x", 1, "two"))).mayHaveApplied());
+        .until(() -> !failureOf(() -> commit(put(ownership, "x", 1, "two"))).mayHaveApplied());
     server.restart();
 
     await().atMost(PATIENCE).ignoreExceptions().until(() -> load("x").equals(row(1, "one")));
@@ -216,7 +216,7 @@ class PostgresStoreIT extends SqlStoreContract {
     try (var database =
         Databases.open(options().withCluster(cluster).withStore(lending(idle))).orElseThrow()) {
       database.nodes().beat(presence(A, 1));
-      database.commit(List.of(put(lease, "x", 0, "one")));
+      database.commit(List.of(put(ownership, "x", 0, "one")));
       assertThat(load("x")).isEqualTo(row(1, "one"));
       assertThat(database.location()).isEqualTo(store.location());
     }

@@ -147,26 +147,26 @@ final class RandomRequests {
     boolean isPlain = random.nextBoolean();
     for (ShardId shard : some(SHARDS)) {
       for (ProcessName name : some(workers(shard))) {
-        Header lease = header(shard);
-        if (lease.owner().isPresent()) {
-          changes.add(change(lease, name, isPlain));
+        Header ownership = header(shard);
+        if (ownership.owner().isPresent()) {
+          changes.add(change(ownership, name, isPlain));
         }
       }
     }
     same(it -> it.commit(changes));
   }
 
-  private Change change(Header lease, ProcessName name, boolean isPlain) throws StoreException {
-    Row row = model.load(List.of(new Load(lease, name, false))).getFirst();
+  private Change change(Header ownership, ProcessName name, boolean isPlain) throws StoreException {
+    Row row = model.load(List.of(new Load(ownership, name, false))).getFirst();
     long version = row.version();
     long base = random.nextInt(6) > 0 ? version : Math.max(0, version + random.nextInt(-2, 2));
     Change.Kind kind = isPlain ? Change.Kind.PUT : any(List.of(Change.Kind.values()));
-    if (kind != Change.Kind.PUT && !(kind == Change.Kind.ERASE && lease.shard().isDeclared())) {
-      return new Change(lease, name, kind, base, ByteString.EMPTY, List.of());
+    if (kind != Change.Kind.PUT && !(kind == Change.Kind.ERASE && ownership.shard().isDeclared())) {
+      return new Change(ownership, name, kind, base, ByteString.EMPTY, List.of());
     }
     List<String> merged = isPlain ? List.of() : some(List.of("k0", "k1"));
     var before = row.state().filter(_ -> random.nextBoolean());
-    return new Change(lease, name, Change.Kind.PUT, base, state(row), merged, before, false);
+    return new Change(ownership, name, Change.Kind.PUT, base, state(row), merged, before, false);
   }
 
   /** Only ids, because each store gives a declared worker another generation. */

@@ -59,10 +59,13 @@ abstract class SqlStoreContract extends StoreContract {
   @Test
   void a_batch_of_loads_ends_after_16_mib() throws StoreException {
     var changes =
-        IntStream.range(0, 20).mapToObj(i -> put(lease, "x" + i, 0, "s".repeat(1 << 20))).toList();
+        IntStream.range(0, 20)
+            .mapToObj(i -> put(ownership, "x" + i, 0, "s".repeat(1 << 20)))
+            .toList();
     assertThat(store.commit(changes)).containsOnly(Change.Result.COMMITTED);
 
-    var loads = changes.stream().map(it -> new WorkerStore.Load(lease, it.name(), true)).toList();
+    var loads =
+        changes.stream().map(it -> new WorkerStore.Load(ownership, it.name(), true)).toList();
 
     assertThat(store.loadSome(loads)).hasSize(16);
   }
@@ -89,7 +92,7 @@ abstract class SqlStoreContract extends StoreContract {
     execute(url, Resources.toString(Resources.getResource(SqlStoreContract.class, dump), UTF_8));
 
     store = closeLater(Databases.open(options().withCluster("shop").withStore(url)).orElseThrow());
-    lease = Iterables.getOnlyElement(store.headers());
+    ownership = Iterables.getOnlyElement(store.headers());
 
     assertThat(load("x").state()).contains(ByteString.copyFromUtf8("one"));
     assertThat(load("y")).isEqualTo(row(2, "two"));
@@ -97,7 +100,7 @@ abstract class SqlStoreContract extends StoreContract {
         .contains("kept");
     assertThat(store.counts()).isEqualTo(Map.of("cart", 2L));
     assertThat(store.scan("cart", "", 9)).hasSize(2).noneMatch(WorkerStore.Listed::isDeleted);
-    assertThat(commit(put(lease, "y", 2, indexed(5, "open")))).containsExactly(COMMITTED);
+    assertThat(commit(put(ownership, "y", 2, indexed(5, "open")))).containsExactly(COMMITTED);
     assertThat(store.labelled("open", "", 9)).containsExactly(name("y"));
     assertThat(store.due(CARTS, WorkerStore.Due.START, 9, 9))
         .containsExactly(new WorkerStore.Due(5, "y"));
@@ -129,7 +132,9 @@ abstract class SqlStoreContract extends StoreContract {
   void a_refused_row_fails_alone() throws Exception {
     refuseBad();
 
-    var results = commit(put(lease, "x", 0, ""), put(lease, "bad", 0, ""), put(lease, "y", 0, ""));
+    var results =
+        commit(
+            put(ownership, "x", 0, ""), put(ownership, "bad", 0, ""), put(ownership, "y", 0, ""));
 
     assertThat(results).containsExactly(COMMITTED, REFUSED, COMMITTED);
     assertThat(store.counts()).isEqualTo(Map.of("cart", 2L));
@@ -140,14 +145,14 @@ abstract class SqlStoreContract extends StoreContract {
     var megabyte = ByteString.copyFrom(new byte[1 << 20]);
     var huge =
         new Change(
-            lease,
+            ownership,
             name("y"),
             Change.Kind.PUT,
             0,
             ByteString.copyFrom(Collections.nCopies(257, megabyte)),
             List.of());
 
-    assertThat(commit(put(lease, "x", 0, ""), huge, put(lease, "z", 0, "")))
+    assertThat(commit(put(ownership, "x", 0, ""), huge, put(ownership, "z", 0, "")))
         .containsExactly(COMMITTED, REFUSED, COMMITTED);
   }
 
@@ -155,7 +160,8 @@ abstract class SqlStoreContract extends StoreContract {
   void the_first_commit_after_a_loss_changes_nothing() throws Exception {
     execute(url(), "UPDATE roster_counts SET ids = ids - 1 WHERE cluster = " + marksKey());
 
-    assertThat(failureOf(() -> commit(put(lease, "x", 0, "")))).hasMessageContaining("gone back");
+    assertThat(failureOf(() -> commit(put(ownership, "x", 0, ""))))
+        .hasMessageContaining("gone back");
 
     store.verify();
     assertThat(store.counts()).isEmpty();
@@ -170,7 +176,7 @@ abstract class SqlStoreContract extends StoreContract {
   void a_closed_store_sends_nothing() {
     store.close();
 
-    assertThat(failureOf(() -> commit(put(lease, "x", 0, ""))).mayHaveApplied()).isFalse();
+    assertThat(failureOf(() -> commit(put(ownership, "x", 0, ""))).mayHaveApplied()).isFalse();
   }
 
   static NodeOptions options() {

@@ -69,14 +69,14 @@ class SqliteStoreTest extends SqlStoreContract {
 
       assertThat(failure).hasMessageContaining("may be paused");
       assertThat(failure.mayHaveApplied()).isFalse();
-      assertThat(store.headers()).containsExactly(lease);
+      assertThat(store.headers()).containsExactly(ownership);
     }
-    assertThat(commit(put(lease, "x", 0, ""))).containsExactly(COMMITTED);
+    assertThat(commit(put(ownership, "x", 0, ""))).containsExactly(COMMITTED);
   }
 
   @Test
   void vacuum_into_makes_a_backup_while_a_node_writes() throws Exception {
-    commit(put(lease, "x", 0, "one"), put(lease, "large", 0, "s".repeat(8 << 20)));
+    commit(put(ownership, "x", 0, "one"), put(ownership, "large", 0, "s".repeat(8 << 20)));
     Path file = folder.resolve("backup.db");
     var backup =
         new FutureTask<>(

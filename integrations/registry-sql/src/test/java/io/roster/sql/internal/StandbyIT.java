@@ -70,7 +70,7 @@ class StandbyIT extends PostgresFixture {
             () -> store.remove(List.of(declared)),
             () -> store.keep(kept("x", "k")),
             () -> store.discard(name("x"), "k"),
-            () -> other.open(List.of(opening(lease, B))));
+            () -> other.open(List.of(opening(ownership, B))));
 
     try (var _ = standby.stall()) {
       for (ThrowingCallable call : calls) {
@@ -150,7 +150,7 @@ class StandbyIT extends PostgresFixture {
   }
 
   private List<Change.Result> confirm(Database node) throws StoreException {
-    return node.commit(List.of(change(lease, "x", Change.Kind.CONFIRM, 1)));
+    return node.commit(List.of(change(ownership, "x", Change.Kind.CONFIRM, 1)));
   }
 
   @Test

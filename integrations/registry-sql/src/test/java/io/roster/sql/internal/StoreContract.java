@@ -64,7 +64,7 @@ abstract class StoreContract {
   final String cluster = UUID.randomUUID().toString();
   private final List<Database> opened = Collections.synchronizedList(new ArrayList<>());
   Database store;
-  Header lease;
+  Header ownership;
 
   /** Opens the store as one more node of a cluster does. */
   abstract Database connect(String clusterName) throws StoreException;
@@ -78,7 +78,7 @@ abstract class StoreContract {
   void openShard() throws StoreException {
     store = closeLater(connect(cluster));
     store.nodes().choose(new Side(1, Set.of(A, B)));
-    lease = open(Header.unopened(SHARD), A);
+    ownership = open(Header.unopened(SHARD), A);
   }
 
   @AfterEach
@@ -88,19 +88,19 @@ abstract class StoreContract {
 
   @Test
   void nodes_of_a_cluster_share_its_id_and_states() throws StoreException {
-    commit(put(lease, "x", 0, "one"));
+    commit(put(ownership, "x", 0, "one"));
 
     Database other = closeLater(connect(cluster));
 
     assertThat(other.id()).isEqualTo(store.id());
     assertThat(other.shardsPerType()).isEqualTo(256);
-    assertThat(other.load(List.of(new Load(lease, name("x"), false))))
+    assertThat(other.load(List.of(new Load(ownership, name("x"), false))))
         .containsExactly(row(1, "one"));
   }
 
   @Test
   void clusters_do_not_see_each_other() throws StoreException {
-    commit(put(lease, "x", 0, indexed(5, "open")));
+    commit(put(ownership, "x", 0, indexed(5, "open")));
     store.keep(kept("x", "k"));
     store.nodes().beat(presence(A, 1));
 
@@ -113,40 +113,41 @@ abstract class StoreContract {
     assertThat(other.due(CARTS, Due.START, 9, 9)).isEmpty();
     assertThat(other.labelled("open", "", 9)).isEmpty();
     assertThat(other.kept(9)).isEmpty();
-    assertThat(other.commit(List.of(put(lease, "x", 1, "two")))).containsExactly(FENCED);
+    assertThat(other.commit(List.of(put(ownership, "x", 1, "two")))).containsExactly(FENCED);
     assertThat(other.nodes().beat(presence(B, 1)))
         .isEqualTo(new Roll(List.of(presence(B, 1)), Side.NONE));
   }
 
   @Test
   void an_opening_fences_the_previous_owner() throws StoreException {
-    commit(put(lease, "x", 0, "one"));
+    commit(put(ownership, "x", 0, "one"));
 
-    Header next = open(lease, B);
+    Header next = open(ownership, B);
 
-    assertThat(commit(put(lease, "x", 1, "stale"), put(lease, "y", 0, "stale")))
+    assertThat(commit(put(ownership, "x", 1, "stale"), put(ownership, "y", 0, "stale")))
         .containsOnly(FENCED);
-    assertThat(commit(change(lease, "x", Change.Kind.CONFIRM, 1))).containsExactly(FENCED);
+    assertThat(commit(change(ownership, "x", Change.Kind.CONFIRM, 1))).containsExactly(FENCED);
     assertThat(commit(change(next, "x", Change.Kind.CONFIRM, 1))).containsExactly(COMMITTED);
-    assertThat(open(lease, A)).isEqualTo(next);
+    assertThat(open(ownership, A)).isEqualTo(next);
     assertThat(load("x")).isEqualTo(row(1, "one"));
   }
 
   @Test
   void a_repeated_commit_changes_nothing() throws StoreException {
-    commit(put(lease, "x", 0, "one"));
+    commit(put(ownership, "x", 0, "one"));
 
-    assertThat(commit(put(lease, "x", 0, "again"), put(lease, "y", 0, ""))).containsOnly(COMMITTED);
-    assertThat(commit(put(lease, "x", 5, "restored"))).containsExactly(CONFLICT);
+    assertThat(commit(put(ownership, "x", 0, "again"), put(ownership, "y", 0, "")))
+        .containsOnly(COMMITTED);
+    assertThat(commit(put(ownership, "x", 5, "restored"))).containsExactly(CONFLICT);
     assertThat(List.of(load("x"), load("y"))).containsExactly(row(1, "one"), row(1, ""));
     assertThat(store.counts()).isEqualTo(Map.of("cart", 2L));
   }
 
   @Test
   void an_erased_row_stops_a_late_first_write() throws StoreException {
-    commit(change(lease, "x", Change.Kind.ERASE, 0));
+    commit(change(ownership, "x", Change.Kind.ERASE, 0));
 
-    commit(put(lease, "x", 0, "late"));
+    commit(put(ownership, "x", 0, "late"));
 
     assertThat(load("x").state()).isEmpty();
     assertThat(store.counts()).isEmpty();
@@ -154,13 +155,13 @@ abstract class StoreContract {
 
   @Test
   void a_row_that_is_created_again_has_a_higher_generation() throws StoreException {
-    commit(put(lease, "x", 0, "one"));
+    commit(put(ownership, "x", 0, "one"));
     Listed first = store.scan("cart", "", 1).getFirst();
-    commit(put(lease, "x", 1, "two"));
+    commit(put(ownership, "x", 1, "two"));
     assertThat(store.scan("cart", "", 1)).containsExactly(first);
 
-    commit(change(lease, "x", Change.Kind.ERASE, 2));
-    commit(put(lease, "x", 3, "three"));
+    commit(change(ownership, "x", Change.Kind.ERASE, 2));
+    commit(put(ownership, "x", 3, "three"));
 
     assertThat(store.scan("cart", "", 1).getFirst().generation()).isGreaterThan(first.generation());
   }
@@ -184,7 +185,7 @@ abstract class StoreContract {
             "～",
             "😀");
 
-    store.commit(names.reversed().stream().map(it -> put(lease, it, 0, it)).toList());
+    store.commit(names.reversed().stream().map(it -> put(ownership, it, 0, it)).toList());
 
     assertThat(store.scan("cart", "", 99)).map(it -> it.name().value()).isEqualTo(names);
     assertThat(store.scan("cart", "a\0b", 2))
@@ -201,12 +202,12 @@ abstract class StoreContract {
   void due_ids_are_listed_by_time_and_name_up_to_the_first_later_one() throws StoreException {
     Header orders = open(Header.unopened(new ShardId("order", 0)), A);
     commit(
-        put(lease, "😀", 0, indexed(20)),
+        put(ownership, "😀", 0, indexed(20)),
         put(orders, "～", 0, indexed(20)),
-        put(lease, "z", 0, indexed(10)),
-        put(lease, "never", 0, indexed(0)),
+        put(ownership, "z", 0, indexed(10)),
+        put(ownership, "never", 0, indexed(0)),
         put(orders, "later", 0, indexed(30)),
-        put(lease, "last", 0, indexed(40)));
+        put(ownership, "last", 0, indexed(40)));
     var types = Set.of("cart", "order");
     var all = List.of(new Due(10, "z"), new Due(20, "～"), new Due(20, "😀"), new Due(30, "later"));
 
@@ -222,16 +223,20 @@ abstract class StoreContract {
 
   @Test
   void the_index_follows_the_state_until_the_row_is_deleted_or_erased() throws StoreException {
-    commit(put(lease, "x", 0, indexed(1, "old", "both")), put(lease, "y", 0, indexed(2, "both")));
+    commit(
+        put(ownership, "x", 0, indexed(1, "old", "both")),
+        put(ownership, "y", 0, indexed(2, "both")));
 
-    commit(put(lease, "x", 1, indexed(3, "both", "new")));
+    commit(put(ownership, "x", 1, indexed(3, "both", "new")));
 
     assertThat(due()).containsExactly(new Due(2, "y"), new Due(3, "x"));
     assertThat(labelled("old")).isEmpty();
     assertThat(labelled("new")).containsExactly("x");
     assertThat(labelled("both")).containsExactly("x", "y");
 
-    commit(change(lease, "x", Change.Kind.DELETE, 2), change(lease, "y", Change.Kind.ERASE, 1));
+    commit(
+        change(ownership, "x", Change.Kind.DELETE, 2),
+        change(ownership, "y", Change.Kind.ERASE, 1));
 
     assertThat(due()).isEmpty();
     assertThat(labelled("both")).isEmpty();
@@ -239,10 +244,10 @@ abstract class StoreContract {
 
   @Test
   void a_change_that_does_not_apply_leaves_the_index() throws StoreException {
-    commit(put(lease, "x", 0, indexed(1, "old")));
-    Header next = open(lease, B);
+    commit(put(ownership, "x", 0, indexed(1, "old")));
+    Header next = open(ownership, B);
 
-    assertThat(commit(put(lease, "x", 1, indexed(2, "new")))).containsExactly(FENCED);
+    assertThat(commit(put(ownership, "x", 1, indexed(2, "new")))).containsExactly(FENCED);
     assertThat(commit(put(next, "x", 0, indexed(2, "new")))).containsExactly(COMMITTED);
     assertThat(commit(put(next, "x", 5, indexed(2, "new")))).containsExactly(CONFLICT);
     assertThat(commit(change(next, "x", Change.Kind.DELETE, 5))).containsExactly(CONFLICT);
@@ -276,9 +281,9 @@ abstract class StoreContract {
       "", " ", "\"", "\\", "a\",\"b", "{a,b}", "NULL", "%", "007", "é".repeat(500)
     };
 
-    commit(put(lease, "x", 0, indexed(0, labels)), put(lease, "y", 0, indexed(0, labels)));
+    commit(put(ownership, "x", 0, indexed(0, labels)), put(ownership, "y", 0, indexed(0, labels)));
     store.insert(List.of(id("z", indexed(0, labels))));
-    commit(put(lease, "y", 1, indexed(0)));
+    commit(put(ownership, "y", 1, indexed(0)));
 
     for (String label : labels) {
       assertThat(labelled(label)).as(label).containsExactly("x", "z");
@@ -292,9 +297,9 @@ abstract class StoreContract {
   void a_deleted_worker_keeps_its_row_but_does_not_exist() throws StoreException {
     var mail = ByteString.copyFromUtf8("m".repeat(10_000));
     var deleted = new RowBytes(5, List.of(), 1, ByteString.EMPTY, mail, Optional.empty()).encode();
-    commit(put(lease, "x", 0, indexed(5)), put(lease, "z", 0, ""));
+    commit(put(ownership, "x", 0, indexed(5)), put(ownership, "z", 0, ""));
 
-    commit(put(lease, "x", 1, deleted));
+    commit(put(ownership, "x", 1, deleted));
     store.insert(List.of(id("y", deleted)));
 
     assertThat(store.exists("cart", name("x"))).isFalse();
@@ -305,7 +310,7 @@ abstract class StoreContract {
     assertThat(due()).map(Due::name).containsExactly("x", "y");
     assertThat(store.counts()).isEqualTo(Map.of("cart", 3L));
 
-    commit(put(lease, "x", 2, indexed(5)));
+    commit(put(ownership, "x", 2, indexed(5)));
 
     assertThat(store.exists("cart", name("x"))).isTrue();
   }
@@ -315,7 +320,7 @@ abstract class StoreContract {
     ByteString whole = indexed(5, "l".repeat(130));
     var changes =
         IntStream.rangeClosed(0, whole.size())
-            .mapToObj(size -> put(lease, "x" + size, 0, whole.substring(0, size)))
+            .mapToObj(size -> put(ownership, "x" + size, 0, whole.substring(0, size)))
             .toList();
 
     assertThat(store.commit(changes)).containsOnly(COMMITTED);
@@ -341,12 +346,13 @@ abstract class StoreContract {
   void a_batch_can_be_full_and_have_large_states() throws StoreException {
     var changes = new ArrayList<Change>();
     for (int i = 0; i < Database.BATCH_MAX; i++) {
-      changes.add(put(lease, "x" + i, 0, "s".repeat(i % 400 == 1 ? 17 << 20 : i * 20)));
+      changes.add(put(ownership, "x" + i, 0, "s".repeat(i % 400 == 1 ? 17 << 20 : i * 20)));
     }
 
     assertThat(store.commit(changes)).hasSameSizeAs(changes).containsOnly(COMMITTED);
 
-    var rows = store.load(changes.stream().map(it -> new Load(lease, it.name(), true)).toList());
+    var rows =
+        store.load(changes.stream().map(it -> new Load(ownership, it.name(), true)).toList());
     assertThat(rows.stream().map(it -> it.state().orElseThrow().hashCode()))
         .isEqualTo(changes.stream().map(it -> it.state().hashCode()).toList());
   }
@@ -400,16 +406,16 @@ abstract class StoreContract {
           shards.stream()
               .map(it -> opening(known.getOrDefault(it, Header.unopened(it)), node))
               .toList();
-      var leases = store.open(openings).stream().filter(it -> it.isOwnedBy(node)).toList();
+      var ownerships = store.open(openings).stream().filter(it -> it.isOwnedBy(node)).toList();
       var rows =
-          store.load(leases.stream().map(it -> new Load(it, it.shard().key(), false)).toList());
+          store.load(ownerships.stream().map(it -> new Load(it, it.shard().key(), false)).toList());
       var changes =
-          IntStream.range(0, leases.size())
+          IntStream.range(0, ownerships.size())
               .mapToObj(
                   i ->
                       put(
-                          leases.get(i),
-                          leases.get(i).shard().toString(),
+                          ownerships.get(i),
+                          ownerships.get(i).shard().toString(),
                           rows.get(i).version(),
                           ""))
               .toList();
@@ -422,7 +428,7 @@ abstract class StoreContract {
 
   @Test
   void an_insert_creates_ids_with_their_kept_states_and_never_overwrites() throws StoreException {
-    commit(put(lease, "x", 0, "one"), put(lease, "y", 0, "one"));
+    commit(put(ownership, "x", 0, "one"), put(ownership, "y", 0, "one"));
     var kept = List.of(kept("z", "older"), kept("z", "newer"));
     var all = List.of(id("x", "one"), id("y", "two"), id("z", "", kept), id("w", "four"));
 
@@ -437,13 +443,13 @@ abstract class StoreContract {
 
   @Test
   void a_new_worker_does_not_take_an_insert_for_its_own_write() throws StoreException {
-    commit(change(lease, "erased", Change.Kind.ERASE, 0));
+    commit(change(ownership, "erased", Change.Kind.ERASE, 0));
 
     assertThat(store.insert(List.of(id("x", "one"), id("erased", "one")))).containsOnly(CREATED);
 
-    assertThat(commit(put(lease, "x", 0, "new"), put(lease, "erased", 1, "new")))
+    assertThat(commit(put(ownership, "x", 0, "new"), put(ownership, "erased", 1, "new")))
         .containsOnly(CONFLICT);
-    assertThat(commit(put(lease, "x", load("x").version(), "two"))).containsOnly(COMMITTED);
+    assertThat(commit(put(ownership, "x", load("x").version(), "two"))).containsOnly(COMMITTED);
     assertThat(store.counts()).isEqualTo(Map.of("cart", 2L));
   }
 
@@ -500,23 +506,23 @@ abstract class StoreContract {
   }
 
   Row load(String name) throws StoreException {
-    return store.load(List.of(new Load(lease, name(name), true))).getFirst();
+    return store.load(List.of(new Load(ownership, name(name), true))).getFirst();
   }
 
   static Opening opening(Header over, NodeId node) {
     return new Opening(over.term(), over.openedBy(node, over.term() + 1));
   }
 
-  static Change put(Header lease, String name, long base, String state) {
-    return put(lease, name, base, ByteString.copyFromUtf8(state));
+  static Change put(Header ownership, String name, long base, String state) {
+    return put(ownership, name, base, ByteString.copyFromUtf8(state));
   }
 
-  static Change put(Header lease, String name, long base, ByteString state) {
-    return new Change(lease, name(name), Change.Kind.PUT, base, state, List.of());
+  static Change put(Header ownership, String name, long base, ByteString state) {
+    return new Change(ownership, name(name), Change.Kind.PUT, base, state, List.of());
   }
 
-  static Change change(Header lease, String name, Change.Kind kind, long base) {
-    return new Change(lease, name(name), kind, base, ByteString.EMPTY, List.of());
+  static Change change(Header ownership, String name, Change.Kind kind, long base) {
+    return new Change(ownership, name(name), kind, base, ByteString.EMPTY, List.of());
   }
 
   static Row row(long version, String state) {

@@ -121,31 +121,32 @@ final class Exits {
   }
 
   /** Like {@link #terminate}, on the process's own thread, but its messages and calls survive. */
-  void succeed(ProcessCell cell, ExitReason reason, Heir heir, Consumer<Pid> onInherited) {
+  void succeed(
+      ProcessCell cell, ExitReason reason, Successor successor, Consumer<Pid> onInherited) {
     finishing.increment();
     try {
       var pending = new Cascade();
-      bequeath(cell, reason, heir)
+      handOver(cell, reason, successor)
           .ifPresentOrElse(
               relations -> {
-                onInherited.accept(heir.cell().pid());
+                onInherited.accept(successor.cell().pid());
                 release(cell, reason, relations, pending);
               },
-              () -> finish(heir.cell(), ExitReason.killed(), pending));
+              () -> finish(successor.cell(), ExitReason.killed(), pending));
       drain(pending);
     } finally {
       finishing.decrement();
     }
   }
 
-  private Optional<Relations> bequeath(ProcessCell cell, ExitReason reason, Heir heir) {
+  private Optional<Relations> handOver(ProcessCell cell, ExitReason reason, Successor successor) {
     ForwardingTable.Move move = system.forwards.begin(cell.pid());
     try {
       Optional<Relations> relations = cell.die(reason);
       if (relations.isPresent()) {
         cell.markInherited();
-        heir.inherit(cell, relations.get());
-        system.forwards.add(cell.pid(), heir.cell().pid());
+        successor.inherit(cell, relations.get());
+        system.forwards.add(cell.pid(), successor.cell().pid());
       }
       return relations;
     } finally {

@@ -99,14 +99,15 @@ public final class HostedProcess {
 
   /**
    * Exits with {@code reason} and leaves the mailbox and the pending calls to a new process. Links,
-   * monitors and names end as in any exit. For a minute, later messages to this pid go to the heir.
+   * monitors and names end as in any exit. For a minute, later messages to this pid go to the
+   * successor.
    *
-   * @param start starts the heir, which must not take a message before this method returns
+   * @param start starts the successor, which must not take a message before this method returns
    * @param isCall recognises further monitors of remote callers, which followed a move
-   * @param onInherited runs when the heir has the mailbox, before any monitor fires. It does not
-   *     run if the process has been killed
+   * @param onInherited runs when the successor has the mailbox, before any monitor fires. It does
+   *     not run if the process has been killed
    */
-  public void exitToHeir(
+  public void exitToSuccessor(
       ExitReason reason, Supplier<Pid> start, Predicate<Ref> isCall, Consumer<Pid> onInherited) {
     // Outside the process: each restart would add an ancestor, and a dead process can do nothing.
     ThreadContext.runOutsideProcess(() -> exitTo(start.get(), reason, isCall, onInherited));
@@ -117,7 +118,8 @@ public final class HostedProcess {
     system
         .find(pid)
         .ifPresentOrElse(
-            heir -> system.exits.succeed(cell, reason, new Heir(heir, isCall), onInherited),
+            successor ->
+                system.exits.succeed(cell, reason, new Successor(successor, isCall), onInherited),
             () -> system.exits.terminate(cell, reason));
   }
 }

@@ -470,7 +470,7 @@ public final class ProcessRuntime implements ProcessSystem {
         : find(to).orElse(null);
   }
 
-  /** The latest pid of a process that has moved or has an heir. */
+  /** The latest pid of a process that has moved or has a successor. */
   Optional<Pid> movedTo(Destination to) {
     Optional<Pid> latest = Optional.empty();
     Optional<Pid> next = to instanceof Pid pid ? forwards.find(pid) : Optional.empty();

@@ -343,7 +343,7 @@ public final class Request {
     return current != null && current.id() == call.id() && current.node().equals(call.node());
   }
 
-  /** Whether it keeps waiting when its server moves or has an heir. */
+  /** Whether it keeps waiting when its server moves or has a successor. */
   boolean followsServer() {
     return !endsWithMove;
   }

@@ -89,7 +89,10 @@ public final class SignalGateway {
     return system.aliases.request(alias);
   }
 
-  /** Accepts the monitor of a remote caller. Unlike other monitors, it passes to a {@link Heir}. */
+  /**
+   * Accepts the monitor of a remote caller. Unlike other monitors, it passes to a {@link
+   * Successor}.
+   */
   public void acceptCall(Ref monitor, Destination to) {
     var _ = acceptMonitor(monitor, to, true);
   }
@@ -187,13 +190,13 @@ public final class SignalGateway {
     return cell;
   }
 
-  /** Passes a remote caller's monitor to an heir. Returns false if the heir has exited. */
-  boolean moveCall(Ref ref, Watcher watcher, ProcessCell from, ProcessCell heir) {
-    if (heir.addWatcher(ref, new Watcher(null, watcher.object(), true)).isPresent()) {
+  /** Passes a remote caller's monitor to a successor. Returns false if the successor has exited. */
+  boolean moveCall(Ref ref, Watcher watcher, ProcessCell from, ProcessCell successor) {
+    if (successor.addWatcher(ref, new Watcher(null, watcher.object(), true)).isPresent()) {
       return false;
     }
-    if (!incoming.replace(ref, from, heir)) {
-      heir.removeWatcher(ref);
+    if (!incoming.replace(ref, from, successor)) {
+      successor.removeWatcher(ref);
     }
     return true;
   }

@@ -11,7 +11,7 @@ import io.roster.node.admin.picture.AdminFrame.Load;
 import io.roster.node.admin.picture.NodeStatus.State;
 import io.roster.node.admin.picture.UsageFrame.Usage;
 import io.roster.node.fleet.WorkerView;
-import io.roster.node.fleet.internal.WorkerFailures;
+import io.roster.node.fleet.internal.host.report.WorkerFailures;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.listeners.Inline;
 import io.roster.node.internal.metrics.DeadLetterCount;

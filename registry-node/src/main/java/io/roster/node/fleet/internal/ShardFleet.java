@@ -25,7 +25,20 @@ import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
+import io.roster.node.fleet.internal.host.Waits;
+import io.roster.node.fleet.internal.host.routing.Envelopes;
+import io.roster.node.fleet.internal.host.routing.RoutedRef;
+import io.roster.node.fleet.internal.host.storage.DatabaseHost;
+import io.roster.node.fleet.internal.host.storage.MemoryHost;
+import io.roster.node.fleet.internal.host.storage.MemoryStatus;
+import io.roster.node.fleet.internal.host.storage.StoreStatus;
+import io.roster.node.fleet.internal.query.ExportAccess;
+import io.roster.node.fleet.internal.query.StoreReader;
+import io.roster.node.fleet.internal.query.StoredKeptStates;
+import io.roster.node.fleet.internal.query.StoredWorkers;
+import io.roster.node.fleet.internal.query.WorkerInspector;
+import io.roster.node.fleet.internal.query.WorkerSearch;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.standin.FleetRequest;
@@ -55,7 +68,7 @@ public final class ShardFleet implements NodeFleet {
   private final ProcessSystem system;
   private final GlobalNames names;
   private final OnceCalls once;
-  private final ShardHost parts;
+  private final FleetAssembly parts;
   private final StoredWorkers stored;
   private final KeptStates kept;
   private final ExportAccess exports;
@@ -69,13 +82,14 @@ public final class ShardFleet implements NodeFleet {
     system = ports.processes();
     names = ports.names();
     once = new OnceCalls(system, ports.messages().types(), ports.clock(), false);
-    parts = new ShardHost(this, ports, setup, options);
+    parts = new FleetAssembly(this, ports, setup, options);
     var reader = new StoreReader(system.node().name(), parts.store, parts.outage, parts.standIn);
     stored =
         new StoredWorkers(reader, parts.node, parts.addresses, parts.names.table, parts.standIn);
     kept = new StoredKeptStates(reader, parts.types, parts.freeze, parts.standIn);
     search = new WorkerSearch(reader, parts.node.directory);
-    inspector = new WorkerInspector(reader, parts.lanes, parts.node, parts.types, parts.office);
+    inspector =
+        new WorkerInspector(reader, parts.lanes, parts.node, parts.types, parts.mailTransport);
     exports =
         new ExportAccess(
             parts.store,
@@ -85,7 +99,7 @@ public final class ShardFleet implements NodeFleet {
             parts.holds,
             parts.types,
             ports.membership(),
-            name -> delete(name, Parcel.Kind.PURGE));
+            name -> delete(name, ShardEnvelope.Kind.PURGE));
     startTimeout = options.startTimeout();
     supervisor = Part.supervisor(system);
   }
@@ -144,7 +158,7 @@ public final class ShardFleet implements NodeFleet {
 
   private <M> RoutedRef<M> routed(ShardId shard, ProcessName name, String type) {
     return new RoutedRef<>(
-        new Parcels.Address(shard, name, type), parts.calls, parts.casts, parts.locator);
+        new Envelopes.Address(shard, name, type), parts.calls, parts.casts, parts.locator);
   }
 
   /** Empty if the name is not a worker's, or another process has it. */
@@ -293,7 +307,7 @@ public final class ShardFleet implements NodeFleet {
       throw new IllegalStateException("cannot stop worker " + name + ": " + obstacle.get());
     }
     boolean wasDesired = isDesired(name);
-    delete(name, Parcel.Kind.STOP);
+    delete(name, ShardEnvelope.Kind.STOP);
     return wasDesired;
   }
 
@@ -302,13 +316,13 @@ public final class ShardFleet implements NodeFleet {
     return Optional.of(exports).filter(_ -> !parts.standIn.isActive());
   }
 
-  private void delete(ProcessName name, Parcel.Kind kind) {
+  private void delete(ProcessName name, ShardEnvelope.Kind kind) {
     ShardId shard = parts.addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
     if (shard.isDeclared()) {
       ProcessRuntime.of(system).onEffect();
       parts.starts.submit(new FleetRequest.Stop(name));
     } else {
-      parts.locator.stop(new Parcels.Address(shard, name, ""), kind);
+      parts.locator.stop(new Envelopes.Address(shard, name, ""), kind);
     }
   }
 

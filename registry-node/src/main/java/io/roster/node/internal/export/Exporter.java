@@ -1,7 +1,7 @@
 package io.roster.node.internal.export;
 
 import com.google.common.collect.Sets;
-import io.roster.node.fleet.internal.ExportAccess;
+import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.internal.export.wire.ExportInfo;
 import io.roster.node.internal.export.wire.ExportWriter;

@@ -3,8 +3,8 @@ package io.roster.node.internal.export;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Sets;
-import io.roster.node.fleet.internal.ExportAccess;
-import io.roster.node.fleet.internal.StoreCall;
+import io.roster.node.fleet.internal.query.ExportAccess;
+import io.roster.node.fleet.internal.query.StoreCall;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;

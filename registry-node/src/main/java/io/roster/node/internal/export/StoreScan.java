@@ -4,9 +4,9 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.collect.Lists;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.ExportAccess;
-import io.roster.node.fleet.internal.ImportHolds;
-import io.roster.node.fleet.internal.StoreCall;
+import io.roster.node.fleet.internal.host.limit.ImportHolds;
+import io.roster.node.fleet.internal.query.ExportAccess;
+import io.roster.node.fleet.internal.query.StoreCall;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Row;
@@ -102,7 +102,7 @@ final class StoreScan {
       var current = currentOf(loads);
       int largest = 1;
       for (int i = 0; i < loads.size(); i++) {
-        Header header = loads.get(i).lease();
+        Header header = loads.get(i).ownership();
         Row row = rows.get(i);
         checkState(!row.isLost(), "the state of worker %s is lost", loads.get(i).name());
         boolean isDeclared = header.shard().isDeclared();
@@ -127,8 +127,8 @@ final class StoreScan {
 
   private Set<Declared> currentOf(List<Load> loads) throws StoreException, InterruptedException {
     var current = new HashSet<Declared>();
-    if (loads.getFirst().lease().shard().isDeclared()) {
-      List<ShardId> shards = Lists.transform(loads, load -> load.lease().shard());
+    if (loads.getFirst().ownership().shard().isDeclared()) {
+      List<ShardId> shards = Lists.transform(loads, load -> load.ownership().shard());
       StoreCall.repeat(() -> store.headers(shards)).forEach(it -> current.add(Declared.of(it)));
     }
     return current;

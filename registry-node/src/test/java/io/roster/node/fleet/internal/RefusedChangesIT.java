@@ -7,6 +7,7 @@ import io.roster.core.server.CallResult;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.worker.Durability;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerRef;

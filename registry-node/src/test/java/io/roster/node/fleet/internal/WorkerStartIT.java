@@ -13,6 +13,7 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.node.LogLines;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.FleetCluster.Node;
+import io.roster.node.fleet.internal.host.report.ActivationReports;
 import io.roster.worker.WorkerType;
 import java.nio.file.Path;
 import java.time.Duration;

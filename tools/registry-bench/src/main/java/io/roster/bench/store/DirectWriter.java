@@ -38,7 +38,7 @@ final class DirectWriter implements AutoCloseable {
 
   private final Database database;
   private final WorkerType<?, ?, ?> type;
-  private final Map<ShardId, Header> leases = new HashMap<>();
+  private final Map<ShardId, Header> ownerships = new HashMap<>();
 
   private DirectWriter(Database database, WorkerType<?, ?, ?> type) {
     this.type = type;
@@ -77,19 +77,19 @@ final class DirectWriter implements AutoCloseable {
             .map(shard -> stored.getOrDefault(shard, Header.unopened(shard)))
             .map(old -> new WorkerStore.Opening(old.term(), old.openedBy(OWNER, old.term() + 1)))
             .toList();
-    database.open(openings).forEach(header -> leases.put(header.shard(), header));
+    database.open(openings).forEach(header -> ownerships.put(header.shard(), header));
   }
 
   ByteString read(String id) throws StoreException {
     var name = type.nameOf(id);
-    var load = new WorkerStore.Load(lease(name), name, false);
+    var load = new WorkerStore.Load(ownership(name), name, false);
     return database.load(List.of(load)).getFirst().state().orElseThrow();
   }
 
   /** Prepares a write over the version {@code base}, which is zero for a new id. */
   Change put(String id, long base, ByteString state) {
     var name = type.nameOf(id);
-    return new Change(lease(name), name, Change.Kind.PUT, base, state, List.of());
+    return new Change(ownership(name), name, Change.Kind.PUT, base, state, List.of());
   }
 
   /** Stores the same row for each of so many idle ids. */
@@ -113,15 +113,15 @@ final class DirectWriter implements AutoCloseable {
     }
   }
 
-  private Header lease(ProcessName name) {
+  private Header ownership(ProcessName name) {
     var shard = ShardId.of(type.alias(), name, database.shardsPerType());
-    return leases.getOrDefault(shard, Header.unopened(shard));
+    return ownerships.getOrDefault(shard, Header.unopened(shard));
   }
 
   @Override
   public void close() throws StoreException {
     try (database) {
-      database.release(List.copyOf(leases.values()));
+      database.release(List.copyOf(ownerships.values()));
     }
   }
 }

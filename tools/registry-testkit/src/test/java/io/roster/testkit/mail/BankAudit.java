@@ -63,7 +63,7 @@ final class BankAudit {
     expect(line.remove() == credit, "credits in order for each pair", credit);
   }
 
-  void onBuried(int from, int to, long credit) {
+  void onDeadLetter(int from, int to, long credit) {
     onArrived(from, to, credit);
     letters.add(credit);
   }

@@ -79,7 +79,7 @@ final class MailSim {
   private final Map<Integer, SimAccount> running = new TreeMap<>();
 
   /** The processes that may write: the last one that has loaded each row. */
-  private final Map<Integer, SimAccount> leases = new HashMap<>();
+  private final Map<Integer, SimAccount> ownerships = new HashMap<>();
 
   private final Map<Alias, Listener> listeners = new HashMap<>();
   private final List<Object> packed = new ArrayList<>();
@@ -231,7 +231,7 @@ final class MailSim {
   private SimAccount open(int account) {
     var row = Optional.ofNullable(rows.get(account)).map(it -> RowBytes.decode(it.bytes));
     var process = new SimAccount(this, account, row);
-    leases.put(account, process);
+    ownerships.put(account, process);
     return process;
   }
 
@@ -241,7 +241,7 @@ final class MailSim {
 
   /** Returns false if the process is fenced. */
   boolean commit(SimAccount process, Optional<RowBytes> row, List<DeadLetter> dead) {
-    if (!process.equals(leases.get(process.id))) {
+    if (!process.equals(ownerships.get(process.id))) {
       return false;
     }
     simulation.note(

@@ -13,8 +13,8 @@ import io.roster.net.internal.mail.OnceCall;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.DeadLetter;
+import io.roster.node.fleet.internal.mail.DurableMailbox;
 import io.roster.node.fleet.internal.mail.Mail;
-import io.roster.node.fleet.internal.mail.MailDesk;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.testkit.mail.SimBankCall.Order;
 import io.roster.testkit.mail.SimBankCall.Outcome;
@@ -30,10 +30,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of an account: a real {@link MailDesk}, with a model of the process and the slot
- * around it. It has one write in flight, and its output waits for that write.
+ * One process of an account: a real {@link DurableMailbox}, with a model of the process and the
+ * slot around it. It has one write in flight, and its output waits for that write.
  */
-final class SimAccount implements MailDesk.Host {
+final class SimAccount implements DurableMailbox.Host {
 
   static final String THROWN = "the handler has thrown";
 
@@ -49,8 +49,8 @@ final class SimAccount implements MailDesk.Host {
   private final MailSim world;
   private final BankAudit audit;
   private final int node;
-  private final MailDesk desk = new MailDesk(this);
-  private final Deque<Object> mailbox = new ArrayDeque<>();
+  private final DurableMailbox mailbox = new DurableMailbox(this);
+  private final Deque<Object> queue = new ArrayDeque<>();
 
   /** The callers who monitor this process. */
   private final List<Alias> callers = new ArrayList<>();
@@ -74,7 +74,7 @@ final class SimAccount implements MailDesk.Host {
     this.id = id;
     audit = world.audit;
     node = world.random.nextInt(MailSim.NODES);
-    row.ifPresent(it -> desk.load(Mail.decode(it.mail())));
+    row.ifPresent(it -> mailbox.load(Mail.decode(it.mail())));
     isDeleted = row.flatMap(RowBytes::state).isEmpty();
     balance = row.map(SimAccount::balanceOf).orElse(0L);
   }
@@ -99,7 +99,7 @@ final class SimAccount implements MailDesk.Host {
     if (message instanceof OnceCall call) {
       callers.add(call.replyTo().alias());
     }
-    mailbox.add(message);
+    queue.add(message);
     wake();
   }
 
@@ -120,8 +120,8 @@ final class SimAccount implements MailDesk.Host {
     if (isStepSet || isEnding || isDead) {
       return;
     }
-    long due = desk.handlerMillis();
-    if (!mailbox.isEmpty() || desk.hasSends() || (due != 0 && due <= nowMillis())) {
+    long due = mailbox.handlerMillis();
+    if (!queue.isEmpty() || mailbox.hasSends() || (due != 0 && due <= nowMillis())) {
       isStepSet = true;
       run(world.random.nextInt(3), this::step);
     } else if (due != 0 && due != alarmMillis) {
@@ -132,8 +132,8 @@ final class SimAccount implements MailDesk.Host {
 
   /** Ends a process that has nothing to do. A deleted row goes when its time has come. */
   void passivate(boolean isForced) {
-    long due = desk.mail().dueMillis(false);
-    boolean isIdle = mailbox.isEmpty() && (isForced || due == 0 || due > nowMillis() + 3_000);
+    long due = mailbox.mail().dueMillis(false);
+    boolean isIdle = queue.isEmpty() && (isForced || due == 0 || due > nowMillis() + 3_000);
     if (isIdle && !isEnding && !isDead) {
       isEnding = true;
       deletes = isDeleted;
@@ -165,23 +165,23 @@ final class SimAccount implements MailDesk.Host {
     if (isEnding) {
       return;
     }
-    Optional<Packed> due = desk.takeDue();
+    Optional<Packed> due = mailbox.takeDue();
     if (due.isPresent()) {
-      serve(world.unpack(due.get()), desk.dueTime().isEmpty());
+      serve(world.unpack(due.get()), mailbox.dueTime().isEmpty());
     }
-    switch (isEnding ? null : mailbox.poll()) {
-      case OnceCall call when desk.admit(call, isDeleted) -> serve(call, false);
-      case Post post when desk.admit(post) -> serve(world.unpack(post.message()), false);
+    switch (isEnding ? null : queue.poll()) {
+      case OnceCall call when mailbox.admit(call, isDeleted) -> serve(call, false);
+      case Post post when mailbox.admit(post) -> serve(world.unpack(post.message()), false);
       case Release release -> {
-        desk.onRelease(release);
-        if (due.isEmpty() && !desk.hasSends()) {
+        mailbox.onRelease(release);
+        if (due.isEmpty() && !mailbox.hasSends()) {
           return;
         }
       }
-      case MailMessage.Decision decision -> desk.onDecision(decision);
+      case MailMessage.Decision decision -> mailbox.onDecision(decision);
       case null, default -> {}
     }
-    desk.send();
+    mailbox.send();
     output.add(() -> {});
     write();
   }
@@ -197,11 +197,11 @@ final class SimAccount implements MailDesk.Host {
     boolean throwsNow = isPoison || (mayThrow && world.has(MailSim.Fault.THROWS));
     Optional<String> excess = Optional.empty();
     if (!throwsNow) {
-      var _ = desk.prepare(() -> stops || balance != before);
-      excess = desk.fullOutbox().or(desk::excess);
+      var _ = mailbox.prepare(() -> stops || balance != before);
+      excess = mailbox.fullOutbox().or(mailbox::excess);
     }
     if (!throwsNow && excess.isEmpty()) {
-      desk.commit();
+      mailbox.commit();
       isDeleted = false;
       isEnding = stops;
       deletes = stops;
@@ -210,12 +210,12 @@ final class SimAccount implements MailDesk.Host {
     balance = before;
     output.subList(outputs, output.size()).clear();
     facts.subList(known, facts.size()).clear();
-    var _ = throwsNow ? desk.fail(THROWN) : desk.refuse(excess.orElseThrow());
+    var _ = throwsNow ? mailbox.fail(THROWN) : mailbox.refuse(excess.orElseThrow());
   }
 
   /** Returns whether the account deletes itself. */
   private boolean handle(Object message, boolean isLetter) {
-    long due = desk.dueTime().map(Instant::toEpochMilli).orElse(0L);
+    long due = mailbox.dueTime().map(Instant::toEpochMilli).orElse(0L);
     BankAudit.expect(due <= nowMillis(), "no early timer", message);
     switch (message) {
       case OnceCall call -> {
@@ -235,7 +235,7 @@ final class SimAccount implements MailDesk.Host {
         facts.add(() -> audit.onFired(id, key, due));
         var _ = pay(order.to(), order.amount());
         if (due >= last) {
-          var _ = desk.cancel(key);
+          var _ = mailbox.cancel(key);
         } else {
           facts.add(() -> audit.onRepeated(id, key, due, PERIOD_MILLIS));
         }
@@ -278,18 +278,19 @@ final class SimAccount implements MailDesk.Host {
     }
     balance -= amount;
     long credit = world.nextId();
-    desk.enqueue(new Addressee(String.valueOf(to), ""), world.pack(new Credit(credit, id, amount)));
+    mailbox.enqueue(
+        new Addressee(String.valueOf(to), ""), world.pack(new Credit(credit, id, amount)));
     facts.add(() -> audit.onSent(id, to, credit));
     return true;
   }
 
   private void schedule(String key, long dueMillis, long periodMillis, Object message) {
-    desk.schedule(key, dueMillis, periodMillis, world.pack(message));
+    mailbox.schedule(key, dueMillis, periodMillis, world.pack(message));
     facts.add(() -> audit.onScheduled(id, key, dueMillis, periodMillis));
   }
 
   private void reply(Alias to, Outcome outcome) {
-    desk.onReply(to, outcome);
+    mailbox.onReply(to, outcome);
     answer(to, outcome);
   }
 
@@ -303,9 +304,9 @@ final class SimAccount implements MailDesk.Host {
     boolean isLast = isEnding;
     Optional<RowBytes> row =
         deletes
-            ? desk.mail().remains(nowMillis()).map(rest -> rowOf(rest, Optional.empty()))
-            : Optional.of(rowOf(desk.mail(), Optional.of(balance).filter(_ -> !isDeleted)));
-    List<DeadLetter> dead = desk.mail().dead();
+            ? mailbox.mail().remains(nowMillis()).map(rest -> rowOf(rest, Optional.empty()))
+            : Optional.of(rowOf(mailbox.mail(), Optional.of(balance).filter(_ -> !isDeleted)));
+    List<DeadLetter> dead = mailbox.mail().dead();
     List<Runnable> held = output;
     List<Runnable> covered = facts;
     output = new ArrayList<>();
@@ -333,7 +334,7 @@ final class SimAccount implements MailDesk.Host {
     }
     isDead = true;
     world.onGone(this);
-    for (Object message : mailbox) {
+    for (Object message : queue) {
       if (message instanceof OnceCall call) {
         callers.remove(call.replyTo().alias());
       }
@@ -342,7 +343,7 @@ final class SimAccount implements MailDesk.Host {
     world.after(MailSim.LATENCY_MILLIS, this::disown); // no exit overtakes a reply
   }
 
-  // The desk's surroundings
+  // The durable mailbox's surroundings
 
   @Override
   public String name() {
@@ -415,7 +416,7 @@ final class SimAccount implements MailDesk.Host {
   @Override
   public void onDeadLetter(DeadLetter letter) {
     var credit = (Credit) world.unpack(letter.message());
-    facts.add(() -> audit.onBuried(credit.from, id, credit.id));
+    facts.add(() -> audit.onDeadLetter(credit.from, id, credit.id));
   }
 
   @Override

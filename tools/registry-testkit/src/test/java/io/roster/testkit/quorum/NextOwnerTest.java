@@ -45,9 +45,9 @@ class NextOwnerTest {
     c.leave();
     simulation.runFor(Duration.ofSeconds(1));
     cluster.crash(2);
-    var heir = a.register(NAME, new Mode.Unique());
+    var successor = a.register(NAME, new Mode.Unique());
 
-    assertThat(simulation.runUntil("registered on a", LIMIT, heir::isOwner))
+    assertThat(simulation.runUntil("registered on a", LIMIT, successor::isOwner))
         .isLessThan(Duration.ofSeconds(1));
   }
 
@@ -81,13 +81,13 @@ class NextOwnerTest {
     Runnable resume = c.stallNames();
     var _ = cluster.split(List.of(0, 0, 1));
     simulation.runFor(Duration.ofSeconds(6));
-    var heir = a.register(NAME, new Mode.Unique());
-    simulation.runUntil("registered on a", LIMIT, heir::isOwner);
+    var successor = a.register(NAME, new Mode.Unique());
+    simulation.runUntil("registered on a", LIMIT, successor::isOwner);
 
     resume.run();
     simulation.runFor(Duration.ofSeconds(3));
 
     assertThat(stalled.outcome instanceof Registration.Registered).isEqualTo(wasRegistered);
-    assertThat(cluster.owners.all()).containsExactly(heir);
+    assertThat(cluster.owners.all()).containsExactly(successor);
   }
 }

@@ -79,14 +79,14 @@ final class Owners {
   }
 
   /** The table has the claim. A process that it replaces on purpose keeps running. */
-  void claimed(Candidate heir) {
-    if (heir.hasClaimed) {
+  void claimed(Candidate successor) {
+    if (successor.hasClaimed) {
       return;
     }
-    heir.hasClaimed = true;
-    for (var other : running.get(heir.name)) {
-      if (other != heir && other.hasClaimed) {
-        other.isReplaced |= heir.mayReplace(other);
+    successor.hasClaimed = true;
+    for (var other : running.get(successor.name)) {
+      if (other != successor && other.hasClaimed) {
+        other.isReplaced |= successor.mayReplace(other);
       }
     }
   }

@@ -209,15 +209,15 @@ class QuorumScheduleTest {
     var node = deciding.get(cluster.random.nextInt(deciding.size()));
     long deadline = cluster.simulation.nowNanos() + RECOVERY_MAX.toNanos();
     while (true) {
-      var heir = node.register(name, new Mode.Unique());
-      cluster.simulation.runUntil("replied", RECOVERY_MAX, () -> heir.outcome != null);
-      if (heir.isOwner()) {
+      var successor = node.register(name, new Mode.Unique());
+      cluster.simulation.runUntil("replied", RECOVERY_MAX, () -> successor.outcome != null);
+      if (successor.isOwner()) {
         return;
       }
-      if (heir.outcome instanceof Registration.AlreadyRegistered(_, var owner)) {
+      if (successor.outcome instanceof Registration.AlreadyRegistered(_, var owner)) {
         deciding.forEach(it -> it.kill(owner));
       }
-      assertThat(cluster.simulation.nowNanos()).as("%s", heir.outcome).isLessThan(deadline);
+      assertThat(cluster.simulation.nowNanos()).as("%s", successor.outcome).isLessThan(deadline);
       cluster.simulation.runFor(Duration.ofMillis(200));
     }
   }

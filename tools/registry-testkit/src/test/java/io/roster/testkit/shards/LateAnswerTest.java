@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
@@ -22,7 +22,8 @@ class LateAnswerTest {
     ShardId shard = ShardId.declared(name);
 
     asker.answerDelay = Duration.ofMillis(500);
-    asker.router.send(shard, new SimParcel(asker, name, Parcel.Kind.WAKE, SimParcel.READ, true));
+    asker.router.send(
+        shard, new SimEnvelope(asker, name, ShardEnvelope.Kind.WAKE, SimEnvelope.READ, true));
     world.simulation.runFor(Duration.ofMillis(50));
     asker.answerDelay = Duration.ZERO;
     starter.execute(

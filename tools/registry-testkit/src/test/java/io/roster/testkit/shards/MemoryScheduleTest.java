@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.activation.Activation;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -87,19 +87,19 @@ class MemoryScheduleTest {
         .collect(Collectors.joining());
   }
 
-  private static boolean isLost(ShardsSim world, SimParcel read) {
+  private static boolean isLost(ShardsSim world, SimEnvelope read) {
     return world.lost(read.worker()) && Activation.unreachable(read.worker()).equals(read.failure);
   }
 
   private static void checkReplies(ShardsSim world, ProcessName worker, char first) {
     String refused =
-        parcels(world, worker)
+        envelopes(world, worker)
             .filter(it -> it.failure != null && it.isCall)
             .map(it -> String.valueOf(it.entry))
             .collect(Collectors.joining());
-    for (SimParcel parcel : parcels(world, worker).filter(it -> it.isAnswered).toList()) {
-      assertThat(entries(parcel.reply))
-          .as("the reply to %s", parcel)
+    for (SimEnvelope envelope : envelopes(world, worker).filter(it -> it.isAnswered).toList()) {
+      assertThat(entries(envelope.reply))
+          .as("the reply to %s", envelope)
           .contains((int) first)
           .doesNotHaveDuplicates()
           .noneMatch(entry -> refused.indexOf(entry) >= 0);
@@ -116,12 +116,12 @@ class MemoryScheduleTest {
     assertThat(entries(stored))
         .as("the states of %s", worker)
         .containsAll(
-            parcels(world, worker).flatMap(it -> entries(it.reply).stream()).distinct().toList());
+            envelopes(world, worker).flatMap(it -> entries(it.reply).stream()).distinct().toList());
   }
 
-  private static Stream<SimParcel> parcels(ShardsSim world, ProcessName worker) {
+  private static Stream<SimEnvelope> envelopes(ShardsSim world, ProcessName worker) {
     return world.sent.stream()
-        .filter(it -> it.worker().equals(worker) && it.kind() == Parcel.Kind.MESSAGE);
+        .filter(it -> it.worker().equals(worker) && it.kind() == ShardEnvelope.Kind.MESSAGE);
   }
 
   private static List<Integer> entries(String state) {

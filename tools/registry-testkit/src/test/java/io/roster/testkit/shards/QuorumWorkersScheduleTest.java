@@ -3,7 +3,7 @@ package io.roster.testkit.shards;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.testkit.shards.ShardsSim.Kind;
 import io.roster.testkit.shards.ShardsSim.Plan;
@@ -57,7 +57,7 @@ class QuorumWorkersScheduleTest {
               simulation.runFor(Duration.ofSeconds(2));
               world.awaitCalm();
 
-              List<SimParcel> reads = world.readAll(world.nodes());
+              List<SimEnvelope> reads = world.readAll(world.nodes());
               assertThat(reads).allMatch(read -> read.isAnswered);
               reads.stream()
                   .filter(read -> !read.worker().equals(ShardsSim.WORKERS.getLast()))
@@ -84,16 +84,16 @@ class QuorumWorkersScheduleTest {
   private static List<?> openShards(SimShardNode node) {
     return node.node.shards().stream()
         .filter(shard -> shard.phase() == Shard.Phase.OPEN)
-        .map(shard -> shard.lease().shard())
+        .map(shard -> shard.ownership().shard())
         .toList();
   }
 
   /** Of any two replies, one has all entries of the other. The last one has all. */
-  private static void checkHistory(ShardsSim world, SimParcel last) {
+  private static void checkHistory(ShardsSim world, SimEnvelope last) {
     ProcessName worker = last.worker();
     Stream<Set<Integer>> replies =
         world.sent.stream()
-            .filter(it -> it.worker().equals(worker) && it.kind() == Parcel.Kind.MESSAGE)
+            .filter(it -> it.worker().equals(worker) && it.kind() == ShardEnvelope.Kind.MESSAGE)
             .map(QuorumWorkersScheduleTest::entries)
             .sorted(Comparator.<Set<Integer>>comparingInt(Set::size).reversed());
     Set<Integer> later = entries(last);
@@ -105,7 +105,7 @@ class QuorumWorkersScheduleTest {
     }
   }
 
-  private static Set<Integer> entries(SimParcel parcel) {
-    return parcel.reply.chars().boxed().collect(Collectors.toSet());
+  private static Set<Integer> entries(SimEnvelope envelope) {
+    return envelope.reply.chars().boxed().collect(Collectors.toSet());
   }
 }

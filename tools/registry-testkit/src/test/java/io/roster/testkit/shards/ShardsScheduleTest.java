@@ -58,18 +58,18 @@ class ShardsScheduleTest {
 
   private static void assertNothingIsLostOrReordered(ShardsSim world) {
     var last = new HashMap<List<Object>, Integer>();
-    for (SimParcel parcel : world.sent) {
-      boolean isNewNode = parcel.sender.id.incarnation() > world.plan.nodes();
-      if (parcel.entry == SimParcel.READ
-          || parcel.worker().equals(ShardsSim.WORKERS.getLast())
-          || (isNewNode && parcel.failure != null)) {
+    for (SimEnvelope envelope : world.sent) {
+      boolean isNewNode = envelope.sender.id.incarnation() > world.plan.nodes();
+      if (envelope.entry == SimEnvelope.READ
+          || envelope.worker().equals(ShardsSim.WORKERS.getLast())
+          || (isNewNode && envelope.failure != null)) {
         continue;
       }
-      int position = world.ledger.of(parcel.worker()).entries().indexOf(parcel.entry);
-      Integer before = last.put(List.of(parcel.sender, parcel.worker()), position);
+      int position = world.ledger.of(envelope.worker()).entries().indexOf(envelope.entry);
+      Integer before = last.put(List.of(envelope.sender, envelope.worker()), position);
       if (position <= requireNonNullElse(before, -1)) {
         throw new AssertionError(
-            "expected " + parcel + " behind its sender's last, got: position " + position);
+            "expected " + envelope + " behind its sender's last, got: position " + position);
       }
     }
   }

@@ -8,7 +8,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.side.Standing;
@@ -82,7 +82,7 @@ final class ShardsSim {
 
   final InMemoryDatabase database = new InMemoryDatabase("sim", SHARDS);
   final Ledger ledger;
-  final List<SimParcel> sent = new ArrayList<>();
+  final List<SimEnvelope> sent = new ArrayList<>();
   final StoreException lost = new StoreException("lost", true, null);
   final StoreException unsent = new StoreException("unsent", false, null);
 
@@ -395,8 +395,8 @@ final class ShardsSim {
     if (choice == 0) {
       node.run(() -> List.copyOf(node.processes.values()).forEach(it -> it.activation.evict()));
     } else if (choice == 1 || (choice < 5 && worker.equals(WORKERS.getLast()))) {
-      var kind = choice == 1 ? Parcel.Kind.WAKE : Parcel.Kind.STOP;
-      node.run(() -> send(new SimParcel(node, worker, kind, SimParcel.READ, choice == 1)));
+      var kind = choice == 1 ? ShardEnvelope.Kind.WAKE : ShardEnvelope.Kind.STOP;
+      node.run(() -> send(new SimEnvelope(node, worker, kind, SimEnvelope.READ, choice == 1)));
     } else {
       for (int i = random.nextInt(5); i >= 0; i--) {
         later(40, () -> node.run(() -> append(node, worker)));
@@ -406,26 +406,27 @@ final class ShardsSim {
 
   private void append(SimShardNode node, ProcessName worker) {
     int choice = random.nextInt(4);
-    char entry = choice == 0 ? SimParcel.READ : ++entries;
-    send(new SimParcel(node, worker, Parcel.Kind.MESSAGE, entry, choice < 3));
+    char entry = choice == 0 ? SimEnvelope.READ : ++entries;
+    send(new SimEnvelope(node, worker, ShardEnvelope.Kind.MESSAGE, entry, choice < 3));
   }
 
   void write(SimShardNode node, ProcessName worker) {
-    send(new SimParcel(node, worker, Parcel.Kind.MESSAGE, ++entries, true));
+    send(new SimEnvelope(node, worker, ShardEnvelope.Kind.MESSAGE, ++entries, true));
   }
 
-  private void send(SimParcel parcel) {
-    simulation.note(() -> "%s sends %s".formatted(parcel.sender, parcel));
-    sent.add(parcel);
-    parcel.sender.router.send(shardOf(parcel.worker()), parcel);
+  private void send(SimEnvelope envelope) {
+    simulation.note(() -> "%s sends %s".formatted(envelope.sender, envelope));
+    sent.add(envelope);
+    envelope.sender.router.send(shardOf(envelope.worker()), envelope);
   }
 
   /** Reads every worker from these nodes, and waits for each reply or failure. */
-  List<SimParcel> readAll(List<SimShardNode> from) {
-    var reads = new ArrayList<SimParcel>();
+  List<SimEnvelope> readAll(List<SimShardNode> from) {
+    var reads = new ArrayList<SimEnvelope>();
     for (SimShardNode node : from) {
       for (ProcessName worker : WORKERS) {
-        reads.add(new SimParcel(node, worker, Parcel.Kind.MESSAGE, SimParcel.READ, true));
+        reads.add(
+            new SimEnvelope(node, worker, ShardEnvelope.Kind.MESSAGE, SimEnvelope.READ, true));
       }
     }
     reads.forEach(this::send);
@@ -469,7 +470,7 @@ final class ShardsSim {
         && side.stream().mapToInt(node -> node.node.shards().size()).sum() == headers.size()
         && side.stream()
             .flatMap(node -> node.processes.values().stream())
-            .anyMatch(it -> it.hasLoaded() && it.activation.lease().shard().isDeclared());
+            .anyMatch(it -> it.hasLoaded() && it.activation.ownership().shard().isDeclared());
   }
 
   private boolean knows(SimShardNode node, Header header) {

@@ -9,12 +9,12 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.node.fleet.internal.activation.Activation;
-import io.roster.node.fleet.internal.activation.Callers;
+import io.roster.node.fleet.internal.activation.CallerPort;
 import io.roster.node.fleet.internal.activation.Life;
+import io.roster.node.fleet.internal.activation.NextStep;
 import io.roster.node.fleet.internal.activation.Origin;
-import io.roster.node.fleet.internal.activation.Parcel;
 import io.roster.node.fleet.internal.activation.ProcessPort;
-import io.roster.node.fleet.internal.activation.Step;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.activation.WorkerLoop;
 import io.roster.worker.WorkerContext;
 import java.util.ArrayDeque;
@@ -23,7 +23,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A mailbox that runs the real {@link WorkerLoop}. Each step with user code takes some time. */
-final class SimProcess implements ProcessPort, Callers {
+final class SimProcess implements ProcessPort, CallerPort {
   private static final ProcessContext SELF =
       Reflection.newProxy(ProcessContext.class, (_, _, _) -> null);
   private static final WorkerContext CONTEXT =
@@ -54,11 +54,12 @@ final class SimProcess implements ProcessPort, Callers {
     return activation.life().compareTo(Life.STARTING) > 0;
   }
 
-  void deliver(SimParcel parcel) {
-    parcel.output = loop.output();
+  void deliver(SimEnvelope envelope) {
+    envelope.output = loop.output();
     offer(
-        new Signal.Message(parcel)
-            .withMonitor(parcel.isCall ? new Ref(node.id, world.sent.lastIndexOf(parcel)) : null));
+        new Signal.Message(envelope)
+            .withMonitor(
+                envelope.isCall ? new Ref(node.id, world.sent.lastIndexOf(envelope)) : null));
   }
 
   @Override
@@ -102,7 +103,7 @@ final class SimProcess implements ProcessPort, Callers {
   }
 
   private void step() {
-    Step step = loop.next();
+    NextStep step = loop.next();
     Runnable take =
         () -> {
           if (loop.take(step, this)) {
@@ -112,8 +113,8 @@ final class SimProcess implements ProcessPort, Callers {
           }
         };
     switch (step) {
-      case Step.Start _, Step.Merge _ -> then(2, take);
-      case Step.Serve _ -> then(world.random.nextInt(40) == 0 ? 400 : 2, take);
+      case NextStep.Start _, NextStep.Merge _ -> then(2, take);
+      case NextStep.Serve _ -> then(world.random.nextInt(40) == 0 ? 400 : 2, take);
       default -> take.run();
     }
   }
@@ -156,7 +157,7 @@ final class SimProcess implements ProcessPort, Callers {
   }
 
   @Override
-  public Callers callers() {
+  public CallerPort callers() {
     return this;
   }
 
@@ -213,20 +214,20 @@ final class SimProcess implements ProcessPort, Callers {
 
   @Override
   public void forward(Signal.Message message, Pid successor) {
-    var parcel = (SimParcel) message.body();
+    var envelope = (SimEnvelope) message.body();
     var _ =
         node.send(
             successor.node(),
-            activation.lease().shard(),
+            activation.ownership().shard(),
             next -> {
-              parcel.at = next;
-              parcel.router = next;
-              next.deliver(successor, parcel);
+              envelope.at = next;
+              envelope.router = next;
+              next.deliver(successor, envelope);
             });
   }
 
   @Override
-  public Optional<Parcel> takeBack(Signal.Message message, boolean wasHandled) {
-    return Optional.of((Parcel) message.body());
+  public Optional<ShardEnvelope> takeBack(Signal.Message message, boolean wasHandled) {
+    return Optional.of((ShardEnvelope) message.body());
   }
 }

@@ -7,7 +7,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ActivationPorts;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.activation.WorkerLoop;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.Ring;
@@ -61,7 +61,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   final Router router;
   final ActivationPorts ports = new SimPorts(this).all();
   final ShardNode node;
-  final Optional<SimVoters> lease;
+  final Optional<SimVoters> voters;
   final Map<Pid, SimProcess> processes = new LinkedHashMap<>();
 
   /** The links as this node knows them. */
@@ -93,7 +93,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
     database = world.database;
     clockSkewMicros = world.random.nextLong(60_000_000);
     store = new SimStore(world, this);
-    lease = world.plan.hasQuorum() ? Optional.of(new SimVoters(this)) : Optional.empty();
+    voters = world.plan.hasQuorum() ? Optional.of(new SimVoters(this)) : Optional.empty();
     router = new Router(id, this);
     node = new ShardNode(id, ShardsSim.SHARDS, router, this, this::newSide);
     memory = world.plan.isInMemory() ? Optional.of(new SimMemory(this)) : Optional.empty();
@@ -109,8 +109,8 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
     if (!world.plan.isInMemory()) {
       return new DatabaseSide(host, () -> database, store, this, world.votersOf.apply(id.name()));
     }
-    return lease.isPresent()
-        ? new QuorumSide(host, () -> memory().side(), lease.get())
+    return voters.isPresent()
+        ? new QuorumSide(host, () -> memory().side(), voters.get())
         : new MemorySide(host, () -> memory().side());
   }
 
@@ -216,10 +216,10 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
     return true;
   }
 
-  void deliver(Pid process, SimParcel parcel) {
+  void deliver(Pid process, SimEnvelope envelope) {
     SimProcess receiver = processes.get(process);
     if (receiver != null) {
-      receiver.deliver(parcel);
+      receiver.deliver(envelope);
     }
   }
 
@@ -227,24 +227,27 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   public Sent send(NodeId to, ShardTraffic traffic) {
     var message = (ShardMessage) traffic;
     world.simulation.note(() -> "%s -> %s: %s".formatted(id, to, message));
-    Object lane = message instanceof ShardMessage.Forwarded(Header lease) ? lease.shard() : CONTROL;
+    Object lane =
+        message instanceof ShardMessage.Forwarded(Header ownership) ? ownership.shard() : CONTROL;
     return send(to, lane, peer -> peer.execute(() -> peer.node.onMessage(id, message)))
         ? new Sent.Queued()
         : new Sent.NotConnected();
   }
 
   @Override
-  public boolean offer(Header lease, Parcel parcel) {
-    return node.find(lease.shard()).filter(it -> it.offer(lease.term(), parcel)).isPresent();
+  public boolean offer(Header ownership, ShardEnvelope envelope) {
+    return node.find(ownership.shard())
+        .filter(it -> it.offer(ownership.term(), envelope))
+        .isPresent();
   }
 
   @Override
-  public boolean sendMarker(Header lease) {
-    ShardId shard = lease.shard();
+  public boolean sendMarker(Header ownership) {
+    ShardId shard = ownership.shard();
     return send(
-        lease.owner().orElseThrow(),
+        ownership.owner().orElseThrow(),
         shard,
-        owner -> owner.send(id, shard, _ -> router.onMarker(shard, lease.term())));
+        owner -> owner.send(id, shard, _ -> router.onMarker(shard, ownership.term())));
   }
 
   @Override
@@ -339,8 +342,8 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   }
 
   @Override
-  public void keep(Header lease, Kept state) {
-    execute(() -> node.keep(lease, state, () -> {}));
+  public void keep(Header ownership, Kept state) {
+    execute(() -> node.keep(ownership, state, () -> {}));
   }
 
   @Override

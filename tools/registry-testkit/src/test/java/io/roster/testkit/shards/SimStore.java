@@ -38,7 +38,7 @@ final class SimStore implements StoreClient {
   }
 
   private Change.Result apply(WorkerStore store, Change change) throws StoreException {
-    var row = List.of(new WorkerStore.Load(change.lease(), change.name(), false));
+    var row = List.of(new WorkerStore.Load(change.ownership(), change.name(), false));
     Row before = store.load(row).getFirst();
     Change.Result result = store.commit(List.of(change)).getFirst();
     Row after = store.load(row).getFirst();

@@ -47,6 +47,6 @@ final class SimVoters implements Voters {
   @Override
   public boolean mayHoldLease(NodeId other) {
     return !isHeld()
-        || node.world.node(other).lease.orElseThrow().isYoungerThan(LeaseTiming.EXPIRY);
+        || node.world.node(other).voters.orElseThrow().isYoungerThan(LeaseTiming.EXPIRY);
   }
 }

@@ -12,20 +12,20 @@ import java.time.Duration;
 import java.util.List;
 
 /** The user's code: appends entries to its state, and replies with all of them. */
-record SimWorker() implements Worker<String, SimParcel> {
-  private static final List<WorkerType<String, SimParcel, String>> TYPES =
+record SimWorker() implements Worker<String, SimEnvelope> {
+  private static final List<WorkerType<String, SimEnvelope, String>> TYPES =
       List.of(
           WorkerType.of(
                   ShardsSim.DECLARED, SimWorker.class, String.class, (_, _) -> new SimWorker())
               .withMerge(SimWorker::union),
           WorkerType.perId(ShardsSim.PER_ID, SimWorker.class, _ -> new SimWorker())
               .withMerge(SimWorker::union));
-  private static final List<WorkerType<String, SimParcel, String>> PERIODIC =
+  private static final List<WorkerType<String, SimEnvelope, String>> PERIODIC =
       TYPES.stream()
           .map(it -> it.withDurability(new Durability.Interval(Duration.ofMillis(300))))
           .toList();
 
-  static WorkerType<String, SimParcel, String> type(boolean isDeclared, boolean holdsAnswers) {
+  static WorkerType<String, SimEnvelope, String> type(boolean isDeclared, boolean holdsAnswers) {
     return (holdsAnswers ? TYPES : PERIODIC).get(isDeclared ? 0 : 1);
   }
 
@@ -50,9 +50,9 @@ record SimWorker() implements Worker<String, SimParcel> {
   }
 
   @Override
-  public Next<String> handle(SimParcel parcel, String entries) {
-    String next = parcel.entry == SimParcel.READ ? entries : entries + parcel.entry;
-    parcel.output.execute(() -> parcel.reply(next));
+  public Next<String> handle(SimEnvelope envelope, String entries) {
+    String next = envelope.entry == SimEnvelope.READ ? entries : entries + envelope.entry;
+    envelope.output.execute(() -> envelope.reply(next));
     return Next.proceed(next);
   }
 }

@@ -1,4 +1,4 @@
-/** Runs the real router, shards and slots in a simulated cluster. */
+/** Runs the real router, shards and activations in a simulated cluster. */
 @NullMarked
 package io.roster.testkit.shards;
 

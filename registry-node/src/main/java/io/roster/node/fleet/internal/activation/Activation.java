@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One worker on one node, from the load of its row to its exit. It follows a {@link Life}, and
- * decides which {@link Step} its {@link WorkerLoop} may take and when its {@link RowWriter} writes.
- * Thread-safe; guarded by the shard's lock.
+ * decides which {@link NextStep} its {@link WorkerLoop} may take and when its {@link RowWriter}
+ * writes. Thread-safe; guarded by the shard's lock.
  *
  * <p>It outlasts its process until its last write has ended, so the next activation loads a row
  * that no earlier write can change.
  */
 public final class Activation {
-  /** How many handled messages can wait for a write, and how many parcels for a process. */
+  /** How many handled messages can wait for a write, and how many envelopes for a process. */
   public static final int WAITING_MAX = 10_000;
 
   /** What the process does, as of its last call. */
@@ -59,10 +59,12 @@ public final class Activation {
   private boolean hasUnencodedState;
 
   /** The stop that waits for the deletion. */
-  private @Nullable Parcel stop;
+  private @Nullable ShardEnvelope stop;
 
-  /** Wakes before the start, or any parcels for the next activation. Null while there are none. */
-  private @Nullable List<Parcel> waiting;
+  /**
+   * Wakes before the start, or any envelopes for the next activation. Null while there are none.
+   */
+  private @Nullable List<ShardEnvelope> waiting;
 
   /** Starts the process. {@link #load} must follow. */
   public Activation(ShardPort shard, ProcessName name, boolean hasMoved) {
@@ -84,12 +86,12 @@ public final class Activation {
     return name;
   }
 
-  public Header lease() {
-    return shard.lease();
+  public Header ownership() {
+    return shard.ownership();
   }
 
   public boolean isDeclared() {
-    return lease().shard().isDeclared();
+    return ownership().shard().isDeclared();
   }
 
   /** Changes with each restart. */
@@ -123,18 +125,18 @@ public final class Activation {
     return hasMoved && !writer.hasStarted() && !life.isOver() && life != Life.UNREACHABLE;
   }
 
-  public void take(Parcel parcel) {
+  public void take(ShardEnvelope envelope) {
     boolean takesMessages = takesMessages();
-    if (takesMessages && life == Life.UNREACHABLE && isWake(parcel)) {
-      parcel.fail(unreachable(name));
-    } else if (!takesMessages || (isWake(parcel) && !isUp())) {
-      addWaiting(parcel);
-    } else if (parcel.kind().isStop()) {
-      stop = parcel;
+    if (takesMessages && life == Life.UNREACHABLE && isWake(envelope)) {
+      envelope.fail(unreachable(name));
+    } else if (!takesMessages || (isWake(envelope) && !isUp())) {
+      addWaiting(envelope);
+    } else if (envelope.kind().isStop()) {
+      stop = envelope;
       loop.requestStop(Ending.STOPPED);
       advance();
     } else {
-      parcel.deliver(pid());
+      envelope.deliver(pid());
     }
   }
 
@@ -146,30 +148,30 @@ public final class Activation {
     return ending != null || stop != null;
   }
 
-  private static boolean isWake(Parcel parcel) {
-    return parcel.kind() == Parcel.Kind.WAKE;
+  private static boolean isWake(ShardEnvelope envelope) {
+    return envelope.kind() == ShardEnvelope.Kind.WAKE;
   }
 
   private boolean isUp() {
     return writer.hasStarted() && !writer.isNew();
   }
 
-  private void addWaiting(Parcel parcel) {
+  private void addWaiting(ShardEnvelope envelope) {
     if (waiting == null) {
       waiting = new ArrayList<>(1);
     }
     if (waiting.size() >= WAITING_MAX) {
-      parcel.fail(new CallFailure.Overloaded(pid(), WAITING_MAX));
+      envelope.fail(new CallFailure.Overloaded(pid(), WAITING_MAX));
     } else {
-      waiting.add(parcel);
+      waiting.add(envelope);
       advance();
     }
   }
 
-  private List<Parcel> takeWaiting() {
-    List<Parcel> parcels = waiting == null ? List.of() : waiting;
+  private List<ShardEnvelope> takeWaiting() {
+    List<ShardEnvelope> envelopes = waiting == null ? List.of() : waiting;
     waiting = null;
-    return parcels;
+    return envelopes;
   }
 
   public void moveTo(Pid successor) {
@@ -242,7 +244,7 @@ public final class Activation {
             }
           }
         };
-    shard.store().load(new WorkerStore.Load(lease(), name, !shard.holdsAnswers()), reply);
+    shard.store().load(new WorkerStore.Load(ownership(), name, !shard.holdsAnswers()), reply);
   }
 
   private void onLoaded(Row result) {
@@ -278,14 +280,14 @@ public final class Activation {
   /**
    * Lets the process look at its messages again, because the store is away or back.
    *
-   * @param outage fails the waiting parcels that are due
+   * @param outage fails the waiting envelopes that are due
    */
   public void expire(Optional<CallFailure> outage) {
     synchronized (shard) {
       if (waiting != null && outage.isPresent()) {
-        var due = new ArrayList<Parcel>();
-        waiting.removeIf(parcel -> parcel.isDue() && due.add(parcel));
-        due.forEach(parcel -> parcel.fail(outage.get()));
+        var due = new ArrayList<ShardEnvelope>();
+        waiting.removeIf(envelope -> envelope.isDue() && due.add(envelope));
+        due.forEach(envelope -> envelope.fail(outage.get()));
       }
       if (turn == Turn.WAITING || writer.write().isRunning() || !writer.isLoaded()) {
         loop.nudge();
@@ -329,38 +331,38 @@ public final class Activation {
   // The process's side
 
   /** A step that runs code ends with {@link #onStep}, {@link #stop} or {@link #onUnreachable}. */
-  Step next(boolean hasWork) {
+  NextStep next(boolean hasWork) {
     synchronized (shard) {
       turn = Turn.IDLE;
       shard.checkMayRun();
       if (ending != null) {
-        return life == Life.EXITING ? lastStep(ending) : Step.WAIT;
+        return life == Life.EXITING ? lastStep(ending) : NextStep.WAIT;
       }
       Row due = row;
       if (!hasWork && due == null) {
         writer.demand(writer.isNew() ? RowWriter.Demand.FLUSH : RowWriter.Demand.NONE);
         advance();
-        return Step.WAIT;
+        return NextStep.WAIT;
       }
       if (!mayRun() || (!writer.hasStarted() && stop != null)) {
         turn = Turn.WAITING;
-        return Step.WAIT;
+        return NextStep.WAIT;
       }
       if (due == null && life == Life.UNREACHABLE) {
-        return Step.WAIT;
+        return NextStep.WAIT;
       }
       turn = Turn.RUNNING;
-      return due == null ? Step.SERVE : stepFor(due);
+      return due == null ? NextStep.SERVE : stepFor(due);
     }
   }
 
-  private Step stepFor(Row loaded) {
+  private NextStep stepFor(Row loaded) {
     if (writer.hasStarted()) {
       row = null;
-      return new Step.Merge(loaded.kept());
+      return new NextStep.Merge(loaded.kept());
     }
     row = loaded.kept().isEmpty() ? null : loaded;
-    var start = new Step.Start(loaded, life == Life.UNREACHABLE);
+    var start = new NextStep.Start(loaded, life == Life.UNREACHABLE);
     life = life.to(Life.STARTING);
     return start;
   }
@@ -372,12 +374,12 @@ public final class Activation {
         && (!shard.holdsAnswers() || (writer.unreleased() < WAITING_MAX && !shard.isStoreAway()));
   }
 
-  private Step lastStep(Ending end) {
+  private NextStep lastStep(Ending end) {
     Pid successor = end.successor();
     boolean isReplaced = end.isCutOff() && !writer.write().hasDeleted() && !end.isStop();
     return successor == null
-        ? new Step.Exit(end.reason(), writer.possiblyStored(), isReplaced)
-        : new Step.Move(successor);
+        ? new NextStep.Exit(end.reason(), writer.possiblyStored(), isReplaced)
+        : new NextStep.Move(successor);
   }
 
   /** Does nothing if another thread has ended the activation during the step. */
@@ -488,7 +490,7 @@ public final class Activation {
     }
   }
 
-  /** Ends an idle worker. {@code isIdle} runs while no parcel can arrive. */
+  /** Ends an idle worker. {@code isIdle} runs while no envelope can arrive. */
   boolean passivate(BooleanSupplier isIdle, boolean deletes) {
     synchronized (shard) {
       boolean isWanted = waiting != null && !waiting.isEmpty();
@@ -528,13 +530,13 @@ public final class Activation {
    *
    * @param unhandled what the next activation gets first
    */
-  void onExited(ExitReason reason, boolean deletes, List<Parcel> unhandled) {
+  void onExited(ExitReason reason, boolean deletes, List<ShardEnvelope> unhandled) {
     update(
         () -> {
           if (!life.hasExited()) {
-            var parcels = new ArrayList<>(unhandled);
-            parcels.addAll(takeWaiting());
-            waiting = parcels;
+            var envelopes = new ArrayList<>(unhandled);
+            envelopes.addAll(takeWaiting());
+            waiting = envelopes;
             if (shard.isSealed()) {
               lose(reason);
             }
@@ -556,7 +558,7 @@ public final class Activation {
 
   /** What stays of the row when the worker is deleted; empty if the row goes. */
   Optional<ByteString> remainsOf(Snapshot last) {
-    return stop != null && stop.kind() == Parcel.Kind.PURGE
+    return stop != null && stop.kind() == ShardEnvelope.Kind.PURGE
         ? Optional.empty()
         : loop.row.remainsOf(last);
   }
@@ -575,14 +577,14 @@ public final class Activation {
 
   /** Makes a change after which the activation may be gone. The caller must not hold the lock. */
   void update(Runnable change) {
-    List<Parcel> unwanted;
+    List<ShardEnvelope> unwanted;
     synchronized (shard) {
       change.run();
       advance();
       unwanted = life == Life.EXITED && isSettled() ? remove(requireNonNull(ending)) : List.of();
     }
-    for (Parcel parcel : unwanted) {
-      parcel.giveBack(lease());
+    for (ShardEnvelope envelope : unwanted) {
+      envelope.giveBack(ownership());
     }
   }
 
@@ -591,7 +593,7 @@ public final class Activation {
     return !writer.write().isRunning() && (writer.isLoaded() || isCutOff() || !deletes());
   }
 
-  private List<Parcel> remove(Ending end) {
+  private List<ShardEnvelope> remove(Ending end) {
     life = life.to(Life.GONE);
     if (!shard.holdsAnswers() && !end.deletes() && !end.isStop()) {
       writer
@@ -599,19 +601,19 @@ public final class Activation {
           .ifPresent(latest -> shard.keep(loop.starter.kept(latest, writer.storedHash())));
     }
     loop.starter.onGone(writer.write().hasDeleted());
-    var parcels = new ArrayList<>(takeWaiting());
+    var envelopes = new ArrayList<>(takeWaiting());
     if (!isUp()
-        && shard.takesParcels()
+        && shard.takesEnvelopes()
         && !end.isStop()
         && !end.reason().equals(Ending.PASSIVATED)) {
       // Each wake would start another process that ends in the same way.
       var failure = cannotStart(name, "its process has exited: " + end.reason());
-      parcels.stream().filter(Activation::isWake).forEach(wake -> wake.fail(failure));
-      parcels.removeIf(Activation::isWake);
+      envelopes.stream().filter(Activation::isWake).forEach(wake -> wake.fail(failure));
+      envelopes.removeIf(Activation::isWake);
     }
     if (stop != null && !(end.deletes() && writer.write().phase() == Write.Phase.ABANDONED)) {
-      parcels.addFirst(stop);
+      envelopes.addFirst(stop);
     }
-    return shard.remove(this, parcels);
+    return shard.remove(this, envelopes);
   }
 }

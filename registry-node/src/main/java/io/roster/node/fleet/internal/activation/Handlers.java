@@ -15,7 +15,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.internal.mail.OnceCall;
-import io.roster.node.fleet.internal.mail.MailDesk;
+import io.roster.node.fleet.internal.mail.DurableMailbox;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -92,13 +92,13 @@ public final class Handlers<S> {
   }
 
   /** Takes the reliable sends and durable timers of the running code. */
-  public MailDesk desk() {
-    return loop.row.mail().desk;
+  public DurableMailbox mailbox() {
+    return loop.row.mail().mailbox;
   }
 
   /** Empty if the worker has had no mail. */
-  public Optional<MailDesk> deskIfAny() {
-    return Optional.ofNullable(loop.row.mailIfAny()).map(mail -> mail.desk);
+  public Optional<DurableMailbox> mailboxIfAny() {
+    return Optional.ofNullable(loop.row.mailIfAny()).map(mail -> mail.mailbox);
   }
 
   /** Whether the handler of this call runs, and its changes can be discarded. */
@@ -320,7 +320,7 @@ public final class Handlers<S> {
   /** Tells the sender that the message has not run, and ends the step. */
   void refuse(Object item, Origin origin, String reason) {
     WorkerMail mail = loop.row.mailIfAny();
-    if (mail == null || !mail.desk.refuse(reason)) {
+    if (mail == null || !mail.mailbox.refuse(reason)) {
       if (origin == Origin.PROCESS && repeats < REPEATS_MAX) {
         repeatLater(item);
       } else {
@@ -348,7 +348,7 @@ public final class Handlers<S> {
   private void failAfterEffects(Object item, String refusal) {
     String reason = "refused after its handler had made a call or had another effect: " + refusal;
     WorkerMail mail = loop.row.mailIfAny();
-    if (mail != null && mail.desk.undo() instanceof OnceCall call) {
+    if (mail != null && mail.mailbox.undo() instanceof OnceCall call) {
       mail.answer(call.replyTo().alias(), new OnceCall.Failed(true, reason));
     } else {
       tellCaller(
@@ -383,7 +383,7 @@ public final class Handlers<S> {
             && !reason.isRelinquished()
             && !loop.process.isKilled();
     WorkerMail mail = loop.row.mailIfAny();
-    boolean isAnswered = mail != null && mail.desk.fail(Ending.describe(reason));
+    boolean isAnswered = mail != null && mail.mailbox.fail(Ending.describe(reason));
     failure =
         new Failure(
             thrown,

@@ -50,7 +50,7 @@ public final class HeldMessages {
   }
 
   /** Removes the next signal or unexpired message. */
-  @Nullable Object next(Callers callers) {
+  @Nullable Object next(CallerPort callers) {
     while (true) {
       Object item = items.poll();
       if (!(item instanceof Signal.Message message) || !callers.dropIfExpired(message)) {

@@ -30,7 +30,7 @@ public interface ProcessPort {
 
   boolean isMailboxEmpty();
 
-  Callers callers();
+  CallerPort callers();
 
   /** The context for a new instance of the user's server. */
   WorkerContext newContext();

@@ -204,7 +204,7 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
     var before = Optional.ofNullable(hasRow ? stored : null).map(Snapshot::bytes);
     List<String> ids = isPut ? merged : List.of();
     var change =
-        new Change(worker.lease(), worker.name(), kind, version, bytes, ids, before, false);
+        new Change(worker.ownership(), worker.name(), kind, version, bytes, ids, before, false);
     write = write.sent(new Write.Attempt(change, row, steps, deletes));
     merged = List.of();
     worker.shard.store().commit(change, this);

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** What an activation needs of its shard. This object's lock guards all its activations. */
 public interface ShardPort {
-  Header lease();
+  Header ownership();
 
   StoreClient store();
 
@@ -25,8 +25,8 @@ public interface ShardPort {
   /** Whether the next owner may have opened the shard. */
   boolean isSealed();
 
-  /** Whether the parcels that an activation leaves go to another one in this shard. */
-  boolean takesParcels();
+  /** Whether the envelopes that an activation leaves go to another one in this shard. */
+  boolean takesEnvelopes();
 
   /** Whether a worker that has work must leave it for its successor. */
   boolean holdsBack(Activation worker);
@@ -53,6 +53,6 @@ public interface ShardPort {
 
   void onAdvanced(Activation worker, boolean isAtRest);
 
-  /** Passes the parcels to the worker's next activation, or returns them to be given back. */
-  List<Parcel> remove(Activation worker, List<Parcel> parcels);
+  /** Passes the envelopes to the worker's next activation, or returns them to be given back. */
+  List<ShardEnvelope> remove(Activation worker, List<ShardEnvelope> envelopes);
 }

@@ -14,8 +14,8 @@ import io.roster.core.supervisor.Restart;
 import io.roster.net.codec.CodecException;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.node.fleet.internal.codec.StateSnapshot;
+import io.roster.node.fleet.internal.mail.DurableMailbox;
 import io.roster.node.fleet.internal.mail.Mail;
-import io.roster.node.fleet.internal.mail.MailDesk;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
@@ -72,7 +72,7 @@ final class Starter<S> {
     this.loop = loop;
   }
 
-  void start(Step.Start step) {
+  void start(NextStep.Start step) {
     Activation worker = loop.activation;
     Row loaded = step.row();
     args = worker.isDeclared() ? loaded.args() : loop.ports.codec().noArgs();
@@ -102,7 +102,7 @@ final class Starter<S> {
     past = wasDeleted ? Past.REMAINS : past;
     if (worker.hasMoved()) {
       // Their callers have followed the move, with monitors that do not look like those of calls.
-      Callers callers = loop.process.callers();
+      CallerPort callers = loop.process.callers();
       loop.held
           .messages()
           .forEach(message -> callers.callerOf(message).ifPresent(callers::onRestored));
@@ -128,9 +128,9 @@ final class Starter<S> {
 
   private void launchIfNeeded(Row loaded) {
     if (past == Past.STORED ? isOnlyDueToExpire() : staysDeleted(loaded)) {
-      MailDesk desk = loop.row.mail().desk;
+      DurableMailbox mailbox = loop.row.mail().mailbox;
       if (past == Past.STORED && !loop.isFrozen()) {
-        desk.touch(false); // a deploy may have changed the expiry
+        mailbox.touch(false); // a deploy may have changed the expiry
       }
       loop.activation.enter(Life.DORMANT);
       loop.endStep();
@@ -145,7 +145,7 @@ final class Starter<S> {
   private boolean isOnlyDueToExpire() {
     WorkerMail mail = loop.row.mailIfAny();
     return mail != null
-        && !mail.desk.mail().hasMessages()
+        && !mail.mailbox.mail().hasMessages()
         && mail.isDueSoon()
         && !loop.activation.isDeclared()
         && !loop.activation.hasWake();
@@ -181,13 +181,13 @@ final class Starter<S> {
     WorkerMail mail = loop.row.mail();
     loop.beginOutput();
     if (refusal.isEmpty()) {
-      var _ = mail.desk.undo();
+      var _ = mail.mailbox.undo();
       if (!isDue) {
         loop.held.putBack(item);
       }
       launchDormant();
     } else if (hasEnded && item instanceof Signal.Message(MailMessage.Post post, _, _, _)) {
-      var _ = mail.desk.undo();
+      var _ = mail.mailbox.undo();
       mail.answer(post.replyTo().alias(), MailMessage.Answer.MISSING);
       loop.endOutput(item);
       loop.endStep();
@@ -208,7 +208,7 @@ final class Starter<S> {
     }
     if (init instanceof Init.Ok<S>) {
       past = past == Past.STORED ? past : Past.CREATED;
-      takeName(loop.activation.lease().term());
+      takeName(loop.activation.ownership().term());
       loop.ports.listener().onStarted(loop.activation, past == Past.CREATED);
       loop.type
           .idleTimeout()
@@ -318,7 +318,7 @@ final class Starter<S> {
       loop.row.onStarted(false);
     }
     if (mail.hasMessages()) {
-      loop.row.mail().desk.merge(mail);
+      loop.row.mail().mailbox.merge(mail);
       loop.row.mail().setAlarm();
     }
     return !hasFailed();
@@ -352,7 +352,7 @@ final class Starter<S> {
   /** Passes the name to the process that has replaced a crashed one. */
   void onReplaced(ExitReason reason) {
     startMicros = Math.max(startMicros + 1, loop.ports.clocks().micros().getAsLong());
-    takeName(loop.activation.lease().term());
+    takeName(loop.activation.ownership().term());
     loop.ports.listener().onRestarted(loop.activation, reason);
   }
 

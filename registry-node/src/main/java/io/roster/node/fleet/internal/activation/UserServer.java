@@ -31,7 +31,7 @@ final class UserServer<S, M, A> {
 
   private final MessageCodec codec;
   private final WorkerType<S, M, A> type;
-  private final Callers callers;
+  private final CallerPort callers;
 
   private @Nullable GenServer<S, M> server;
   private @Nullable S state;
@@ -39,7 +39,7 @@ final class UserServer<S, M, A> {
   /** Null before the first start, and always if the type stores no state. */
   private @Nullable StateSnapshot snapshot;
 
-  UserServer(MessageCodec codec, WorkerType<S, M, A> type, Callers callers) {
+  UserServer(MessageCodec codec, WorkerType<S, M, A> type, CallerPort callers) {
     this.codec = codec;
     this.type = type;
     this.callers = callers;

@@ -43,7 +43,7 @@ public final class WorkerLoop<S> {
   private @Nullable ExitReason stopRequest;
 
   /** Present once the activation has told the process to exit. */
-  private volatile @Nullable Departure departure;
+  private volatile @Nullable ExitMessages departure;
 
   /** For the idle timeout, or for the next load of a lost row. */
   private volatile Timers.@Nullable Scheduled timer;
@@ -125,7 +125,7 @@ public final class WorkerLoop<S> {
 
   /** While the store is away, callers learn that just before their timeouts. */
   private void failDueCalls(String outage) {
-    Callers callers = process.callers();
+    CallerPort callers = process.callers();
     for (Signal.Message call : held.remove(callers::isDue)) {
       callers.refuse(callers.callerOf(call).orElseThrow(), outage);
     }
@@ -149,9 +149,9 @@ public final class WorkerLoop<S> {
   // Steps
 
   /** The process calls this and {@link #take} in turn, after each message and task. */
-  public Step next() {
+  public NextStep next() {
     if (!mayStep()) {
-      return Step.WAIT;
+      return NextStep.WAIT;
     }
     if (activation.hasUnencodedState() && activation.wantsState()) {
       row.encodeState();
@@ -175,17 +175,17 @@ public final class WorkerLoop<S> {
    *
    * @param arrived the message or task that the process has just received
    */
-  public boolean take(Step step, Object arrived) {
+  public boolean take(NextStep step, Object arrived) {
     switch (step) {
-      case Step.Wait() -> {
+      case NextStep.Wait() -> {
         return mayStep() && onWait();
       }
-      case Step.Start start -> starter.start(start);
-      case Step.Serve() when server.isTerminated() -> starter.restart();
-      case Step.Serve() -> serveNext(arrived);
-      case Step.Merge(List<Kept> states) -> starter.merge(states);
-      case Step.Move _, Step.Exit _ -> {
-        var leaving = new Departure(this, step);
+      case NextStep.Start start -> starter.start(start);
+      case NextStep.Serve() when server.isTerminated() -> starter.restart();
+      case NextStep.Serve() -> serveNext(arrived);
+      case NextStep.Merge(List<Kept> states) -> starter.merge(states);
+      case NextStep.Move _, NextStep.Exit _ -> {
+        var leaving = new ExitMessages(this, step);
         departure = leaving;
         send(leaving::passOnMessages); // behind all that the activation has delivered
       }
@@ -222,7 +222,7 @@ public final class WorkerLoop<S> {
     Object due = mail == null ? null : mail.takeDue();
     Object next = due == null ? held.next(process.callers()) : due;
     if (next == null) {
-      if (mail != null && mail.takeChores()) {
+      if (mail != null && mail.takeCallbacks()) {
         beginOutput();
         endOutput(null);
       }
@@ -338,7 +338,8 @@ public final class WorkerLoop<S> {
   /** Deletes a state that has expired, and ends a dormant activation that has nothing to do. */
   private void endIfOver(WorkerMail mail, boolean isDormant) {
     boolean isDeclared = activation.isDeclared();
-    boolean hasEnded = isDeclared ? isDormant && !mail.desk.mail().hasMessages() : mail.hasEnded();
+    boolean hasEnded =
+        isDeclared ? isDormant && !mail.mailbox.mail().hasMessages() : mail.hasEnded();
     boolean isDone = hasEnded || (isDormant && !isDeclared && !mail.isDueSoon());
     if (isDone && (isFrozen() || !endIfIdle(hasEnded))) {
       mail.poll();
@@ -357,13 +358,13 @@ public final class WorkerLoop<S> {
 
   /** Whether the process exits because the worker has a successor on another node. */
   public boolean isMoving() {
-    Departure leaving = departure;
+    ExitMessages leaving = departure;
     return leaving != null && leaving.hasForwarded();
   }
 
   /** False if another process may run already, or this one has a state that was not stored. */
   public boolean maySendAtExit() {
-    Departure leaving = departure;
+    ExitMessages leaving = departure;
     return leaving == null || leaving.maySend();
   }
 
@@ -384,7 +385,7 @@ public final class WorkerLoop<S> {
     }
     starter.onExit(reason);
     if (!isMoving()) {
-      Departure leaving = departure;
+      ExitMessages leaving = departure;
       activation.onExited(
           reason, isFinal(reason), leaving == null ? List.of() : leaving.unhandled());
     }

@@ -17,9 +17,9 @@ import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.DeadLetter;
+import io.roster.node.fleet.internal.mail.DurableMailbox;
 import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.mail.Mail;
-import io.roster.node.fleet.internal.mail.MailDesk;
 import io.roster.worker.internal.Traits;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,10 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects a worker's {@link MailDesk} to its process, its output and the clock. Confined to the
- * process.
+ * Connects a worker's {@link DurableMailbox} to its process, its output and the clock. Confined to
+ * the process.
  */
-final class WorkerMail implements MailDesk.Host {
+final class WorkerMail implements DurableMailbox.Host {
 
   private static final Logger LOG = LoggerFactory.getLogger(WorkerMail.class);
 
@@ -55,7 +55,7 @@ final class WorkerMail implements MailDesk.Host {
     NOTED
   }
 
-  final MailDesk desk = new MailDesk(this);
+  final DurableMailbox mailbox = new DurableMailbox(this);
   private final WorkerLoop<?> worker;
 
   private volatile Timers.@Nullable Scheduled alarm;
@@ -74,7 +74,7 @@ final class WorkerMail implements MailDesk.Host {
     this.worker = worker;
   }
 
-  /** Whether the item is for the desk before it is for the server. */
+  /** Whether the item is for the durable mailbox before it is for the server. */
   static boolean isMail(Object item) {
     return item instanceof Signal.Message message
         && (message.body() instanceof OnceCall || message.body() instanceof MailMessage);
@@ -84,7 +84,7 @@ final class WorkerMail implements MailDesk.Host {
 
   /** Whether the worker should take a step although it has no message. */
   boolean hasWork() {
-    if (!hasRung && !needsWrite && !desk.hasSends()) {
+    if (!hasRung && !needsWrite && !mailbox.hasSends()) {
       return false;
     }
     if (worker.isFrozen()) {
@@ -112,13 +112,17 @@ final class WorkerMail implements MailDesk.Host {
       return null;
     }
     hasRung = false;
-    return desk.takeDue().map(this::read).map(it -> new Signal.Message(new Due(it))).orElse(null);
+    return mailbox
+        .takeDue()
+        .map(this::read)
+        .map(it -> new Signal.Message(new Due(it)))
+        .orElse(null);
   }
 
   /**
-   * Decodes the stored message that the desk has admitted. One that does not fit this code counts
-   * as a failed attempt, and the result is null. The worker must not crash: that could be its end,
-   * and the end of its timers.
+   * Decodes the stored message that the durable mailbox has admitted. One that does not fit this
+   * code counts as a failed attempt, and the result is null. The worker must not crash: that could
+   * be its end, and the end of its timers.
    */
   private @Nullable Object read(Packed stored) {
     String problem;
@@ -132,14 +136,14 @@ final class WorkerMail implements MailDesk.Host {
       problem = String.valueOf(e.getMessage());
     }
     worker.ports.carrier().onUnreadable(worker.activation.name(), problem);
-    var _ = desk.fail("the message cannot be read: " + problem);
+    var _ = mailbox.fail("the message cannot be read: " + problem);
     storeSoon();
     return null;
   }
 
   /** Whether a step without a message has something to store or to send. */
-  boolean takeChores() {
-    boolean isDue = (needsWrite || desk.hasSends()) && !worker.isFrozen();
+  boolean takeCallbacks() {
+    boolean isDue = (needsWrite || mailbox.hasSends()) && !worker.isFrozen();
     needsWrite &= !isDue;
     return isDue;
   }
@@ -150,12 +154,12 @@ final class WorkerMail implements MailDesk.Host {
     boolean isFrozen = worker.isFrozen();
     switch (body) {
       case OnceCall call -> {
-        Mail before = desk.mail();
-        if (desk.admit(call, worker.row.isDeleted())) {
+        Mail before = mailbox.mail();
+        if (mailbox.admit(call, worker.row.isDeleted())) {
           return Verdict.RUN;
         }
-        if (isFrozen && desk.mail() != before) {
-          desk.restore(before);
+        if (isFrozen && mailbox.mail() != before) {
+          mailbox.restore(before);
           answer(call.replyTo().alias(), new OnceCall.Failed(true, "the cluster is frozen"));
         }
       }
@@ -165,7 +169,7 @@ final class WorkerMail implements MailDesk.Host {
               post.replyTo().alias(),
               new Answer(Answer.Kind.STALE, worker.ports.carrier().lostUntilMillis()));
       case Post post -> {
-        if (!desk.admit(post)) {
+        if (!mailbox.admit(post)) {
           return Verdict.ANSWERED;
         }
         if (worker.row.isDeleted()) {
@@ -179,11 +183,11 @@ final class WorkerMail implements MailDesk.Host {
       }
       case Release release
           when !isFrozen && release.stampMillis() > worker.ports.carrier().lostUntilMillis() -> {
-        desk.onRelease(release);
+        mailbox.onRelease(release);
         return Verdict.NOTED;
       }
       case MailMessage.Decision it when isFrozen -> answer(it.replyTo().alias(), Answer.BUSY);
-      case MailMessage.Decision decision -> desk.onDecision(decision);
+      case MailMessage.Decision decision -> mailbox.onDecision(decision);
       case MailMessage.Poke poke -> {
         hasRung = true;
         answer(poke.replyTo().alias(), Answer.DONE);
@@ -214,7 +218,7 @@ final class WorkerMail implements MailDesk.Host {
   /** Ends a step that waits for a write. */
   void send() {
     if (!worker.isFrozen()) {
-      desk.send();
+      mailbox.send();
     }
   }
 
@@ -222,8 +226,8 @@ final class WorkerMail implements MailDesk.Host {
 
   /** Sets the alarm after a step. */
   void setAlarm() {
-    long due = desk.handlerMillis();
-    long end = due == 0 ? desk.mail().endMillis(worker.row.isDeleted()) : 0;
+    long due = mailbox.handlerMillis();
+    long end = due == 0 ? mailbox.mail().endMillis(worker.row.isDeleted()) : 0;
     if ((due == 0 && end == 0) || hasRung) {
       return;
     }
@@ -263,17 +267,17 @@ final class WorkerMail implements MailDesk.Host {
 
   /** Whether the next scan would start the worker again. */
   boolean isDueSoon() {
-    long due = desk.mail().dueMillis(worker.row.isDeleted());
+    long due = mailbox.mail().dueMillis(worker.row.isDeleted());
     return due != 0 && due <= nowMillis() + Mail.AHEAD_MILLIS;
   }
 
   /** Whether the state has expired, or the row of a deleted worker may go. */
   boolean hasEnded() {
-    long end = desk.mail().endMillis(worker.row.isDeleted());
+    long end = mailbox.mail().endMillis(worker.row.isDeleted());
     return end != 0 && end <= nowMillis();
   }
 
-  // The desk's surroundings
+  // The durable mailbox's surroundings
 
   @Override
   public String name() {

@@ -5,9 +5,9 @@ import io.roster.core.server.Next;
 import io.roster.core.time.Ticker;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.codec.StateSnapshot;
+import io.roster.node.fleet.internal.mail.DurableMailbox;
 import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.mail.Mail;
-import io.roster.node.fleet.internal.mail.MailDesk;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
 import java.util.List;
@@ -73,7 +73,7 @@ final class WorkerRow<S> {
   Optional<StateSnapshot> load(ByteString bytes) {
     RowBytes row = RowBytes.decode(bytes);
     if (!row.mail().isEmpty()) {
-      mail().desk.load(Mail.decode(row.mail()));
+      mail().mailbox.load(Mail.decode(row.mail()));
     }
     labels = List.copyOf(row.labels().stream().filter(it -> !it.equals(Labels.DEAD)).toList());
     Optional<StateSnapshot> state = StateSnapshot.of(row);
@@ -96,7 +96,7 @@ final class WorkerRow<S> {
     if (isNew && worker.type.traits().storesOnChange()) {
       blank = worker.server.good();
     }
-    if (mail != null && mail.desk.prepare(() -> true) != MailDesk.Change.NONE) {
+    if (mail != null && mail.mailbox.prepare(() -> true) != DurableMailbox.Change.NONE) {
       mail.storeSoon();
     }
     commit(labelsNow(), isNew);
@@ -167,18 +167,20 @@ final class WorkerRow<S> {
       @Nullable StateSnapshot before, boolean isStopping, ChangeGate gate, boolean mayOverfill) {
     List<String> next = labelsNow();
     if (mail != null) {
-      MailDesk desk = mail.desk;
-      MailDesk.Change change =
-          desk.prepare(() -> isStopping || worker.output.hasSeveralSends() || differsFrom(before));
+      DurableMailbox mailbox = mail.mailbox;
+      DurableMailbox.Change change =
+          mailbox.prepare(
+              () -> isStopping || worker.output.hasSeveralSends() || differsFrom(before));
       Optional<String> refusal =
-          change == MailDesk.Change.NONE || gate == ChangeGate.OPEN
+          change == DurableMailbox.Change.NONE || gate == ChangeGate.OPEN
               ? Optional.empty()
-              : gate.refuseChange(0, change == MailDesk.Change.GROWTH ? 1 : 0)
+              : gate.refuseChange(0, change == DurableMailbox.Change.GROWTH ? 1 : 0)
                   .or(
                       () ->
-                          desk.fullOutbox()
+                          mailbox
+                              .fullOutbox()
                               .filter(_ -> !mayOverfill)
-                              .or(desk::excess)
+                              .or(mailbox::excess)
                               .map(this::named));
       if (refusal.isPresent()) {
         throw new ChangeGate.Refused(refusal.get());
@@ -189,10 +191,10 @@ final class WorkerRow<S> {
 
   /** Why the reliable sends that the running handler has made so far cannot be stored. */
   Optional<String> refusalOfSends() {
-    MailDesk desk = mail == null ? null : mail.desk;
-    return desk == null || !desk.isSending()
+    DurableMailbox mailbox = mail == null ? null : mail.mailbox;
+    return mailbox == null || !mailbox.isSending()
         ? Optional.empty()
-        : worker.ports.limits().refuseChange(0, 1).or(() -> desk.fullOutbox().map(this::named));
+        : worker.ports.limits().refuseChange(0, 1).or(() -> mailbox.fullOutbox().map(this::named));
   }
 
   private String named(String refusal) {
@@ -217,19 +219,19 @@ final class WorkerRow<S> {
       labels = next.equals(labels) ? labels : next;
     }
     if (mail != null) {
-      mail.desk.commit();
+      mail.mailbox.commit();
     }
     if (blank != null && (differsFrom(blank) || !mailNow().timers().isEmpty())) {
       blank = null;
     }
     boolean mayExpire = worker.type.traits().expiry().isPresent() || mail != null;
     if (mayExpire && blank == null && !worker.isFrozen()) {
-      mail().desk.touch(isUsed);
+      mail().mailbox.touch(isUsed);
     }
   }
 
   private Mail mailNow() {
-    return mail == null ? Mail.NONE : mail.desk.mail();
+    return mail == null ? Mail.NONE : mail.mailbox.mail();
   }
 
   /** An unchanged row is the same instance. */

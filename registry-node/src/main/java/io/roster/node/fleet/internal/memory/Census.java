@@ -247,7 +247,7 @@ public final class Census {
   }
 
   /** Records that these workers have been stopped, so that no saved declaration revives them. */
-  public void bury(List<Stop> stops) throws StoreException {
+  public void markStopped(List<Stop> stops) throws StoreException {
     revive(Lists.transform(stops, Census::write), Optional.empty());
   }
 

@@ -124,8 +124,9 @@ public final class MemoryStore implements WorkerStore {
   }
 
   @Override
-  public void release(List<Header> leases) throws StoreException {
-    var _ = census.call(Lists.transform(leases, lease -> on(lease, command(Kind.RELEASE))));
+  public void release(List<Header> ownerships) throws StoreException {
+    var _ =
+        census.call(Lists.transform(ownerships, ownership -> on(ownership, command(Kind.RELEASE))));
   }
 
   private List<Header> headersOf(List<Request> requests) throws StoreException {
@@ -184,7 +185,7 @@ public final class MemoryStore implements WorkerStore {
   }
 
   private Request request(Load load) {
-    ShardId shard = load.lease().shard();
+    ShardId shard = load.ownership().shard();
     var command = command(Kind.LOAD);
     command.getValueBuilder().setKey(Keys.of(shard, load.name()));
     return new Request(Keys.partition(shard), command.build());
@@ -218,8 +219,8 @@ public final class MemoryStore implements WorkerStore {
 
   /** If it {@code restores}, it includes what the partition has lost. */
   private Request request(Change change, boolean restores) {
-    Header lease = change.lease();
-    String key = Keys.of(lease.shard(), change.name());
+    Header ownership = change.ownership();
+    String key = Keys.of(ownership.shard(), change.name());
     var command =
         command(
             switch (change.kind()) {
@@ -228,12 +229,12 @@ public final class MemoryStore implements WorkerStore {
               case DELETE -> Kind.DELETE;
               case ERASE -> Kind.ERASE;
             });
-    var value = MemoryValue.newBuilder().setKey(key).setEpoch(lease.term());
+    var value = MemoryValue.newBuilder().setKey(key).setEpoch(ownership.term());
     value.setVersion(change.base());
     if (restores) {
       var base = value.clone();
       change.before().ifPresent(base::setState);
-      command.setHeader(ShardWire.write(lease)).addFacts(Facts.put(base));
+      command.setHeader(ShardWire.write(ownership)).addFacts(Facts.put(base));
     }
     if (change.kind() == Change.Kind.PUT) {
       ByteString before = change.before().orElse(ByteString.EMPTY);
@@ -244,7 +245,7 @@ public final class MemoryStore implements WorkerStore {
       }
     }
     command.setValue(value).setAgain(change.isRepeat()).addAllMerged(change.merged());
-    return new Request(Keys.partition(lease.shard()), command.build());
+    return new Request(Keys.partition(ownership.shard()), command.build());
   }
 
   private static Change.Result resultOf(MemoryOutcome outcome) {

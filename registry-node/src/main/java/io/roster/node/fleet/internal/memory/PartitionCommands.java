@@ -222,13 +222,14 @@ final class PartitionCommands {
     answerHeader(command, out);
   }
 
-  private void release(ShardHeader lease) {
-    ShardHeader stored = copy.headers.get(Keys.shard(lease));
-    // Nodes cache leases that this copy has lost. Without a release, they wait indefinitely.
+  private void release(ShardHeader ownership) {
+    ShardHeader stored = copy.headers.get(Keys.shard(ownership));
+    // Nodes cache ownerships that this copy has lost. Without a release, they wait indefinitely.
     boolean isLost =
-        writes.mayRestore(lease) && (stored == null || stored.getEpoch() < lease.getEpoch());
-    if (isLost || lease.equals(stored)) {
-      record(Facts.of(lease.toBuilder().clearOwner().build()));
+        writes.mayRestore(ownership)
+            && (stored == null || stored.getEpoch() < ownership.getEpoch());
+    if (isLost || ownership.equals(stored)) {
+      record(Facts.of(ownership.toBuilder().clearOwner().build()));
     }
   }
 

@@ -13,7 +13,7 @@ import io.roster.proto.shards.wire.ShardHeader;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The commands of a lease holder. See {@link Change} for their meaning. */
+/** The commands of a shard's owner. See {@link Change} for their meaning. */
 record RowWrites(PartitionCopy copy, Consumer<MemoryFact> record, long nowMicros) {
 
   /** Whether a header that is missing may have been lost. */
@@ -34,7 +34,7 @@ record RowWrites(PartitionCopy copy, Consumer<MemoryFact> record, long nowMicros
   }
 
   /**
-   * After {@code BEHIND}, the writer adds its lease and the version that it builds on, which
+   * After {@code BEHIND}, the writer adds its ownership and the version that it builds on, which
    * restores what this copy has missed.
    */
   Result write(MemoryCommand command) {

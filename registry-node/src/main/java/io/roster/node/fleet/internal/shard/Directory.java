@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Directory {
 
-  private static final int BURIED_MAX = 10_000;
+  private static final int TOMBSTONES_MAX = 10_000;
 
   private final Map<ShardId, Header> headers = new ConcurrentHashMap<>();
 
@@ -33,7 +33,7 @@ public final class Directory {
   private @Nullable Set<ShardId> touched;
 
   /** The generations of stopped workers, whose headers may still be in the store or in a frame. */
-  private final SequencedMap<ShardId, Long> buried = new LinkedHashMap<>();
+  private final SequencedMap<ShardId, Long> tombstones = new LinkedHashMap<>();
 
   private long lastTerm;
   private long declarations;
@@ -59,7 +59,7 @@ public final class Directory {
 
   /** Takes a header that the store has just returned. */
   void put(Header header) {
-    if (isBuried(header)) {
+    if (hasTombstone(header)) {
       return;
     }
     Header before = headers.put(header.shard(), header);
@@ -85,12 +85,12 @@ public final class Directory {
   }
 
   /** Ignores this generation of a declared worker from now on. Returns whether it was known. */
-  boolean bury(Header header) {
-    buried.putLast(header.shard(), header.generation());
-    if (buried.size() > BURIED_MAX) {
-      buried.pollFirstEntry();
+  boolean markStopped(Header header) {
+    tombstones.putLast(header.shard(), header.generation());
+    if (tombstones.size() > TOMBSTONES_MAX) {
+      tombstones.pollFirstEntry();
     }
-    boolean isKnown = find(header.shard()).filter(this::isBuried).isPresent();
+    boolean isKnown = find(header.shard()).filter(this::hasTombstone).isPresent();
     if (isKnown) {
       remove(header.shard());
     }
@@ -98,13 +98,13 @@ public final class Directory {
   }
 
   /** The store may have lost the stops. */
-  void forgetBuried() {
-    buried.clear();
+  void clearTombstones() {
+    tombstones.clear();
   }
 
-  boolean isBuried(Header header) {
+  boolean hasTombstone(Header header) {
     return header.shard().isDeclared()
-        && Objects.equals(buried.get(header.shard()), header.generation());
+        && Objects.equals(tombstones.get(header.shard()), header.generation());
   }
 
   void remove(ShardId shard) {

@@ -69,7 +69,7 @@ final class Handovers {
   }
 
   private static final class Move {
-    final Header lease;
+    final Header ownership;
     final NodeId peer;
     final long startNanos;
     Stage stage;
@@ -81,8 +81,8 @@ final class Handovers {
 
     final Stragglers stragglers;
 
-    Move(Header lease, NodeId peer, Stage stage, long nowNanos) {
-      this.lease = lease;
+    Move(Header ownership, NodeId peer, Stage stage, long nowNanos) {
+      this.ownership = ownership;
       this.peer = peer;
       this.stage = stage;
       startNanos = nowNanos;
@@ -142,21 +142,21 @@ final class Handovers {
   }
 
   private ShardNode.Moving describe(Move move) {
-    boolean isLeaving = move.lease.isOwnedBy(node.self);
+    boolean isLeaving = move.ownership.isOwnedBy(node.self);
     return new ShardNode.Moving(
-        move.lease.shard(), move.peer, isLeaving, move.workers, move.startNanos);
+        move.ownership.shard(), move.peer, isLeaving, move.workers, move.startNanos);
   }
 
   // The source
 
   /** Returns false if the last attempt was too recent. */
   boolean begin(Shard shard, NodeId target) {
-    ShardId id = shard.lease().shard();
+    ShardId id = shard.ownership().shard();
     Retry retry = retries.getOrDefault(id, new Retry(0, host.nowNanos()));
     if (host.nowNanos() - retry.dueNanos < 0) {
       return false;
     }
-    var move = new Move(shard.lease(), target, Stage.PAUSING, host.nowNanos());
+    var move = new Move(shard.ownership(), target, Stage.PAUSING, host.nowNanos());
     // All callers of the shard wait meanwhile.
     move.deadlineNanos = host.nowNanos() + (PAUSE_NANOS << Math.min(1, retry.attempts));
     move.weight += shard.size();
@@ -168,14 +168,14 @@ final class Handovers {
   }
 
   void onChanged(Shard shard) {
-    Move move = leaving.get(shard.lease().shard());
-    if (move == null || !move.lease.equals(shard.lease())) {
+    Move move = leaving.get(shard.ownership().shard());
+    if (move == null || !move.ownership.equals(shard.ownership())) {
       return;
     }
     if (move.stage == Stage.PAUSING) {
       shard.seal().ifPresent(workers -> offer(move, shard, workers));
     } else if (move.stage == Stage.FORWARDING && shard.size() == 0) {
-      var _ = host.send(move.peer, new ShardMessage.Forwarded(move.lease));
+      var _ = host.send(move.peer, new ShardMessage.Forwarded(move.ownership));
       enter(move, Stage.SETTLING, FORWARD_NANOS);
       host.onMoveEnded(describe(move), Optional.empty());
       node.forget(shard);
@@ -191,18 +191,18 @@ final class Handovers {
 
   /** Lets the quick workers run for a while, and those that a handler of this node waits for. */
   private void yieldToWorkers(Move move) {
-    Shard shard = node.find(move.lease.shard()).orElseThrow();
+    Shard shard = node.find(move.ownership.shard()).orElseThrow();
     leaveWindow(move);
     move.stragglers.onPauseEnded(shard.restless(), host.nowNanos());
     enter(move, Stage.YIELDING, PAUSE_NANOS);
     shard.open(
-        move.lease,
+        move.ownership,
         activation ->
             !host.isAwaited(activation.pid()) && !move.stragglers.admit(activation.name()));
   }
 
   private void pauseAgain(Move move) {
-    Shard shard = node.find(move.lease.shard()).orElseThrow();
+    Shard shard = node.find(move.ownership.shard()).orElseThrow();
     enter(move, Stage.PAUSING, PAUSE_NANOS);
     shard.pause();
     onChanged(shard);
@@ -211,7 +211,7 @@ final class Handovers {
   private void offer(Move move, Shard shard, List<ProcessName> workers) {
     move.workers = workers;
     enter(move, Stage.OFFERED, OFFER_NANOS);
-    switch (host.send(move.peer, new ShardMessage.Offer(move.lease, workers))) {
+    switch (host.send(move.peer, new ShardMessage.Offer(move.ownership, workers))) {
       case Sent.Queued _ -> {}
       case Sent.TooLarge _ -> {
         end(move);
@@ -227,16 +227,16 @@ final class Handovers {
   }
 
   private void onTaken(Move move, ShardMessage.Taken taken) {
-    Shard shard = node.find(move.lease.shard()).orElseThrow();
-    retries.remove(move.lease.shard());
+    Shard shard = node.find(move.ownership.shard()).orElseThrow();
+    retries.remove(move.ownership.shard());
     enter(move, Stage.FORWARDING, PAUSE_NANOS);
     shard.moveTo(move.workers, taken.serials().stream().map(it -> new Pid(move.peer, it)).toList());
-    node.learn(move.lease.openedBy(move.peer, taken.term()));
+    node.learn(move.ownership.openedBy(move.peer, taken.term()));
     onChanged(shard);
   }
 
   private void abort(Move move, String reason) {
-    ShardId id = move.lease.shard();
+    ShardId id = move.ownership.shard();
     Retry last = retries.get(id);
     int attempts = last == null ? 1 : Math.min(last.attempts + 1, DOUBLINGS_MAX);
     retries.put(id, new Retry(attempts, host.nowNanos() + (PAUSE_NANOS << (attempts - 1))));
@@ -244,14 +244,14 @@ final class Handovers {
     host.onMoveEnded(describe(move), Optional.of(reason));
     Shard shard = node.find(id).orElseThrow();
     if (move.stage == Stage.PAUSING || move.stage == Stage.YIELDING) {
-      shard.open(shard.lease());
+      shard.open(shard.ownership());
     } else {
-      node.open(move.lease);
+      node.open(move.ownership);
     }
   }
 
   private void end(Move move) {
-    ShardId id = move.lease.shard();
+    ShardId id = move.ownership.shard();
     if (leaving.remove(id, move)) {
       moving -= move.weight;
       boolean wasQuick = host.nowNanos() - move.startNanos < QUICK_NANOS;
@@ -287,15 +287,15 @@ final class Handovers {
   // The target
 
   private void onOffer(NodeId from, ShardMessage.Offer offer) {
-    ShardId id = offer.lease().shard();
-    if (arriving.containsKey(id) || !node.mayTake(offer.lease(), offer.workers().size())) {
-      var _ = host.send(from, new ShardMessage.Declined(offer.lease()));
+    ShardId id = offer.ownership().shard();
+    if (arriving.containsKey(id) || !node.mayTake(offer.ownership(), offer.workers().size())) {
+      var _ = host.send(from, new ShardMessage.Declined(offer.ownership()));
       return;
     }
-    var move = new Move(offer.lease(), from, Stage.OPENING, host.nowNanos());
+    var move = new Move(offer.ownership(), from, Stage.OPENING, host.nowNanos());
     move.workers = offer.workers();
     arriving.put(id, move);
-    node.open(offer.lease());
+    node.open(offer.ownership());
   }
 
   /** The store has answered an opening. Returns false if that was not for a hand-over. */
@@ -306,20 +306,21 @@ final class Handovers {
     }
     if (opened.isEmpty()) {
       end(move);
-      var _ = host.send(move.peer, new ShardMessage.Declined(move.lease));
+      var _ = host.send(move.peer, new ShardMessage.Declined(move.ownership));
       return true;
     }
     Shard shard = opened.get();
     enter(move, Stage.ARRIVING, ARRIVE_NANOS);
-    long term = shard.lease().term();
+    long term = shard.ownership().term();
     Optional<ShardMessage> taken =
         shard
             .receive(move.workers)
             .map(
                 pids ->
-                    new ShardMessage.Taken(move.lease, term, Lists.transform(pids, Pid::serial)));
+                    new ShardMessage.Taken(
+                        move.ownership, term, Lists.transform(pids, Pid::serial)));
     // Told otherwise, the source finds that it has lost the shard, and gives its messages back.
-    if (!(host.send(move.peer, taken.orElse(new ShardMessage.Declined(move.lease)))
+    if (!(host.send(move.peer, taken.orElse(new ShardMessage.Declined(move.ownership)))
             instanceof Sent.Queued)
         || taken.isEmpty()) {
       arrive(move);
@@ -330,16 +331,16 @@ final class Handovers {
   private void arrive(Move move) {
     enter(move, Stage.STARTING, FORWARD_NANOS);
     host.onMoveEnded(describe(move), Optional.empty());
-    node.find(move.lease.shard()).ifPresent(shard -> node.serve(shard, shard.lease()));
+    node.find(move.ownership.shard()).ifPresent(shard -> node.serve(shard, shard.ownership()));
   }
 
   // Both
 
   void onMessage(NodeId from, ShardMessage.Handover message) {
-    ShardId id = message.lease().shard();
+    ShardId id = message.ownership().shard();
     Move move = (message instanceof ShardMessage.Forwarded ? arriving : leaving).get(id);
     boolean isCurrent =
-        move != null && move.peer.equals(from) && move.lease.equals(message.lease());
+        move != null && move.peer.equals(from) && move.ownership.equals(message.ownership());
     if (message instanceof ShardMessage.Offer offer) {
       onOffer(from, offer);
     } else if (move != null && isCurrent) {
@@ -363,8 +364,8 @@ final class Handovers {
   void tick() {
     for (Move move : all()) {
       if (move.stage == Stage.STARTING
-          && node.find(move.lease.shard()).map(Shard::hasSettled).orElse(true)) {
-        var _ = host.send(move.peer, new ShardMessage.Settled(move.lease));
+          && node.find(move.ownership.shard()).map(Shard::hasSettled).orElse(true)) {
+        var _ = host.send(move.peer, new ShardMessage.Settled(move.ownership));
         end(move);
       } else if (host.nowNanos() - move.deadlineNanos >= 0) {
         onDeadline(move);

@@ -2,7 +2,7 @@ package io.roster.node.fleet.internal.shard;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.server.CallFailure;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.ArrayDeque;
@@ -21,11 +21,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends parcels to the owners of their shards, and holds them while a shard has none. Thread-safe.
+ * Sends envelopes to the owners of their shards, and holds them while a shard has none.
+ * Thread-safe.
  *
- * <p>A parcel names the term that it is meant for, and an owner that has closed a term gives back
- * all later parcels for it. Before the router turns to the next owner, it sends a marker to the
- * last one. The marker returns behind all that was given back, so no parcel overtakes another.
+ * <p>An envelope names the term that it is meant for, and an owner that has closed a term gives
+ * back all later envelopes for it. Before the router turns to the next owner, it sends a marker to
+ * the last one. The marker returns behind all that was given back, so no envelope overtakes
+ * another.
  */
 public final class Router {
 
@@ -34,13 +36,15 @@ public final class Router {
   /** What a router needs of its node. Thread-safe and non-blocking. */
   public interface Host {
 
-    /** Offers a parcel to a shard of this node. Returns false if that term is not open. */
-    boolean offer(Header lease, Parcel parcel);
+    /** Offers an envelope to a shard of this node. Returns false if that term is not open. */
+    boolean offer(Header ownership, ShardEnvelope envelope);
 
-    /** Sends a marker behind the parcels for {@code lease}. Returns false if there is no link. */
-    boolean sendMarker(Header lease);
+    /**
+     * Sends a marker behind the envelopes for {@code ownership}. Returns false if there is no link.
+     */
+    boolean sendMarker(Header ownership);
 
-    /** The first parcel for this shard has to wait. */
+    /** The first envelope for this shard has to wait. */
     void onHolding(ShardId shard);
   }
 
@@ -56,38 +60,38 @@ public final class Router {
     this.host = host;
   }
 
-  public void send(ShardId shard, Parcel parcel) {
+  public void send(ShardId shard, ShardEnvelope envelope) {
     Optional<String> refused = refusal.get();
     if (refused.isPresent()) {
-      parcel.fail(new CallFailure.NotSent(refused.get()));
+      envelope.fail(new CallFailure.NotSent(refused.get()));
     } else {
-      withRoute(shard, route -> route.send(parcel));
+      withRoute(shard, route -> route.send(envelope));
     }
   }
 
-  /** The lease that gets the parcels for a shard now. */
+  /** The ownership that gets the envelopes for a shard now. */
   public Optional<Header> target(ShardId shard) {
     return Optional.ofNullable(routes.get(shard)).map(route -> route.target);
   }
 
-  /** The owner of {@code lease} takes parcels. */
-  public void onOwner(Header lease) {
-    withRoute(lease.shard(), route -> route.turnTo(lease));
+  /** The owner of {@code ownership} takes envelopes. */
+  public void onOwner(Header ownership) {
+    withRoute(ownership.shard(), route -> route.turnTo(ownership));
   }
 
-  /** The owner of a term has not taken a parcel. */
-  public void onReturned(ShardId shard, long term, Parcel parcel) {
-    withRoute(shard, route -> route.takeBack(term, parcel));
+  /** The owner of a term has not taken an envelope. */
+  public void onReturned(ShardId shard, long term, ShardEnvelope envelope) {
+    withRoute(shard, route -> route.takeBack(term, envelope));
   }
 
   /** The marker for a term has returned. */
   public void onMarker(ShardId shard, long term) {
-    endFlush(routes.get(shard), lease -> lease.term() == term);
+    endFlush(routes.get(shard), ownership -> ownership.term() == term);
   }
 
   /** Markers to this node will not return. */
   public void onLinkDown(NodeId node) {
-    routes.values().forEach(route -> endFlush(route, lease -> lease.isOwnedBy(node)));
+    routes.values().forEach(route -> endFlush(route, ownership -> ownership.isOwnedBy(node)));
   }
 
   private static void endFlush(@Nullable Route route, Predicate<Header> hasEnded) {
@@ -124,7 +128,7 @@ public final class Router {
     }
   }
 
-  /** Holds the next parcels for a shard, until an owner is announced. */
+  /** Holds the next envelopes for a shard, until an owner is announced. */
   public void suspend(ShardId shard) {
     withRoute(
         shard,
@@ -136,7 +140,7 @@ public final class Router {
         });
   }
 
-  /** Fails the parcels that wait for a shard that does not exist, and forgets it. */
+  /** Fails the envelopes that wait for a shard that does not exist, and forgets it. */
   public void remove(ShardId shard) {
     var failure = new CallFailure.NoSuchName(shard.key());
     withRoute(
@@ -147,15 +151,15 @@ public final class Router {
         });
   }
 
-  /** Fails all waiting and later parcels while {@code reason} gives one. Any thread calls it. */
+  /** Fails all waiting and later envelopes while {@code reason} gives one. Any thread calls it. */
   public void refuseWhile(Supplier<Optional<String>> reason) {
     refusal = reason;
   }
 
   /**
-   * Tries to send the waiting parcels, and fails those that are due.
+   * Tries to send the waiting envelopes, and fails those that are due.
    *
-   * @return the shards whose parcels still wait
+   * @return the shards whose envelopes still wait
    */
   public List<ShardId> tick(Function<ShardId, String> obstacle) {
     for (Route route : holding) {
@@ -165,7 +169,8 @@ public final class Router {
           route.fail(_ -> true, () -> new CallFailure.NotSent(refused.get()));
         }
         route.drain();
-        route.fail(Parcel::isDue, () -> new CallFailure.NotSent(obstacle.apply(route.shard)));
+        route.fail(
+            ShardEnvelope::isDue, () -> new CallFailure.NotSent(obstacle.apply(route.shard)));
       }
     }
     return holding.stream().map(route -> route.shard).toList();
@@ -187,14 +192,14 @@ public final class Router {
   /** Guarded by its own lock. */
   private final class Route {
     private final ShardId shard;
-    private final Deque<Parcel> returned = new ArrayDeque<>(0);
-    private final Deque<Parcel> waiting = new ArrayDeque<>(0);
+    private final Deque<ShardEnvelope> returned = new ArrayDeque<>(0);
+    private final Deque<ShardEnvelope> waiting = new ArrayDeque<>(0);
     private volatile @Nullable Header target;
 
-    /** The other node that has got parcels since the last marker. */
+    /** The other node that has got envelopes since the last marker. */
     private @Nullable Header used;
 
-    /** The lease whose marker is on its way. */
+    /** The ownership whose marker is on its way. */
     private @Nullable Header flushing;
 
     private long term;
@@ -204,54 +209,54 @@ public final class Router {
       this.shard = shard;
     }
 
-    void send(Parcel parcel) {
-      if (returned.isEmpty() && waiting.isEmpty() && trySend(parcel)) {
+    void send(ShardEnvelope envelope) {
+      if (returned.isEmpty() && waiting.isEmpty() && trySend(envelope)) {
         return;
       }
       if (held.get() >= HELD_MAX) {
-        parcel.fail(new CallFailure.Overloaded(null, HELD_MAX));
+        envelope.fail(new CallFailure.Overloaded(null, HELD_MAX));
       } else {
-        hold(waiting, parcel);
+        hold(waiting, envelope);
       }
     }
 
-    private boolean trySend(Parcel parcel) {
+    private boolean trySend(ShardEnvelope envelope) {
       Header to = target;
       if (to == null || flushing != null) {
         return false;
       }
       if (to.isOwnedBy(self)) {
-        return host.offer(to, parcel);
+        return host.offer(to, envelope);
       }
       used = to;
-      return parcel.transmit(to);
+      return envelope.transmit(to);
     }
 
-    private void hold(Deque<Parcel> queue, Parcel parcel) {
-      queue.add(parcel);
+    private void hold(Deque<ShardEnvelope> queue, ShardEnvelope envelope) {
+      queue.add(envelope);
       held.incrementAndGet();
       if (holding.add(this)) {
         host.onHolding(shard);
       }
     }
 
-    void turnTo(Header lease) {
-      if (lease.term() >= term) {
-        if (lease.term() > term) {
+    void turnTo(Header ownership) {
+      if (ownership.term() >= term) {
+        if (ownership.term() > term) {
           beginFlush();
         }
-        term = lease.term();
-        target = lease;
+        term = ownership.term();
+        target = ownership;
         drain();
       }
     }
 
-    void takeBack(long closed, Parcel parcel) {
+    void takeBack(long closed, ShardEnvelope envelope) {
       if (closed == term) {
         target = null;
         beginFlush();
       }
-      hold(returned, parcel);
+      hold(returned, envelope);
       drain();
     }
 
@@ -274,8 +279,8 @@ public final class Router {
       stopHoldingIfEmpty();
     }
 
-    private boolean drain(Deque<Parcel> queue) {
-      for (Parcel next = queue.poll(); next != null; next = queue.poll()) {
+    private boolean drain(Deque<ShardEnvelope> queue) {
+      for (ShardEnvelope next = queue.poll(); next != null; next = queue.poll()) {
         if (!trySend(next)) {
           queue.addFirst(next);
           return false;
@@ -285,13 +290,13 @@ public final class Router {
       return true;
     }
 
-    void fail(Predicate<Parcel> isFailing, Supplier<CallFailure> failure) {
-      var failed = new ArrayList<Parcel>();
-      returned.removeIf(parcel -> isFailing.test(parcel) && failed.add(parcel));
-      waiting.removeIf(parcel -> isFailing.test(parcel) && failed.add(parcel));
+    void fail(Predicate<ShardEnvelope> isFailing, Supplier<CallFailure> failure) {
+      var failed = new ArrayList<ShardEnvelope>();
+      returned.removeIf(envelope -> isFailing.test(envelope) && failed.add(envelope));
+      waiting.removeIf(envelope -> isFailing.test(envelope) && failed.add(envelope));
       held.addAndGet(-failed.size());
       stopHoldingIfEmpty();
-      failed.forEach(parcel -> parcel.fail(failure.get()));
+      failed.forEach(envelope -> envelope.fail(failure.get()));
     }
 
     void remove() {

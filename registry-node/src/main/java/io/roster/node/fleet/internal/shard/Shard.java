@@ -6,7 +6,7 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.Ending;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.activation.ShardPort;
 import io.roster.node.fleet.internal.activation.WorkerLoop;
 import io.roster.node.fleet.internal.side.WorkingSide;
@@ -23,8 +23,8 @@ import java.util.function.Predicate;
 
 /**
  * A shard that this node has opened, with the workers that run in it. Thread-safe. Its lock also
- * guards its {@link Activation}s, so a parcel either reaches a worker before that decides to exit,
- * or waits for the next process.
+ * guards its {@link Activation}s, so an envelope either reaches a worker before that decides to
+ * exit, or waits for the next process.
  */
 public final class Shard implements ShardPort {
 
@@ -49,8 +49,8 @@ public final class Shard implements ShardPort {
 
     WorkingSide side();
 
-    /** Stores the unsaved state of a worker that has lost its lease. */
-    void keep(Header lease, Kept state);
+    /** Stores the unsaved state of a worker that has lost its ownership. */
+    void keep(Header ownership, Kept state);
 
     /** Calls {@link ShardNode#onChanged} on that node's thread. */
     void onChanged(Shard shard);
@@ -61,11 +61,11 @@ public final class Shard implements ShardPort {
     /** Its workers wait for the messages of their predecessors. */
     ARRIVING,
     OPEN,
-    /** It takes parcels, but its workers begin nothing new. */
+    /** It takes envelopes, but its workers begin nothing new. */
     PAUSED,
-    /** Paused, with all states stored. It takes no parcels. */
+    /** Paused, with all states stored. It takes no envelopes. */
     SEALED,
-    /** It takes no parcels, and its workers exit. */
+    /** It takes no envelopes, and its workers exit. */
     ENDING,
     /** The store has fenced it, or its declared worker has ended. */
     LOST
@@ -82,22 +82,22 @@ public final class Shard implements ShardPort {
 
   private Predicate<Activation> heldBack = _ -> false;
 
-  private volatile Header lease;
+  private volatile Header ownership;
   private volatile Phase phase = Phase.ARRIVING;
 
-  /** The workers with a write of unknown result under this lease. If it is full, all count. */
+  /** The workers with a write of unknown result under this ownership. If it is full, all count. */
   private final Set<ProcessName> uncertain = new HashSet<>();
 
   /** {@code holdsAnswers} is that of its type's durability. */
-  public Shard(Header lease, boolean holdsAnswers, Host host) {
-    this.lease = lease;
+  public Shard(Header ownership, boolean holdsAnswers, Host host) {
+    this.ownership = ownership;
     this.holdsAnswers = holdsAnswers;
     this.host = host;
   }
 
   @Override
-  public Header lease() {
-    return lease;
+  public Header ownership() {
+    return ownership;
   }
 
   public Phase phase() {
@@ -116,50 +116,50 @@ public final class Shard implements ShardPort {
     return Optional.ofNullable(activations.get(worker));
   }
 
-  /** Takes a parcel, unless {@code term} is closed. */
-  public synchronized boolean offer(long term, Parcel parcel) {
-    if (term != lease.term() || !takesParcels()) {
+  /** Takes an envelope, unless {@code term} is closed. */
+  public synchronized boolean offer(long term, ShardEnvelope envelope) {
+    if (term != ownership.term() || !takesEnvelopes()) {
       return false;
     }
-    if (!failIfOtherType(parcel, lease.type())) {
-      dispatch(parcel);
+    if (!failIfOtherType(envelope, ownership.type())) {
+      dispatch(envelope);
     }
     return true;
   }
 
   @Override
-  public boolean takesParcels() {
+  public boolean takesEnvelopes() {
     return phase == Phase.OPEN || phase == Phase.PAUSED;
   }
 
-  private void dispatch(Parcel parcel) {
-    ProcessName worker = parcel.worker();
+  private void dispatch(ShardEnvelope envelope) {
+    ProcessName worker = envelope.worker();
     Activation activation = activations.get(worker);
     if (activation == null) {
-      Optional<String> refusal = parcel.kind().isStop() ? Optional.empty() : host.refusal(worker);
+      Optional<String> refusal = envelope.kind().isStop() ? Optional.empty() : host.refusal(worker);
       if (refusal.isPresent()) {
-        parcel.fail(Activation.cannotStart(worker, refusal.get()));
+        envelope.fail(Activation.cannotStart(worker, refusal.get()));
         return;
       }
       try {
         activation = add(worker, false);
       } catch (IllegalStateException full) {
-        parcel.fail(Activation.cannotStart(worker, String.valueOf(full.getMessage())));
+        envelope.fail(Activation.cannotStart(worker, String.valueOf(full.getMessage())));
         return;
       }
     }
-    activation.take(parcel);
+    activation.take(envelope);
   }
 
-  /** Fails a parcel that expects another type than its worker has. Returns whether it did. */
-  public static boolean failIfOtherType(Parcel parcel, String type) {
-    if (parcel.type().isEmpty() || parcel.type().equals(type)) {
+  /** Fails an envelope that expects another type than its worker has. Returns whether it did. */
+  public static boolean failIfOtherType(ShardEnvelope envelope, String type) {
+    if (envelope.type().isEmpty() || envelope.type().equals(type)) {
       return false;
     }
-    parcel.fail(
+    envelope.fail(
         new CallFailure.NotSent(
             "expected worker %s to have type %s, got: %s"
-                .formatted(parcel.worker(), parcel.type(), type)));
+                .formatted(envelope.worker(), envelope.type(), type)));
     return true;
   }
 
@@ -172,7 +172,7 @@ public final class Shard implements ShardPort {
 
   /** Starts the declared worker if it has no process. Returns false if it has to wait. */
   synchronized boolean startDeclared() {
-    ProcessName worker = lease.shard().key();
+    ProcessName worker = ownership.shard().key();
     if (phase != Phase.OPEN || !activations.isEmpty()) {
       return true;
     }
@@ -200,7 +200,7 @@ public final class Shard implements ShardPort {
     return activations.values().stream().noneMatch(Activation::isArriving);
   }
 
-  /** Opens or continues, perhaps under a new lease that has followed the last one directly. */
+  /** Opens or continues, perhaps under a new ownership that has followed the last one directly. */
   void open(Header current) {
     open(current, _ -> false);
   }
@@ -208,10 +208,10 @@ public final class Shard implements ShardPort {
   /** Workers that {@code isHeldBack} matches begin nothing new. It is called under the lock. */
   synchronized void open(Header current, Predicate<Activation> isHeldBack) {
     if (phase != Phase.LOST && phase != Phase.ENDING) {
-      if (current.term() != lease.term()) {
+      if (current.term() != ownership.term()) {
         uncertain.clear();
       }
-      lease = current;
+      ownership = current;
       heldBack = isHeldBack;
       enter(Phase.OPEN);
     }
@@ -229,7 +229,7 @@ public final class Shard implements ShardPort {
     activations().forEach(Activation::advance);
   }
 
-  /** Stops taking parcels if every worker is at rest. Returns the workers then. */
+  /** Stops taking envelopes if every worker is at rest. Returns the workers then. */
   synchronized Optional<List<ProcessName>> seal() {
     if (phase != Phase.PAUSED || !restless.isEmpty()) {
       return Optional.empty();
@@ -305,7 +305,7 @@ public final class Shard implements ShardPort {
 
   @Override
   public void keep(Kept state) {
-    host.keep(lease, state);
+    host.keep(ownership, state);
   }
 
   @Override
@@ -352,15 +352,15 @@ public final class Shard implements ShardPort {
   }
 
   @Override
-  public List<Parcel> remove(Activation activation, List<Parcel> parcels) {
+  public List<ShardEnvelope> remove(Activation activation, List<ShardEnvelope> envelopes) {
     activations.remove(activation.name(), activation);
     onAdvanced(activation, true);
-    if (takesParcels()) {
-      parcels.forEach(this::dispatch);
+    if (takesEnvelopes()) {
+      envelopes.forEach(this::dispatch);
     }
-    if (activations.isEmpty() && (lease.shard().isDeclared() || !takesParcels())) {
+    if (activations.isEmpty() && (ownership.shard().isDeclared() || !takesEnvelopes())) {
       host.onChanged(this);
     }
-    return takesParcels() ? List.of() : parcels;
+    return takesEnvelopes() ? List.of() : envelopes;
   }
 }

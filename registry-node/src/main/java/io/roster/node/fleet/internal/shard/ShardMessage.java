@@ -14,8 +14,8 @@ public sealed interface ShardMessage extends ShardTraffic {
   /** The types that the sender can run. */
   record Types(Set<String> aliases) implements ShardMessage {}
 
-  /** The sender takes parcels under these leases. */
-  record Owns(List<Header> leases) implements ShardMessage {}
+  /** The sender takes envelopes under these ownerships. */
+  record Owns(List<Header> ownerships) implements ShardMessage {}
 
   /** The sender has seen these headers in the store. */
   record Learned(List<Header> headers) implements ShardMessage {}
@@ -26,23 +26,23 @@ public sealed interface ShardMessage extends ShardTraffic {
   /** The sender has dropped some of the receiver's messages, or has changed the store. */
   record Resend() implements ShardMessage {}
 
-  /** A step of the hand-over of the shard that its source has opened under {@code lease}. */
+  /** A step of the hand-over of the shard that its source has opened under {@code ownership}. */
   sealed interface Handover extends ShardMessage {
-    Header lease();
+    Header ownership();
   }
 
   /** The source has stored these workers and sealed the shard. */
-  record Offer(Header lease, List<ProcessName> workers) implements Handover {}
+  record Offer(Header ownership, List<ProcessName> workers) implements Handover {}
 
   /** The target has opened the shard, with one process for each worker of the offer. */
-  record Taken(Header lease, long term, List<Long> serials) implements Handover {}
+  record Taken(Header ownership, long term, List<Long> serials) implements Handover {}
 
   /** The target has not opened the shard. */
-  record Declined(Header lease) implements Handover {}
+  record Declined(Header ownership) implements Handover {}
 
   /** Follows the last message that the source has forwarded, on the same lane. */
-  record Forwarded(Header lease) implements Handover {}
+  record Forwarded(Header ownership) implements Handover {}
 
   /** The workers run on the target, which is ready for more. */
-  record Settled(Header lease) implements Handover {}
+  record Settled(Header ownership) implements Handover {}
 }

@@ -12,7 +12,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.Ending;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.shard.Shard.Phase;
 import io.roster.node.fleet.internal.side.SideMessage;
 import io.roster.node.fleet.internal.side.Standing;
@@ -50,7 +50,7 @@ public final class ShardNode {
   /** Several joins cause one round of moves. */
   private static final long MOVE_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** How often all headers are read: while parcels wait, and otherwise. */
+  /** How often all headers are read: while envelopes wait, and otherwise. */
   private static final long READ_SOON_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final long READ_NANOS = Duration.ofSeconds(30).toNanos();
@@ -97,7 +97,7 @@ public final class ShardNode {
 
     Sent send(NodeId to, ShardTraffic message);
 
-    /** Why the parcels for a shard cannot be sent, for their senders. */
+    /** Why the envelopes for a shard cannot be sent, for their senders. */
     String obstacle(ShardId shard);
 
     /** {@code failure} is empty if the shard has moved. */
@@ -116,10 +116,10 @@ public final class ShardNode {
 
   private final Host host;
   private final Handovers handovers;
-  private final Errands errands;
+  private final StoreQueue requests;
 
   /** Many of these must not delay an opening. */
-  private final Errands unsaved;
+  private final StoreQueue unsaved;
 
   private final Map<ShardId, Shard> shards = new ConcurrentHashMap<>();
 
@@ -140,39 +140,40 @@ public final class ShardNode {
 
   private final List<Header> toAnnounce = new ArrayList<>();
   private final List<Header> toShare = new ArrayList<>();
-  private final List<Header> toBury = new ArrayList<>();
+  private final List<Header> toReportGone = new ArrayList<>();
 
   private boolean hasRead;
   private boolean isReadDue = true;
   private long readNanos;
   private long changedNanos;
 
-  private record Keeping(Header lease, Kept state, Runnable done) {}
+  private record Keeping(Header ownership, Kept state, Runnable done) {}
 
   /** It may reach the store late, and must then spare a worker that was declared since. */
   private record Removal(ShardId shard, long generationMax) {}
 
   private record Declaring(WorkerStore.Declaration worker, Consumer<Header> done) {}
 
-  private final Errands.Kind<WorkerStore.Opening, List<Header>> openings =
-      new Errands.Kind<>(all -> store -> store.open(all), this::onOpened);
-  private final Errands.Kind<Header, List<Header>> releases =
-      new Errands.Kind<>(all -> store -> release(store, all), this::onReleased);
-  private final Errands.Kind<Declaring, List<Header>> declarations =
-      new Errands.Kind<>(
+  private final StoreQueue.Kind<WorkerStore.Opening, List<Header>> openings =
+      new StoreQueue.Kind<>(all -> store -> store.open(all), this::onOpened);
+  private final StoreQueue.Kind<Header, List<Header>> releases =
+      new StoreQueue.Kind<>(all -> store -> release(store, all), this::onReleased);
+  private final StoreQueue.Kind<Declaring, List<Header>> declarations =
+      new StoreQueue.Kind<>(
           all -> store -> store.declare(Lists.transform(all, Declaring::worker)), this::onDeclared);
-  private final Errands.Kind<Removal, List<Header>> removals =
-      new Errands.Kind<>(all -> store -> remove(store, all), (_, gone) -> gone.forEach(this::bury));
-  private final Errands.Kind<Header, List<Header>> burials =
-      new Errands.Kind<>(
-          all -> store -> removeExactly(store, all), (_, gone) -> toBury.addAll(gone));
-  private final Errands.Kind<Keeping, List<Keeping>> keepings =
-      new Errands.Kind<>(
+  private final StoreQueue.Kind<Removal, List<Header>> removals =
+      new StoreQueue.Kind<>(
+          all -> store -> remove(store, all), (_, gone) -> gone.forEach(this::markStopped));
+  private final StoreQueue.Kind<Header, List<Header>> lateRemovals =
+      new StoreQueue.Kind<>(
+          all -> store -> removeExactly(store, all), (_, gone) -> toReportGone.addAll(gone));
+  private final StoreQueue.Kind<Keeping, List<Keeping>> keepings =
+      new StoreQueue.Kind<>(
           all -> store -> keep(store, all), (_, kept) -> kept.forEach(it -> it.done.run()));
-  private final Errands.Kind<ShardId, List<Header>> lookups =
-      new Errands.Kind<>(all -> store -> store.headers(all), this::onFound);
-  private final Errands.Kind<Boolean, List<Header>> readings =
-      new Errands.Kind<>(_ -> this::readHeaders, (_, all) -> onRead(all));
+  private final StoreQueue.Kind<ShardId, List<Header>> lookups =
+      new StoreQueue.Kind<>(all -> store -> store.headers(all), this::onFound);
+  private final StoreQueue.Kind<Boolean, List<Header>> readings =
+      new StoreQueue.Kind<>(_ -> this::readHeaders, (_, all) -> onRead(all));
 
   public ShardNode(
       NodeId self,
@@ -188,8 +189,8 @@ public final class ShardNode {
     side = newSide.apply(new SideHost());
     router.refuseWhile(side::cutOff);
     handovers = new Handovers(this, host);
-    errands = new Errands(host.store());
-    unsaved = new Errands(host.store());
+    requests = new StoreQueue(host.store());
+    unsaved = new StoreQueue(host.store());
     changedNanos = host.nowNanos();
   }
 
@@ -206,10 +207,10 @@ public final class ShardNode {
     return shards.values().stream().flatMap(shard -> shard.activations().stream());
   }
 
-  /** Passes a parcel to a shard. Returns false if that term is not open here. Thread-safe. */
-  public boolean offer(ShardId id, long term, Parcel parcel) {
+  /** Passes an envelope to a shard. Returns false if that term is not open here. Thread-safe. */
+  public boolean offer(ShardId id, long term, ShardEnvelope envelope) {
     Shard shard = shards.get(id);
-    return shard != null && shard.offer(term, parcel);
+    return shard != null && shard.offer(term, envelope);
   }
 
   /** Whether the ring assigns a shard of ids to this node. Thread-safe. */
@@ -226,14 +227,14 @@ public final class ShardNode {
     return shards.isEmpty()
         && busy.isEmpty()
         && handovers.isIdle()
-        && errands.isIdle()
+        && requests.isIdle()
         && unsaved.isIdle()
         && lingering.isEmpty();
   }
 
   /** Whether declarations, removals or the states of lost shards may still reach the store. */
-  public boolean hasErrands() {
-    return !errands.isIdle() || !unsaved.isIdle() || !lingering.isEmpty();
+  public boolean hasPendingRequests() {
+    return !requests.isIdle() || !unsaved.isIdle() || !lingering.isEmpty();
   }
 
   // Inputs. The host calls tick soon after any of them.
@@ -260,7 +261,7 @@ public final class ShardNode {
     side.onLinkUp(peer);
     var _ = host.send(peer, new ShardMessage.Types(placement.typesOf(self)));
     List<Header> open =
-        shards.values().stream().filter(Shard::takesParcels).map(Shard::lease).toList();
+        shards.values().stream().filter(Shard::takesEnvelopes).map(Shard::ownership).toList();
     inParts(open).forEach(part -> host.send(peer, new ShardMessage.Owns(part)));
     isReadDue = true;
   }
@@ -276,13 +277,13 @@ public final class ShardNode {
       case ShardMessage.Types(var aliases) -> onRings(placement.onTypes(from, aliases));
       case ShardMessage.Owns _, ShardMessage.Learned _ when !side.heeds(from) -> {}
       case ShardMessage.Offer offer when !side.heeds(from) -> {
-        var _ = host.send(from, new ShardMessage.Declined(offer.lease()));
+        var _ = host.send(from, new ShardMessage.Declined(offer.ownership()));
       }
       case ShardMessage.OfSide(SideMessage ofSide) -> side.onMessage(from, ofSide);
       case ShardMessage.Resend() -> onLinkUp(from);
-      case ShardMessage.Owns(var leases) -> {
-        leases.forEach(this::learn);
-        leases.stream().filter(it -> !directory.isBuried(it)).forEach(router::onOwner);
+      case ShardMessage.Owns(var ownerships) -> {
+        ownerships.forEach(this::learn);
+        ownerships.stream().filter(it -> !directory.hasTombstone(it)).forEach(router::onOwner);
       }
       case ShardMessage.Learned(var headers) -> {
         headers.forEach(this::learn);
@@ -293,7 +294,7 @@ public final class ShardNode {
     }
   }
 
-  /** A shard has come to rest, lost its lease, or lost its last worker. */
+  /** A shard has come to rest, lost its ownership, or lost its last worker. */
   public void onChanged(Shard shard) {
     if (shard.phase() == Phase.LOST) {
       onLost(shard);
@@ -301,11 +302,11 @@ public final class ShardNode {
       forget(shard);
     } else {
       handovers.onChanged(shard);
-      review(shard.lease().shard());
+      review(shard.ownership().shard());
     }
   }
 
-  /** Parcels wait for a shard. A declared worker may not exist. */
+  /** Envelopes wait for a shard. A declared worker may not exist. */
   public void onHolding(ShardId shard) {
     if (shard.isDeclared() && directory.find(shard).isEmpty()) {
       seek(shard);
@@ -315,7 +316,7 @@ public final class ShardNode {
   private void seek(ShardId shard) {
     long known = directory.find(shard).map(Header::generation).orElse(0L);
     if (sought.putIfAbsent(shard, known) == null) {
-      errands.add(lookups, shard, shard);
+      requests.add(lookups, shard, shard);
     }
   }
 
@@ -326,12 +327,12 @@ public final class ShardNode {
    */
   public Optional<Header> declare(
       ProcessName name, String type, ByteString args, Consumer<Header> done) {
-    if (errands.size() >= BATCHES_MAX) {
+    if (requests.size() >= BATCHES_MAX) {
       return Optional.empty();
     }
     long generation = directory.nextTerm(host.nowMicros());
     var header = new Header(ShardId.declared(name), type, generation, generation, Optional.empty());
-    errands.add(
+    requests.add(
         declarations,
         header.shard(),
         new Declaring(new WorkerStore.Declaration(header, args), done));
@@ -350,8 +351,8 @@ public final class ShardNode {
     Optional<Header> known = directory.find(shard);
     long generation =
         known.map(Header::generation).orElseGet(() -> directory.nextTerm(host.nowMicros()));
-    errands.add(removals, shard, new Removal(shard, generation));
-    known.ifPresent(this::bury);
+    requests.add(removals, shard, new Removal(shard, generation));
+    known.ifPresent(this::markStopped);
   }
 
   /** A declared worker has deleted itself from the store. */
@@ -360,19 +361,19 @@ public final class ShardNode {
   }
 
   /** Stores a state for the next owner of its shard. */
-  public void keep(Header lease, Kept state, Runnable done) {
-    unsaved.add(keepings, state.name(), new Keeping(lease, state, done));
+  public void keep(Header ownership, Kept state, Runnable done) {
+    unsaved.add(keepings, state.name(), new Keeping(ownership, state, done));
   }
 
   /** Leaves out declared workers that have ended. */
   private static List<Keeping> keep(WorkerStore store, List<Keeping> all) throws StoreException {
     var generations = new HashMap<ShardId, Long>();
     store
-        .headers(all.stream().map(it -> it.lease.shard()).distinct().toList())
+        .headers(all.stream().map(it -> it.ownership.shard()).distinct().toList())
         .forEach(header -> generations.put(header.shard(), header.generation()));
     var kept = new ArrayList<Keeping>();
     for (Keeping next : all) {
-      if (Objects.equals(generations.get(next.lease.shard()), next.lease.generation())) {
+      if (Objects.equals(generations.get(next.ownership.shard()), next.ownership.generation())) {
         store.keep(next.state);
         kept.add(next);
       }
@@ -409,7 +410,7 @@ public final class ShardNode {
       waiting.forEach(shard -> directory.find(shard).ifPresent(toShare::add));
       toShare.forEach(this::announceIfOpen);
       directory.beginReading();
-      errands.add(readings, true, true);
+      requests.add(readings, true, true);
     }
     if (side.mayOpen() && hasRead && !unreviewed.isEmpty() && placement.isComplete()) {
       List<ShardId> due = List.copyOf(unreviewed);
@@ -417,14 +418,14 @@ public final class ShardNode {
       due.stream().filter(shard -> !reconcile(shard)).forEach(unreviewed::add);
     }
     flush();
-    errands.run();
+    requests.run();
     unsaved.run();
     return !waiting.isEmpty() || !handovers.isIdle();
   }
 
   /** The database has lost writes, and all shards were taken from their owners. */
   public void onGoneBack() {
-    directory.forgetBuried();
+    directory.clearTombstones();
     readAgain();
     broadcast(new ShardMessage.Resend()); // a node of any version then reads all headers
   }
@@ -483,7 +484,7 @@ public final class ShardNode {
       open(header);
     } else if (header.isOwnedBy(self)) {
       busy.add(id);
-      errands.add(releases, id, header);
+      requests.add(releases, id, header);
     }
     return true;
   }
@@ -495,7 +496,7 @@ public final class ShardNode {
     return waitNanos > 0
         && lingering.entrySet().stream()
             .filter(lost -> lost.getValue() - since > 0 && lost.getKey().size() > 0)
-            .anyMatch(lost -> lost.getKey().lease().shard().equals(id));
+            .anyMatch(lost -> lost.getKey().ownership().shard().equals(id));
   }
 
   /** Whether the owner of a shard has left the side, and may still run its workers. */
@@ -507,15 +508,15 @@ public final class ShardNode {
   }
 
   private boolean reconcileOpen(Shard shard) {
-    Header lease = shard.lease();
-    Optional<NodeId> target = placement.place(lease.type(), lease.shard());
+    Header ownership = shard.ownership();
+    Optional<NodeId> target = placement.place(ownership.type(), ownership.shard());
     boolean isLeaving = placement.isLeaving(self);
-    boolean isMovable = host.type(lease.type()).isMovable();
+    boolean isMovable = host.type(ownership.type()).isMovable();
     if (isLeaving && (target.isEmpty() || !isMovable)) {
       shutDown(shard);
       return true;
     }
-    boolean runs = !lease.shard().isDeclared() || shard.startDeclared();
+    boolean runs = !ownership.shard().isDeclared() || shard.startDeclared();
     if (target.isEmpty() || target.get().equals(self) || !isMovable) {
       return runs;
     }
@@ -531,12 +532,12 @@ public final class ShardNode {
         && handovers.begin(shard, target.get());
   }
 
-  boolean mayTake(Header lease, int workers) {
+  boolean mayTake(Header ownership, int workers) {
     return side.standing() == Standing.WORKING
         && !placement.isLeaving(self)
-        && placement.typesOf(self).contains(lease.type())
-        && !busy.contains(lease.shard())
-        && !shards.containsKey(lease.shard())
+        && placement.typesOf(self).contains(ownership.type())
+        && !busy.contains(ownership.shard())
+        && !shards.containsKey(ownership.shard())
         && host.hasRoomFor(workers);
   }
 
@@ -546,7 +547,7 @@ public final class ShardNode {
     var _ = directory.merge(over);
     Header next = over.openedBy(self, directory.nextTerm(host.nowMicros()));
     busy.add(over.shard());
-    errands.add(openings, over.shard(), new WorkerStore.Opening(over.term(), next));
+    requests.add(openings, over.shard(), new WorkerStore.Opening(over.term(), next));
   }
 
   private void onOpened(List<WorkerStore.Opening> tried, List<Header> stored) {
@@ -568,37 +569,40 @@ public final class ShardNode {
     }
   }
 
-  private void onOwned(Header lease) {
-    ShardId id = lease.shard();
+  private void onOwned(Header ownership) {
+    ShardId id = ownership.shard();
     boolean isOutdated =
-        directory.find(id).map(it -> it.term() > lease.term()).orElse(directory.isBuried(lease));
+        directory
+            .find(id)
+            .map(it -> it.term() > ownership.term())
+            .orElse(directory.hasTombstone(ownership));
     if (isOutdated || !side.contains(self) || !side.mayAcknowledge()) {
       find(id).ifPresent(shard -> lose(shard, Ending.REPLACED));
       var _ = handovers.onOpened(id, Optional.empty());
-      learn(lease);
+      learn(ownership);
       return;
     }
-    directory.put(lease);
+    directory.put(ownership);
     Shard shard =
         shards.computeIfAbsent(
-            id, _ -> new Shard(lease, host.type(lease.type()).holdsAnswers(), host));
+            id, _ -> new Shard(ownership, host.type(ownership.type()).holdsAnswers(), host));
     if (!handovers.onOpened(id, Optional.of(shard))) {
-      serve(shard, lease);
+      serve(shard, ownership);
     }
   }
 
-  void serve(Shard shard, Header lease) {
-    shard.open(lease);
-    announceIfOpen(lease);
-    review(lease.shard());
+  void serve(Shard shard, Header ownership) {
+    shard.open(ownership);
+    announceIfOpen(ownership);
+    review(ownership.shard());
   }
 
-  private void announceIfOpen(Header lease) {
-    if (find(lease.shard())
-        .filter(it -> it.lease().equals(lease) && it.takesParcels())
+  private void announceIfOpen(Header ownership) {
+    if (find(ownership.shard())
+        .filter(it -> it.ownership().equals(ownership) && it.takesEnvelopes())
         .isPresent()) {
-      toAnnounce.add(lease);
-      router.onOwner(lease);
+      toAnnounce.add(ownership);
+      router.onOwner(ownership);
     }
   }
 
@@ -611,8 +615,8 @@ public final class ShardNode {
   }
 
   void forget(Shard shard) {
-    shards.remove(shard.lease().shard(), shard);
-    review(shard.lease().shard());
+    shards.remove(shard.ownership().shard(), shard);
+    review(shard.ownership().shard());
   }
 
   private void lose(Shard shard, ExitReason reason) {
@@ -621,7 +625,7 @@ public final class ShardNode {
   }
 
   private void onLost(Shard shard) {
-    ShardId id = shard.lease().shard();
+    ShardId id = shard.ownership().shard();
     if (shards.remove(id, shard)) {
       stopping.remove(shard);
       lingering.put(shard, host.nowNanos());
@@ -630,17 +634,17 @@ public final class ShardNode {
     }
   }
 
-  private static List<Header> release(WorkerStore store, List<Header> leases)
+  private static List<Header> release(WorkerStore store, List<Header> ownerships)
       throws StoreException {
-    store.release(leases);
-    return store.headers(Lists.transform(leases, Header::shard));
+    store.release(ownerships);
+    return store.headers(Lists.transform(ownerships, Header::shard));
   }
 
-  private void onReleased(List<Header> leases, List<Header> stored) {
+  private void onReleased(List<Header> ownerships, List<Header> stored) {
     Map<ShardId, Header> current = Maps.uniqueIndex(stored, Header::shard);
-    for (Header lease : leases) {
-      busy.remove(lease.shard());
-      onStored(lease.shard(), current.get(lease.shard()), lease.generation());
+    for (Header ownership : ownerships) {
+      busy.remove(ownership.shard());
+      onStored(ownership.shard(), current.get(ownership.shard()), ownership.generation());
     }
   }
 
@@ -667,8 +671,8 @@ public final class ShardNode {
       seek(id); // it was declared again while the answer was on its way
       return;
     }
-    if (header != null && directory.isBuried(header)) {
-      errands.add(burials, id, header); // the node that has stopped it may have failed
+    if (header != null && directory.hasTombstone(header)) {
+      requests.add(lateRemovals, id, header); // the node that has stopped it may have failed
     } else if (header != null) {
       directory.put(header);
       toShare.add(header);
@@ -676,7 +680,7 @@ public final class ShardNode {
       directory
           .find(id)
           .filter(it -> side.seesAllWorkers() || it.isOwnedBy(self))
-          .ifPresent(toBury::add);
+          .ifPresent(toReportGone::add);
       directory.remove(id);
     } else {
       directory.remove(id);
@@ -689,11 +693,12 @@ public final class ShardNode {
     for (Declaring declaring : asked) {
       Header header = current.get(declaring.worker.header().shard());
       if (header == null) { // it has ended between two statements
-        errands.add(declarations, declaring.worker.header().shard(), declaring);
-      } else if (directory.isBuried(header)
+        requests.add(declarations, declaring.worker.header().shard(), declaring);
+      } else if (directory.hasTombstone(header)
           && header.generation() != declaring.worker.header().generation()) {
-        errands.add(burials, header.shard(), header); // its stop has not reached the store yet
-        errands.add(declarations, header.shard(), declaring);
+        requests.add(
+            lateRemovals, header.shard(), header); // its stop has not reached the store yet
+        requests.add(declarations, header.shard(), declaring);
       } else {
         learn(header);
         toShare.add(header);
@@ -717,13 +722,13 @@ public final class ShardNode {
     return workers;
   }
 
-  private void bury(Header header) {
-    toBury.add(header);
+  private void markStopped(Header header) {
+    toReportGone.add(header);
     onGone(header);
   }
 
   private void onGone(Header header) {
-    if (directory.bury(header)) {
+    if (directory.markStopped(header)) {
       router.suspend(header.shard());
       find(header.shard()).ifPresent(shard -> lose(shard, Ending.STOPPED));
     }
@@ -751,9 +756,9 @@ public final class ShardNode {
   private void onHeader(ShardId id) {
     Optional<Header> header = directory.find(id);
     Shard shard = shards.get(id);
-    if (shard != null && !header.equals(Optional.of(shard.lease()))) {
+    if (shard != null && !header.equals(Optional.of(shard.ownership()))) {
       boolean isSame =
-          header.filter(it -> it.generation() == shard.lease().generation()).isPresent();
+          header.filter(it -> it.generation() == shard.ownership().generation()).isPresent();
       if (!isSame && id.isDeclared()) {
         lose(shard, Ending.STOPPED);
       } else if (!handovers.isOffered(id) && !busy.contains(id)) {
@@ -767,10 +772,10 @@ public final class ShardNode {
   }
 
   private void flush() {
-    inParts(toBury).forEach(part -> broadcast(new ShardMessage.Gone(part)));
+    inParts(toReportGone).forEach(part -> broadcast(new ShardMessage.Gone(part)));
     inParts(toShare).forEach(part -> broadcast(new ShardMessage.Learned(part)));
     inParts(toAnnounce).forEach(part -> broadcast(new ShardMessage.Owns(part)));
-    toBury.clear();
+    toReportGone.clear();
     toShare.clear();
     toAnnounce.clear();
   }

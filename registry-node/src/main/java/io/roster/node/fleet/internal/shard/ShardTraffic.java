@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal.shard;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.internal.WorkerNames;
@@ -23,7 +23,7 @@ public sealed interface ShardTraffic
         ShardTraffic.NewKept {
 
   /**
-   * A {@link Parcel} between two nodes.
+   * A {@link ShardEnvelope} between two nodes.
    *
    * @param call the id of its reply address on the node that routes it; zero for a cast
    */
@@ -31,7 +31,7 @@ public sealed interface ShardTraffic
       ShardId shard,
       long term,
       ProcessName worker,
-      Parcel.Kind kind,
+      ShardEnvelope.Kind kind,
       String type,
       long call,
       Contents contents)
@@ -54,7 +54,7 @@ public sealed interface ShardTraffic
   record Refusal(ProcessName worker, long call, CallFailure failure) implements ShardTraffic {}
 
   /** See {@link Router}. */
-  record Marker(Header lease, boolean isBack) implements ShardTraffic {}
+  record Marker(Header ownership, boolean isBack) implements ShardTraffic {}
 
   /** Changes to the sender's running workers, or a part of all of them. */
   record Names(boolean isFirst, boolean isLast, List<WorkerNames.Update> updates)

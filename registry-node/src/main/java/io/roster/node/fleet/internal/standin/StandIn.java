@@ -5,7 +5,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.net.membership.Member;
 import io.roster.node.fleet.WorkerView;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.List;
@@ -68,8 +68,8 @@ public interface StandIn {
     return Optional.empty();
   }
 
-  /** Takes a parcel, if it is active. */
-  default boolean offer(ShardId shard, Parcel parcel) {
+  /** Takes an envelope, if it is active. */
+  default boolean offer(ShardId shard, ShardEnvelope envelope) {
     return false;
   }
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * A write to one worker's row. It applies only while the store's header has the term and the owner
- * of {@code lease}. Repeating it is harmless.
+ * of {@code ownership}. Repeating it is harmless.
  *
  * @param base the version that it builds on; zero if there is no row
  * @param state empty unless the kind is {@code PUT}
@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param isRepeat whether an earlier attempt may have applied
  */
 public record Change(
-    Header lease,
+    Header ownership,
     ProcessName name,
     Kind kind,
     long base,
@@ -26,17 +26,22 @@ public record Change(
     boolean isRepeat) {
 
   public Change(
-      Header lease, ProcessName name, Kind kind, long base, ByteString state, List<String> merged) {
-    this(lease, name, kind, base, state, merged, Optional.empty(), false);
+      Header ownership,
+      ProcessName name,
+      Kind kind,
+      long base,
+      ByteString state,
+      List<String> merged) {
+    this(ownership, name, kind, base, state, merged, Optional.empty(), false);
   }
 
   public Change repeated() {
-    return new Change(lease, name, kind, base, state, merged, before, true);
+    return new Change(ownership, name, kind, base, state, merged, before, true);
   }
 
   /** What happens to the row. */
   public enum Kind {
-    /** Nothing. The result tells whether the lease still holds. */
+    /** Nothing. The result tells whether the ownership still holds. */
     CONFIRM,
     /** It gets the state, and the version {@code base + 1}. */
     PUT,
@@ -57,7 +62,7 @@ public record Change(
   public enum Result {
     /** It is durable, now or from an earlier attempt: the row has version {@code base + 1}. */
     COMMITTED,
-    /** The lease no longer holds. This attempt has changed nothing. */
+    /** The ownership no longer holds. This attempt has changed nothing. */
     FENCED,
     /** The row has neither version {@code base} nor the next, as after a restore. */
     CONFLICT,

@@ -116,8 +116,9 @@ public final class InMemoryDatabase implements Database, NodeTable {
   }
 
   @Override
-  public synchronized void release(List<Header> leases) {
-    leases.forEach(lease -> headers.replace(lease.shard(), lease, lease.released()));
+  public synchronized void release(List<Header> ownerships) {
+    ownerships.forEach(
+        ownership -> headers.replace(ownership.shard(), ownership, ownership.released()));
   }
 
   @Override
@@ -126,13 +127,13 @@ public final class InMemoryDatabase implements Database, NodeTable {
   }
 
   private Row load(Load load) {
-    Stored row = rowsOf(load.lease().type()).get(load.name().value());
+    Stored row = rowsOf(load.ownership().type()).get(load.name().value());
     return new Row(
         row == null ? 0 : row.version,
         row == null ? Optional.empty() : row.state,
-        args.getOrDefault(load.lease().shard(), ByteString.EMPTY),
+        args.getOrDefault(load.ownership().shard(), ByteString.EMPTY),
         kept.stream()
-            .filter(it -> load.withKept() && isOf(it, load.lease(), load.name()))
+            .filter(it -> load.withKept() && isOf(it, load.ownership(), load.name()))
             .toList());
   }
 
@@ -142,25 +143,27 @@ public final class InMemoryDatabase implements Database, NodeTable {
   }
 
   private Change.Result commit(Change change) {
-    if (!change.lease().equals(headers.get(change.lease().shard()))) {
+    if (!change.ownership().equals(headers.get(change.ownership().shard()))) {
       return Change.Result.FENCED;
     }
     return switch (change.kind()) {
       case CONFIRM -> Change.Result.COMMITTED;
       case PUT, ERASE -> write(change);
       case DELETE -> {
-        Stored row = rowsOf(change.lease().type()).get(change.name().value());
-        if (row != null && row.version != change.base() && !change.lease().shard().isDeclared()) {
+        Stored row = rowsOf(change.ownership().type()).get(change.name().value());
+        if (row != null
+            && row.version != change.base()
+            && !change.ownership().shard().isDeclared()) {
           yield Change.Result.CONFLICT;
         }
-        delete(change.lease(), change.name());
+        delete(change.ownership(), change.name());
         yield Change.Result.COMMITTED;
       }
     };
   }
 
   private Change.Result write(Change change) {
-    var table = rowsOf(change.lease().type());
+    var table = rowsOf(change.ownership().type());
     Stored before = table.getOrDefault(change.name().value(), new Stored(0, 0, Optional.empty()));
     boolean isPut = change.kind() == Change.Kind.PUT;
     if (before.version != change.base() && (isPut || before.version != 0)) {
@@ -168,10 +171,10 @@ public final class InMemoryDatabase implements Database, NodeTable {
     }
     long generation = before.state.isPresent() ? before.generation : ++generations;
     var state = Optional.of(change.state()).filter(_ -> isPut);
-    replace(change.lease(), change.name(), new Stored(change.base() + 1, generation, state));
+    replace(change.ownership(), change.name(), new Stored(change.base() + 1, generation, state));
     kept.removeIf(
         it ->
-            isOf(it, change.lease(), change.name())
+            isOf(it, change.ownership(), change.name())
                 && (!isPut || change.merged().contains(it.id())));
     return Change.Result.COMMITTED;
   }

@@ -27,8 +27,8 @@ public interface WorkerStore {
   /** Replaces the header of term {@code over} by {@code next}, which has an owner. */
   record Opening(long over, Header next) {}
 
-  /** The row of a worker in the shard of {@code lease}. */
-  record Load(Header lease, ProcessName name, boolean withKept) {}
+  /** The row of a worker in the shard of {@code ownership}. */
+  record Load(Header ownership, ProcessName name, boolean withKept) {}
 
   /**
    * A stored worker. {@code generation} is higher each time that its row is created.
@@ -85,10 +85,10 @@ public interface WorkerStore {
    */
   List<Header> open(List<Opening> openings) throws StoreException;
 
-  /** Removes the owner of each header that still equals its lease. The term stays. */
-  void release(List<Header> leases) throws StoreException;
+  /** Removes the owner of each header that still equals its ownership. The term stays. */
+  void release(List<Header> ownerships) throws StoreException;
 
-  /** One row for each request, in their order. A store may ignore the lease's term. */
+  /** One row for each request, in their order. A store may ignore the ownership's term. */
   List<Row> load(List<Load> loads) throws StoreException;
 
   /** Like {@link #load}, but if the rows are large, only for one or more of the first requests. */
@@ -101,7 +101,7 @@ public interface WorkerStore {
 
   /**
    * Creates the workers that do not exist, each with its kept states, and returns one result for
-   * each, in their order. It needs no lease, and never changes a worker that has a state or is
+   * each, in their order. It needs no ownership, and never changes a worker that has a state or is
    * declared. A row's version grows by {@link Imported#VERSION_STEP}, from zero if there was none.
    */
   List<Imported.Result> insert(List<Imported> workers) throws StoreException;

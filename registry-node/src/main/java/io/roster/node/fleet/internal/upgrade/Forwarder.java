@@ -8,7 +8,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.activation.Activation;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.standin.FleetRequest;
@@ -45,10 +45,10 @@ final class Forwarder {
     ProcessName worker();
   }
 
-  private record Sending(ShardId shard, Parcel parcel) implements Waiting {
+  private record Sending(ShardId shard, ShardEnvelope envelope) implements Waiting {
     @Override
     public ProcessName worker() {
-      return parcel.worker();
+      return envelope.worker();
     }
   }
 
@@ -82,12 +82,12 @@ final class Forwarder {
   }
 
   /** Returns false after the switch. */
-  boolean offer(ShardId shard, Parcel parcel) {
+  boolean offer(ShardId shard, ShardEnvelope envelope) {
     if (!isOver && size.get() >= Router.HELD_MAX) {
-      parcel.fail(new CallFailure.Overloaded(null, Router.HELD_MAX));
+      envelope.fail(new CallFailure.Overloaded(null, Router.HELD_MAX));
       return true;
     }
-    return offer(new Sending(shard, parcel));
+    return offer(new Sending(shard, envelope));
   }
 
   /** Returns false after the switch. */
@@ -156,15 +156,15 @@ final class Forwarder {
       }
       case Requesting(FleetRequest.Start start) -> change(() -> declare(start));
       case Requesting(FleetRequest.Stop _) -> change(() -> list.stop(name));
-      case Sending(ShardId _, Parcel stop) when stop.kind().isStop() ->
+      case Sending(ShardId _, ShardEnvelope stop) when stop.kind().isStop() ->
           change(
               () -> {
                 list.stop(name);
                 stop.deliver(Pid.outside(host.transport().self()));
               });
-      case Sending(ShardId shard, Parcel parcel) when entry.isEmpty() ->
-          !shard.isDeclared() && declareId(shard.name(), parcel);
-      case Sending(ShardId _, Parcel parcel) -> deliver(entry.orElseThrow(), parcel);
+      case Sending(ShardId shard, ShardEnvelope envelope) when entry.isEmpty() ->
+          !shard.isDeclared() && declareId(shard.name(), envelope);
+      case Sending(ShardId _, ShardEnvelope envelope) -> deliver(entry.orElseThrow(), envelope);
     };
   }
 
@@ -182,25 +182,25 @@ final class Forwarder {
     starting.put(start.worker(), start);
   }
 
-  /** Returns true if the parcel is refused. */
-  private boolean declareId(String alias, Parcel parcel) {
+  /** Returns true if the envelope is refused. */
+  private boolean declareId(String alias, ShardEnvelope envelope) {
     int idsMax = host.type(alias).map(WorkerType::idsMax).orElse(Integer.MAX_VALUE);
     if (list.table.count(alias) >= idsMax) {
       String excess =
           "expected at most %d ids of %s (withIdsMax), got: one more".formatted(idsMax, alias);
-      parcel.fail(Activation.cannotStart(parcel.worker(), excess));
+      envelope.fail(Activation.cannotStart(envelope.worker(), excess));
       return true;
     }
-    var _ = change(() -> list.declare(parcel.worker(), alias, host.emptyArgs()));
+    var _ = change(() -> list.declare(envelope.worker(), alias, host.emptyArgs()));
     return false;
   }
 
-  private boolean deliver(DesiredWorker entry, Parcel parcel) {
-    if (Shard.failIfOtherType(parcel, entry.workerType())) {
+  private boolean deliver(DesiredWorker entry, ShardEnvelope envelope) {
+    if (Shard.failIfOtherType(envelope, entry.workerType())) {
       return true;
     }
     Optional<Pid> process = processOf(entry.name());
-    process.ifPresent(parcel::deliver);
+    process.ifPresent(envelope::deliver);
     return process.isPresent();
   }
 
@@ -231,17 +231,19 @@ final class Forwarder {
 
   void refuse(ProcessName name, String reason) {
     CallFailure refusal = Activation.cannotStart(name, reason);
-    fail(name, parcel -> !parcel.kind().isStop(), () -> refusal);
+    fail(name, envelope -> !envelope.kind().isStop(), () -> refusal);
   }
 
-  private void fail(ProcessName name, Predicate<Parcel> isFailing, Supplier<CallFailure> failure) {
+  private void fail(
+      ProcessName name, Predicate<ShardEnvelope> isFailing, Supplier<CallFailure> failure) {
     Deque<Waiting> queue = waiting.get(name);
     for (var rest = queue == null ? Collections.<Waiting>emptyIterator() : queue.iterator();
         rest.hasNext(); ) {
-      if (rest.next() instanceof Sending(ShardId _, Parcel parcel) && isFailing.test(parcel)) {
+      if (rest.next() instanceof Sending(ShardId _, ShardEnvelope envelope)
+          && isFailing.test(envelope)) {
         rest.remove();
         size.decrementAndGet();
-        parcel.fail(failure.get());
+        envelope.fail(failure.get());
       }
     }
   }
@@ -256,7 +258,7 @@ final class Forwarder {
       }
       fail(
           name,
-          Parcel::isDue,
+          ShardEnvelope::isDue,
           () ->
               new CallFailure.NotSent(
                   "worker %s did not run in time: %s".formatted(name, upgrade.describe())));
@@ -279,7 +281,7 @@ final class Forwarder {
         .forEach(some -> list.broadcast(new DesiredMessage.Wake(some)));
   }
 
-  /** Passes everything to the shards. No lock is held meanwhile, because a parcel may fail. */
+  /** Passes everything to the shards. No lock is held meanwhile, because an envelope may fail. */
   void handOver() {
     waiting.values().forEach(queue -> queue.forEach(this::toShards));
     waiting.clear();
@@ -293,7 +295,7 @@ final class Forwarder {
     }
   }
 
-  /** Later parcels go to the router, which refuses them too. */
+  /** Later envelopes go to the router, which refuses them too. */
   void close(CallFailure failure) {
     synchronized (inbox) {
       isOver = true;
@@ -302,14 +304,14 @@ final class Forwarder {
         .forEach(
             next -> {
               if (next instanceof Sending sending) {
-                sending.parcel.fail(failure);
+                sending.envelope.fail(failure);
               }
             });
   }
 
   private void toShards(Waiting next) {
     switch (next) {
-      case Sending(ShardId shard, Parcel parcel) -> host.route(shard, parcel);
+      case Sending(ShardId shard, ShardEnvelope envelope) -> host.route(shard, envelope);
       case Requesting(FleetRequest request) -> host.perform(request);
     }
   }

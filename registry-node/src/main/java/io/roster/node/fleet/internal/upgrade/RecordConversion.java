@@ -9,7 +9,6 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.HybridClock;
-import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;
@@ -47,7 +46,7 @@ public final class RecordConversion {
     void adopt(List<Imported> workers) throws StoreException;
 
     /** Records the end of declared workers, which the data directories may still list. */
-    void bury(List<DesiredWorker> stopped) throws StoreException;
+    void markStopped(List<DesiredWorker> stopped) throws StoreException;
   }
 
   private final Target store;
@@ -122,7 +121,7 @@ public final class RecordConversion {
     List<DesiredWorker> stopped =
         table.all().stream().filter(entry -> !entry.isDesired() && !isId.test(entry)).toList();
     for (List<DesiredWorker> some : Lists.partition(stopped, WorkerStore.BATCH_MAX)) {
-      store.bury(some);
+      store.markStopped(some);
     }
     if (!lost.isEmpty()) {
       LOG.warn(

@@ -12,9 +12,7 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
-import io.roster.node.fleet.internal.activation.Parcel;
-import io.roster.node.fleet.internal.record.RecordStore;
-import io.roster.node.fleet.internal.record.RecordStore.Progress;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.side.SeedSearch;
 import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.standin.StandIn;
@@ -22,6 +20,7 @@ import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.fleet.internal.upgrade.RecordStore.Progress;
 import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
 import io.roster.node.internal.listeners.Inline;
 import io.roster.node.names.GlobalNames;
@@ -83,7 +82,7 @@ public final class Upgrade implements StandIn {
     void learn(List<Header> stored);
 
     /** Runs on the part. */
-    void route(ShardId shard, Parcel parcel);
+    void route(ShardId shard, ShardEnvelope envelope);
 
     /** Runs on the part. */
     void perform(FleetRequest request);
@@ -427,8 +426,8 @@ public final class Upgrade implements StandIn {
   }
 
   @Override
-  public boolean offer(ShardId shard, Parcel parcel) {
-    return isActive() && forwarder.offer(shard, parcel);
+  public boolean offer(ShardId shard, ShardEnvelope envelope) {
+    return isActive() && forwarder.offer(shard, envelope);
   }
 
   @Override

@@ -11,7 +11,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.IdentityWire;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.activation.Activation;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
@@ -45,8 +45,8 @@ public final class ShardWire {
           frame.setReturned(write(letter).toBuilder().setHandled(wasHandled));
       case ShardTraffic.Refusal refusal -> frame.setRefusal(write(refusal));
       case ShardTraffic.Marker marker when marker.isBack() ->
-          frame.setMarkerBack(write(marker.lease()));
-      case ShardTraffic.Marker marker -> frame.setMarker(write(marker.lease()));
+          frame.setMarkerBack(write(marker.ownership()));
+      case ShardTraffic.Marker marker -> frame.setMarker(write(marker.ownership()));
       case ShardTraffic.Names names -> frame.setNames(write(names));
       case ShardTraffic.FirstStart(var worker, long generation, long serial, String failure) ->
           frame
@@ -66,7 +66,7 @@ public final class ShardWire {
           frame.getFreezeBuilder().setStore(store).setStamp(stamp).setOn(isOn).setSaved(isSaved);
       case ShardMessage.Types(var aliases) ->
           frame.getTypesBuilder().addAllAliases(new TreeSet<>(aliases));
-      case ShardMessage.Owns(var leases) -> frame.setOwns(write(leases));
+      case ShardMessage.Owns(var ownerships) -> frame.setOwns(write(ownerships));
       case ShardMessage.Learned(var headers) -> frame.setLearned(write(headers));
       case ShardMessage.Gone(var headers) -> frame.setGone(write(headers));
       case ShardMessage.OfSide(SideMessage.Beats(long count)) -> frame.setBeats(count);
@@ -74,16 +74,16 @@ public final class ShardWire {
           frame.getSharesBuilder().setReady(isReady).setMayRunWorkers(mayRunWorkers);
       case ShardMessage.Resend() -> frame.setResend(true);
       case ShardMessage.OfSide(SideMessage.SideChanged()) -> frame.setSideChanged(true);
-      case ShardMessage.Offer(Header lease, var workers) ->
+      case ShardMessage.Offer(Header ownership, var workers) ->
           frame
               .getOfferBuilder()
-              .setLease(write(lease))
+              .setLease(write(ownership))
               .addAllWorkers(Lists.transform(workers, ProcessName::value));
-      case ShardMessage.Taken(Header lease, long term, var serials) ->
-          frame.getTakenBuilder().setLease(write(lease)).setEpoch(term).addAllSerials(serials);
-      case ShardMessage.Declined(Header lease) -> frame.setDeclined(write(lease));
-      case ShardMessage.Forwarded(Header lease) -> frame.setForwarded(write(lease));
-      case ShardMessage.Settled(Header lease) -> frame.setSettled(write(lease));
+      case ShardMessage.Taken(Header ownership, long term, var serials) ->
+          frame.getTakenBuilder().setLease(write(ownership)).setEpoch(term).addAllSerials(serials);
+      case ShardMessage.Declined(Header ownership) -> frame.setDeclined(write(ownership));
+      case ShardMessage.Forwarded(Header ownership) -> frame.setForwarded(write(ownership));
+      case ShardMessage.Settled(Header ownership) -> frame.setSettled(write(ownership));
     }
     return frame.build().toByteString();
   }
@@ -103,8 +103,8 @@ public final class ShardWire {
       case RETURNED ->
           new ShardTraffic.Returned(read(frame.getReturned()), frame.getReturned().getHandled());
       case REFUSAL -> read(frame.getRefusal());
-      case MARKER -> new ShardTraffic.Marker(lease(frame.getMarker()), false);
-      case MARKER_BACK -> new ShardTraffic.Marker(lease(frame.getMarkerBack()), true);
+      case MARKER -> new ShardTraffic.Marker(ownership(frame.getMarker()), false);
+      case MARKER_BACK -> new ShardTraffic.Marker(ownership(frame.getMarkerBack()), true);
       case NAMES -> read(frame.getNames());
       case START -> {
         var start = frame.getStart();
@@ -139,16 +139,16 @@ public final class ShardWire {
         for (String worker : frame.getOffer().getWorkersList()) {
           workers.add(processName(worker));
         }
-        yield new ShardMessage.Offer(lease(frame.getOffer().getLease()), workers);
+        yield new ShardMessage.Offer(ownership(frame.getOffer().getLease()), workers);
       }
       case TAKEN -> {
         var taken = frame.getTaken();
         yield new ShardMessage.Taken(
-            lease(taken.getLease()), taken.getEpoch(), List.copyOf(taken.getSerialsList()));
+            ownership(taken.getLease()), taken.getEpoch(), List.copyOf(taken.getSerialsList()));
       }
-      case DECLINED -> new ShardMessage.Declined(lease(frame.getDeclined()));
-      case FORWARDED -> new ShardMessage.Forwarded(lease(frame.getForwarded()));
-      case SETTLED -> new ShardMessage.Settled(lease(frame.getSettled()));
+      case DECLINED -> new ShardMessage.Declined(ownership(frame.getDeclined()));
+      case FORWARDED -> new ShardMessage.Forwarded(ownership(frame.getForwarded()));
+      case SETTLED -> new ShardMessage.Settled(ownership(frame.getSettled()));
       case KIND_NOT_SET -> null;
     };
   }
@@ -184,10 +184,10 @@ public final class ShardWire {
         letter.getEpoch(),
         processName(worker),
         switch (letter.getKind()) {
-          case MESSAGE -> Parcel.Kind.MESSAGE;
-          case WAKE -> Parcel.Kind.WAKE;
-          case STOP -> Parcel.Kind.STOP;
-          case PURGE -> Parcel.Kind.PURGE;
+          case MESSAGE -> ShardEnvelope.Kind.MESSAGE;
+          case WAKE -> ShardEnvelope.Kind.WAKE;
+          case STOP -> ShardEnvelope.Kind.STOP;
+          case PURGE -> ShardEnvelope.Kind.PURGE;
           case UNRECOGNIZED ->
               throw new WireException("expected a kind of letter, got: " + letter.getKindValue());
         },
@@ -262,10 +262,11 @@ public final class ShardWire {
         .build();
   }
 
-  private static List<Header> read(ShardHeaders headers, boolean areLeases) throws WireException {
+  private static List<Header> read(ShardHeaders headers, boolean areOwnerships)
+      throws WireException {
     var all = new ArrayList<Header>();
     for (ShardHeader header : headers.getHeadersList()) {
-      all.add(areLeases ? lease(header) : read(header));
+      all.add(areOwnerships ? ownership(header) : read(header));
     }
     return all;
   }
@@ -282,9 +283,9 @@ public final class ShardWire {
     return out.build();
   }
 
-  private static Header lease(ShardHeader header) throws WireException {
+  private static Header ownership(ShardHeader header) throws WireException {
     if (!header.hasOwner()) {
-      throw new WireException("expected a lease, got: a header without an owner");
+      throw new WireException("expected an ownership, got: a header without an owner");
     }
     return read(header);
   }

@@ -58,15 +58,16 @@ class CopyJoinTest {
   }
 
   @Test
-  void a_write_of_only_the_other_side_wins_and_ends_both_leases() {
+  void a_write_of_only_the_other_side_wins_and_ends_both_ownerships() {
     a.write(CART, "one");
     Side c = split(ours, "c");
     c.user.write(CART, "two");
-    var leases = List.of(a.change(CART, Kind.CONFIRM, ""), c.user.change(CART, Kind.CONFIRM, ""));
+    var ownerships =
+        List.of(a.change(CART, Kind.CONFIRM, ""), c.user.change(CART, Kind.CONFIRM, ""));
 
     heal(c);
 
-    assertThat(leases).map(a::commit).containsOnly(Result.FENCED);
+    assertThat(ownerships).map(a::commit).containsOnly(Result.FENCED);
     assertThat(a.read(CART)).containsExactly("two");
   }
 

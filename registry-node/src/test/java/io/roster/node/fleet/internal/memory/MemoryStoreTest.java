@@ -48,7 +48,7 @@ class MemoryStoreTest {
   private final StoreUser b = StoreUser.on("b", partitions);
 
   @Test
-  void only_the_latest_lease_writes_or_confirms() {
+  void only_the_latest_ownership_writes_or_confirms() {
     a.write(CART, "one");
     Change write = a.change(CART, Kind.PUT, "two");
     Change confirm = a.change(CART, Kind.CONFIRM, "");
@@ -178,7 +178,7 @@ class MemoryStoreTest {
     Change next = user.change(worker, Kind.PUT, "");
     var put =
         new Change(
-            next.lease(), worker, Kind.PUT, next.base(), row, List.of(), next.before(), false);
+            next.ownership(), worker, Kind.PUT, next.base(), row, List.of(), next.before(), false);
     assertThat(user.commit(put)).isEqualTo(Result.COMMITTED);
   }
 
@@ -239,7 +239,8 @@ class MemoryStoreTest {
   }
 
   @Test
-  void a_declaration_that_another_node_gives_back_does_not_end_the_lease() throws StoreException {
+  void a_declaration_that_another_node_gives_back_does_not_end_the_ownership()
+      throws StoreException {
     a.declare(JOB, "");
     a.write(JOB, "one");
     Change running = a.change(JOB, Kind.CONFIRM, "");
@@ -248,8 +249,8 @@ class MemoryStoreTest {
 
     b.survey();
 
-    assertThat(a.store.headers()).containsExactly(running.lease());
-    b.leases.putAll(a.leases);
+    assertThat(a.store.headers()).containsExactly(running.ownership());
+    b.ownerships.putAll(a.ownerships);
     assertThat(b.load(JOB).isLost()).as("it can be opened").isTrue();
   }
 
@@ -327,12 +328,12 @@ class MemoryStoreTest {
   @Test
   void a_node_that_has_heard_of_running_shards_does_not_take_their_ids_for_new() {
     a.write(CART, "one");
-    var heir =
-        new StoreUser("heir", new StoreUser.Direct(new LocalPartitions(), Long.MAX_VALUE, 1));
-    heir.leases.putAll(a.leases);
+    var successor =
+        new StoreUser("successor", new StoreUser.Direct(new LocalPartitions(), Long.MAX_VALUE, 1));
+    successor.ownerships.putAll(a.ownerships);
 
-    assertThat(heir.survey().lost()).isEqualTo(MemoryPartitions.COUNT);
-    assertThat(heir.load(CART).isLost()).isTrue();
+    assertThat(successor.survey().lost()).isEqualTo(MemoryPartitions.COUNT);
+    assertThat(successor.load(CART).isLost()).isTrue();
   }
 
   @Test
@@ -435,7 +436,7 @@ class MemoryStoreTest {
     assertThat(results)
         .containsExactly(Imported.Result.SAME, Imported.Result.DIFFERENT, Imported.Result.CREATED);
     assertThat(a.commit(running)).isEqualTo(Result.CONFLICT);
-    assertThat(a.own(shardOf(id(2)))).isEqualTo(running.lease());
+    assertThat(a.own(shardOf(id(2)))).isEqualTo(running.ownership());
   }
 
   private static Imported row(ProcessName name, String state) {

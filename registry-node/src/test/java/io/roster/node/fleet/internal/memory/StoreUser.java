@@ -38,13 +38,13 @@ public final class StoreUser {
   public final MemoryStore store;
 
   /** The headers that it has opened or declared. */
-  final Map<ShardId, Header> leases = new ConcurrentHashMap<>();
+  final Map<ShardId, Header> ownerships = new ConcurrentHashMap<>();
 
   private final NodeId node;
 
   public StoreUser(String name, MemoryPartitions partitions) {
     node = new NodeId(new NodeName(name), 1);
-    store = new MemoryStore(partitions, leases::values);
+    store = new MemoryStore(partitions, ownerships::values);
   }
 
   /** A node of this side, which has found the store. */
@@ -130,7 +130,7 @@ public final class StoreUser {
       stored = retry(() -> store.open(List.of(opening))).getFirst();
       assertThat(stored).isEqualTo(opening.next());
     }
-    leases.put(shard, stored);
+    ownerships.put(shard, stored);
     return stored;
   }
 
@@ -140,7 +140,7 @@ public final class StoreUser {
         new Header(ShardId.declared(name), "job", generation, generation, Optional.empty());
     var worker = new WorkerStore.Declaration(header, ByteString.copyFromUtf8(args));
     Header stored = retry(() -> store.declare(List.of(worker))).getFirst();
-    leases.put(stored.shard(), stored);
+    ownerships.put(stored.shard(), stored);
     return stored;
   }
 

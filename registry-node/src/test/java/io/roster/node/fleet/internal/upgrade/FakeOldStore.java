@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Maps;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
 import java.util.Collection;
 import java.util.List;

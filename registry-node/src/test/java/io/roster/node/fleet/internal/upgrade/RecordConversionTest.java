@@ -33,7 +33,7 @@ class RecordConversionTest implements RecordConversion.Target {
   private static final ProcessName DECLARED = new ProcessName("till");
 
   private final DesiredTable table = new DesiredTable();
-  private final List<DesiredWorker> buried = new ArrayList<>();
+  private final List<DesiredWorker> tombstones = new ArrayList<>();
   private final FakeOldStore old = new FakeOldStore();
   private final InMemoryDatabase store = new InMemoryDatabase("memory", 4);
 
@@ -146,7 +146,7 @@ class RecordConversionTest implements RecordConversion.Target {
 
     convertAll();
 
-    assertThat(buried).extracting(DesiredWorker::name).containsExactly(DECLARED);
+    assertThat(tombstones).extracting(DesiredWorker::name).containsExactly(DECLARED);
   }
 
   @Override
@@ -155,8 +155,8 @@ class RecordConversionTest implements RecordConversion.Target {
   }
 
   @Override
-  public void bury(List<DesiredWorker> stopped) {
-    buried.addAll(stopped);
+  public void markStopped(List<DesiredWorker> stopped) {
+    tombstones.addAll(stopped);
   }
 
   private void list(ProcessName name, long generation, Status status) {
@@ -197,7 +197,7 @@ class RecordConversionTest implements RecordConversion.Target {
 
   private Row load(ProcessName name) {
     ShardId shard = name.equals(DECLARED) ? ShardId.declared(name) : ShardId.of("cart", name, 4);
-    var lease = new Header(shard, "cart", 0, 0, Optional.empty());
-    return store.load(List.of(new WorkerStore.Load(lease, name, true))).getFirst();
+    var ownership = new Header(shard, "cart", 0, 0, Optional.empty());
+    return store.load(List.of(new WorkerStore.Load(ownership, name, true))).getFirst();
   }
 }

@@ -20,8 +20,7 @@ import io.roster.net.membership.NodeMetadata;
 import io.roster.net.membership.ProtocolVersions;
 import io.roster.net.transport.LoopbackNetwork;
 import io.roster.net.transport.Transport;
-import io.roster.node.fleet.internal.activation.Parcel;
-import io.roster.node.fleet.internal.record.RecordStore.Progress;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
@@ -29,6 +28,7 @@ import io.roster.node.fleet.internal.store.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.fleet.internal.upgrade.RecordStore.Progress;
 import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
 import io.roster.node.fleet.internal.upgrade.format.DesiredTable;
 import io.roster.node.fleet.internal.upgrade.format.DesiredWorker;
@@ -272,7 +272,7 @@ class UpgradeTest {
     }
 
     @Override
-    public void bury(List<DesiredWorker> stopped) {}
+    public void markStopped(List<DesiredWorker> stopped) {}
 
     @Override
     public Optional<WorkerType<?, ?, ?>> type(String alias) {
@@ -293,7 +293,7 @@ class UpgradeTest {
     public void learn(List<Header> stored) {}
 
     @Override
-    public void route(ShardId shard, Parcel parcel) {}
+    public void route(ShardId shard, ShardEnvelope envelope) {}
 
     @Override
     public void perform(FleetRequest request) {

@@ -10,7 +10,7 @@ import io.roster.core.server.CallFailure;
 import io.roster.fuzz.Fuzz;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.activation.Activation;
-import io.roster.node.fleet.internal.activation.Parcel;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
@@ -30,7 +30,7 @@ class ShardFuzzTest {
   private static final ProcessName CART = new ProcessName("cart/a/b");
   private static final ProcessName JOB = new ProcessName("job");
   private static final ShardId SHARD = ShardId.of("cart", CART, 256);
-  private static final Header LEASE =
+  private static final Header OWNERSHIP =
       Header.unopened(SHARD).openedBy(new NodeId(new NodeName("a"), 7), 12);
   private static final Header DECLARED =
       new Header(ShardId.declared(JOB), "jobs", 3, 4, Optional.empty());
@@ -39,15 +39,15 @@ class ShardFuzzTest {
 
   private static final List<ShardTraffic> SAMPLES =
       List.of(
-          new Letter(SHARD, 12, CART, Parcel.Kind.MESSAGE, "", 9, ADD),
-          new Letter(DECLARED.shard(), 4, JOB, Parcel.Kind.WAKE, "jobs", 9, Contents.NONE),
+          new Letter(SHARD, 12, CART, ShardEnvelope.Kind.MESSAGE, "", 9, ADD),
+          new Letter(DECLARED.shard(), 4, JOB, ShardEnvelope.Kind.WAKE, "jobs", 9, Contents.NONE),
           new ShardTraffic.Returned(
-              new Letter(SHARD, 12, CART, Parcel.Kind.STOP, "", 0, Contents.NONE), true),
+              new Letter(SHARD, 12, CART, ShardEnvelope.Kind.STOP, "", 0, Contents.NONE), true),
           new ShardTraffic.Refusal(CART, 9, new CallFailure.NotSent("no")),
           new ShardTraffic.Refusal(CART, 9, new CallFailure.NotEncodable("no")),
           new ShardTraffic.Refusal(CART, 0, new CallFailure.Overloaded(null, 3)),
-          new ShardTraffic.Marker(LEASE, false),
-          new ShardTraffic.Marker(LEASE, true),
+          new ShardTraffic.Marker(OWNERSHIP, false),
+          new ShardTraffic.Marker(OWNERSHIP, true),
           new ShardTraffic.Names(true, false, List.of(new WorkerNames.Update(CART, 5, 12, 99))),
           new ShardTraffic.FirstStart(JOB, 3, 0, "failed"),
           new ShardTraffic.StartFailed(JOB, 3, "failed"),
@@ -58,15 +58,15 @@ class ShardFuzzTest {
           new ShardMessage.OfSide(new SideMessage.Shares(true, false)),
           new ShardTraffic.Frozen("store", 7, true, false),
           new ShardMessage.Types(Set.of("cart", "jobs")),
-          new ShardMessage.Owns(List.of(LEASE)),
-          new ShardMessage.Learned(List.of(LEASE, DECLARED)),
+          new ShardMessage.Owns(List.of(OWNERSHIP)),
+          new ShardMessage.Learned(List.of(OWNERSHIP, DECLARED)),
           new ShardMessage.Gone(List.of(DECLARED)),
           new ShardMessage.OfSide(new SideMessage.SideChanged()),
-          new ShardMessage.Offer(LEASE, List.of(CART)),
-          new ShardMessage.Taken(LEASE, 13, List.of(6L)),
-          new ShardMessage.Declined(LEASE),
-          new ShardMessage.Forwarded(LEASE),
-          new ShardMessage.Settled(LEASE));
+          new ShardMessage.Offer(OWNERSHIP, List.of(CART)),
+          new ShardMessage.Taken(OWNERSHIP, 13, List.of(6L)),
+          new ShardMessage.Declined(OWNERSHIP),
+          new ShardMessage.Forwarded(OWNERSHIP),
+          new ShardMessage.Settled(OWNERSHIP));
 
   @Test
   void frames_of_shards() throws Exception {

@@ -1,0 +1,55 @@
+package io.roster.core.internal.process;
+
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.Mailbox.SystemTask;
+import io.roster.core.internal.process.Relations.Watcher;
+import io.roster.core.signal.Signal;
+import java.util.function.Predicate;
+
+/**
+ * The process that takes over the messages and calls of one that exits. See {@link
+ * HostedProcess#exitToSuccessor}.
+ */
+record Successor(ProcessCell cell, Predicate<Ref> isCall) {
+
+  /** {@code relations} are those of the process {@code exited}. They keep only its monitors. */
+  void inherit(ProcessCell exited, Relations relations) {
+    Boundary boundary = exited.boundary();
+    if (boundary != null) {
+      cell.setBoundary(boundary);
+    }
+    relations
+        .watchers()
+        .toMap()
+        .forEach(
+            (key, watcher) -> {
+              if (inheritCall(exited, key, watcher)) {
+                relations.watchers().remove(key);
+              }
+            });
+    Request current = exited.runner().current();
+    if (current != null) {
+      current.watch(cell);
+    }
+    exited.mailbox().peekClosed(this::inheritMessage);
+  }
+
+  private boolean inheritCall(ProcessCell exited, Object key, Object watcher) {
+    if (watcher instanceof Request request && request.followsServer()) {
+      request.watch(cell);
+      return true;
+    }
+    return watcher instanceof Watcher remote
+        && remote.watcher() == null
+        && (remote.isCall() || isCall.test((Ref) key))
+        && cell.system().gateway.moveCall((Ref) key, remote, exited, cell);
+  }
+
+  /** Ignores the limit, because these messages have been accepted. */
+  private void inheritMessage(Object item) {
+    switch (item) {
+      case Signal.Down _, Signal.Exit _, Signal.Stop _, SystemTask _, MonitorEvent _ -> {}
+      default -> cell.offerSystem(item);
+    }
+  }
+}

@@ -1,0 +1,533 @@
+package io.roster.node.fleet.internal;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Part;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.server.CallFailure;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.internal.call.FailureCode;
+import io.roster.net.membership.Membership;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Sent;
+import io.roster.net.transport.Transport;
+import io.roster.net.wire.WireException;
+import io.roster.node.fleet.Fleet;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.ActivationPorts;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
+import io.roster.node.fleet.internal.activation.WorkerLoop;
+import io.roster.node.fleet.internal.codec.MessageCodec;
+import io.roster.node.fleet.internal.codec.TypeWarnings;
+import io.roster.node.fleet.internal.codec.WorkerTypes;
+import io.roster.node.fleet.internal.host.ShardLinks;
+import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.cluster.Declarations;
+import io.roster.node.fleet.internal.host.cluster.FrameReceiver;
+import io.roster.node.fleet.internal.host.cluster.LeasedVoters;
+import io.roster.node.fleet.internal.host.cluster.MemberWatch;
+import io.roster.node.fleet.internal.host.cluster.ShardDrain;
+import io.roster.node.fleet.internal.host.cluster.SideGossip;
+import io.roster.node.fleet.internal.host.cluster.StandingWatch;
+import io.roster.node.fleet.internal.host.cluster.StoreIdentity;
+import io.roster.node.fleet.internal.host.cluster.StorePeers;
+import io.roster.node.fleet.internal.host.cluster.TrafficReceiver;
+import io.roster.node.fleet.internal.host.delivery.Alarms;
+import io.roster.node.fleet.internal.host.delivery.MailTransport;
+import io.roster.node.fleet.internal.host.delivery.StoredTopics;
+import io.roster.node.fleet.internal.host.limit.ChangeLimits;
+import io.roster.node.fleet.internal.host.limit.Freeze;
+import io.roster.node.fleet.internal.host.limit.HeapWatch;
+import io.roster.node.fleet.internal.host.limit.IdLimits;
+import io.roster.node.fleet.internal.host.limit.ImportHolds;
+import io.roster.node.fleet.internal.host.limit.NodeLimits;
+import io.roster.node.fleet.internal.host.process.HandlerWatch;
+import io.roster.node.fleet.internal.host.process.NodeWorkerContext;
+import io.roster.node.fleet.internal.host.process.WorkerProcess;
+import io.roster.node.fleet.internal.host.report.ActivationReports;
+import io.roster.node.fleet.internal.host.report.NameReports;
+import io.roster.node.fleet.internal.host.report.RunningWorkers;
+import io.roster.node.fleet.internal.host.report.WorkerFailures;
+import io.roster.node.fleet.internal.host.routing.CallProbes;
+import io.roster.node.fleet.internal.host.routing.CallerMeter;
+import io.roster.node.fleet.internal.host.routing.Envelopes;
+import io.roster.node.fleet.internal.host.routing.Obstacles;
+import io.roster.node.fleet.internal.host.routing.RoutedCalls;
+import io.roster.node.fleet.internal.host.routing.RoutedCasts;
+import io.roster.node.fleet.internal.host.routing.ShardAddresses;
+import io.roster.node.fleet.internal.host.routing.StartChecks;
+import io.roster.node.fleet.internal.host.routing.WorkerLocator;
+import io.roster.node.fleet.internal.host.storage.DatabaseHost;
+import io.roster.node.fleet.internal.host.storage.MemoryClient;
+import io.roster.node.fleet.internal.host.storage.MemoryHost;
+import io.roster.node.fleet.internal.host.storage.OutageWatch;
+import io.roster.node.fleet.internal.host.storage.StoreHost;
+import io.roster.node.fleet.internal.host.storage.StoreLanes;
+import io.roster.node.fleet.internal.memory.MemoryStore;
+import io.roster.node.fleet.internal.memory.WorkersFile;
+import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
+import io.roster.node.fleet.internal.shard.Ring;
+import io.roster.node.fleet.internal.shard.Router;
+import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.side.DatabaseSide;
+import io.roster.node.fleet.internal.side.MemorySide;
+import io.roster.node.fleet.internal.side.QuorumSide;
+import io.roster.node.fleet.internal.side.SeedSearch;
+import io.roster.node.fleet.internal.side.SideAdmission;
+import io.roster.node.fleet.internal.side.Standing;
+import io.roster.node.fleet.internal.side.WorkingSide;
+import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreClient;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
+import io.roster.node.fleet.internal.upgrade.UpgradeHost;
+import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
+import io.roster.node.fleet.internal.upgrade.wire.DesiredWire;
+import io.roster.node.groups.internal.PublicationTap;
+import io.roster.node.internal.metrics.NodeMeters;
+import io.roster.node.names.NameEvent;
+import io.roster.node.quorum.internal.Leases;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Creates the parts of a fleet from the bottom up, and starts, ticks and closes them. Only here are
+ * the store, the side and the stand-in chosen. A part that calls one above it gets a port or a
+ * method of this class.
+ */
+final class FleetAssembly {
+
+  private static final ExitReason NAME_TAKEN =
+      new ExitReason.Shutdown("another process has its name");
+
+  private static final Duration MERGE_WAKE_TIMEOUT = Duration.ofSeconds(10);
+
+  /** Completes if this node must stop, because it does not fit its cluster. */
+  final CompletableFuture<String> refusal = new CompletableFuture<>();
+
+  final ShardLoop loop;
+  final WorkerTypes types;
+  final ShardLinks links;
+  final NameReports names;
+  final RunningWorkers running;
+  final StoreLanes lanes;
+  final IdLimits idLimits;
+  final ShardNode node;
+  final StandIn standIn;
+  final StoreHost store;
+  final OutageWatch outage;
+  final Freeze freeze;
+  final ImportHolds holds;
+  final ChangeLimits changes;
+  final ShardAddresses addresses;
+  final Envelopes envelopes;
+  final WorkerLocator locator;
+  final RoutedCalls calls;
+  final RoutedCasts casts;
+  final MailTransport mailTransport;
+  final StoredTopics topics;
+  final Declarations starts;
+  final ShardDrain drain;
+  final StandingWatch standing;
+  final FrameReceiver frames;
+  final HeapWatch heap = new HeapWatch();
+
+  private final FleetPorts ports;
+  private final ShardSetup setup;
+  private final ProcessSystem system;
+  private final StoreIdentity identity;
+  private final CallProbes probes;
+  private final Optional<MemoryStore> memory;
+  private final StoreClient client;
+  private final Optional<Upgrade> upgrade;
+  private final Obstacles obstacles;
+  private final StartChecks checks;
+  private final Alarms alarms;
+  private final MemberWatch members;
+  private final StorePeers peers;
+  private final SideAdmission admission;
+  private final TrafficReceiver traffic;
+  private final WorkerProcess.Shared processes;
+
+  FleetAssembly(Fleet api, FleetPorts ports, ShardSetup setup, FleetOptions options) {
+    this.ports = ports;
+    this.setup = setup;
+    system = ports.processes();
+    NodeId self = system.node();
+    Membership membership = ports.membership();
+    MessageCodec codec = ports.messages();
+    NodeMeters meters = NodeMeters.of(system);
+    Part part = Part.start(system, "workers");
+    loop = new ShardLoop(part, this::tick);
+    types = new WorkerTypes(membership, codec, meters, options.messageBytesMax());
+
+    // Sending to other nodes
+    identity = new StoreIdentity(self, setup.database(), refusal::complete);
+    links = new ShardLinks(self, ports.transport(), this::onOwnTraffic);
+    names = new NameReports(system, part, links, this::onOwnStart);
+    running = new RunningWorkers(system, part, links);
+    probes = new CallProbes(system, links::send);
+
+    // The store and the shards
+    memory =
+        setup.database().isPresent()
+            ? Optional.empty()
+            : Optional.of(new MemoryStore(setup.partitions(), this::headers));
+    WorkerStore rows = memory.isPresent() ? memory.get() : setup.database().orElseThrow();
+    lanes = new StoreLanes(rows, part, setup.threads(), loop::tickSoon, meters);
+    client = memory.isPresent() ? new MemoryClient(memory.get(), lanes, part, meters) : lanes;
+    idLimits = new IdLimits(lanes);
+    var host = new NodeHost();
+    node = new ShardNode(self, rows.shardsPerType(), new Router(self, host), host, this::newSide);
+    upgrade = setup.upgrade().map(this::newUpgrade);
+    standIn = upgrade.isPresent() ? upgrade.get() : StandIn.NONE;
+    store = newStoreHost(options);
+    outage = new OutageWatch(store, node, loop, membership);
+    freeze = new Freeze(node, links, membership, identity.id());
+    holds = new ImportHolds(node.directory);
+    changes = new ChangeLimits(freeze, store);
+
+    // Messages to workers
+    addresses = new ShardAddresses(node, types, names.table, ports.names(), standIn);
+    obstacles = new Obstacles(node, types, membership, outage, standIn);
+    checks = new StartChecks(addresses, running, types, idLimits, obstacles, holds);
+    envelopes = new Envelopes(system, codec.types(), node, links, probes, part.timers(), standIn);
+    locator = new WorkerLocator(system, envelopes, node.router, links, part);
+    var meter = new CallerMeter(system, types, node.directory, meters);
+    calls = new RoutedCalls(system, envelopes, codec, meter, part);
+    casts = new RoutedCasts(system, envelopes, types, locator, checks);
+    mailTransport = new MailTransport(system, envelopes, addresses, loop, store);
+    topics = new StoredTopics(loop, lanes, mailTransport);
+    alarms = new Alarms(node, loop, lanes, mailTransport, ports.clock(), system.timers());
+    starts =
+        new Declarations(
+            node, loop, lanes, names, checks, changes, standIn, options.startTimeout());
+
+    // Events of the cluster
+    members = new MemberWatch(membership, node, loop, names, running);
+    peers = new StorePeers(identity, links, freeze, members, standIn);
+    // With the memory store, the upgrade looks for the seeds.
+    var seeds = new SeedSearch(memory.isEmpty() && setup.hasSeeds(), loop.nowNanos());
+    admission = new SideAdmission(node.side, membership, seeds, peers::hasNamedStore);
+    standing = new StandingWatch(node.side, membership, loop);
+    drain = new ShardDrain(node, loop, members, running, store, standIn, options.drainTimeout());
+    traffic = new TrafficReceiver(node, loop, envelopes, names, starts, addresses, freeze);
+    frames = new FrameReceiver(traffic, peers, probes, this::onFailed, this::onOldFrame);
+
+    // The processes of workers
+    var services =
+        new NodeWorkerContext.Services(api, ports.names(), types, ports.provided(), ports.clock());
+    processes =
+        new WorkerProcess.Shared(
+            system,
+            newActivationPorts(),
+            envelopes,
+            probes,
+            new HandlerWatch(loop.nowNanos()),
+            heap,
+            options.messageBytesMax(),
+            services);
+  }
+
+  private ActivationPorts newActivationPorts() {
+    var clocks =
+        new ActivationPorts.Clocks(
+            ports.clock(),
+            system.ticker(),
+            system.timers(),
+            loop::nowNanos,
+            loop.part().timers(),
+            ShardLoop::nowMicros);
+    return new ActivationPorts(
+        ports.messages(),
+        TypeWarnings.of(system),
+        clocks,
+        new NodeLimits(changes::refusal, idLimits, outage::reason),
+        mailTransport,
+        new ActivationReports(names, running, links::announce));
+  }
+
+  private WorkingSide newSide(WorkingSide.Host host) {
+    var leases = Leases.of(system);
+    if (memory.isEmpty()) {
+      var gossip = new SideGossip(ports.membership(), setup.network(), identity);
+      return new DatabaseSide(
+          host, setup.database().orElseThrow()::nodes, lanes, gossip, leases.voters());
+    }
+    return leases.isEnabled()
+        ? new QuorumSide(host, memory.get()::side, new LeasedVoters(leases))
+        : new MemorySide(host, memory.get()::side);
+  }
+
+  private Upgrade newUpgrade(Upgrade.Setup from) {
+    var host =
+        new UpgradeHost(
+            node,
+            loop,
+            ports.transport(),
+            ports.names(),
+            memory.orElseThrow(),
+            types,
+            request -> starts.perform(request),
+            refusal::complete);
+    var created = new Upgrade(from, host);
+    setup.partitions().holdWhile(created::isStoreHeld);
+    return created;
+  }
+
+  private StoreHost newStoreHost(FleetOptions options) {
+    if (memory.isEmpty()) {
+      return new DatabaseHost(setup.database().orElseThrow(), lanes, node, loop);
+    }
+    var file =
+        options.dataDirectory().map(it -> new WorkersFile(it, node.self.name(), this::isOldId));
+    return new MemoryHost(memory.get(), lanes, node, loop, file, standIn, this::wakeToMerge);
+  }
+
+  void start() {
+    loop.onRestart(node::reviewAll);
+    ports.transport().onFrames(Feature.FLEET, frames::onFrame);
+    ports.transport().onLinks(Transport.LinkListener.of(peers::onLinkUp, peers::onLinkDown));
+    PublicationTap.of(system).listen(topics::onPublished);
+    store.start();
+    upgrade.ifPresent(Upgrade::start);
+    if (node.side instanceof QuorumSide) {
+      var _ = Leases.of(system).onChange(() -> loop.execute(() -> {}));
+    }
+    ports.membership().subscribe(event -> loop.execute(() -> members.onMember(event.member())));
+    setup.beforeMonitors().subscribe(members::beforeMonitors);
+    var _ = ports.names().watchAll(this::onName);
+    loop.execute(
+        () -> {
+          members.onMember(ports.membership().self());
+          node.setTypes(types.runnable());
+        });
+  }
+
+  private boolean tick() {
+    if (!refusal.isDone() && !standIn.isActive()) {
+      admission.tick(loop.nowNanos());
+    }
+    store.tick();
+    boolean isBusy = node.tick();
+    isBusy |= names.tick();
+    processes.handlers().tick(loop.nowNanos());
+    drain.tick();
+    freeze.tick();
+    outage.tick();
+    standing.tick();
+    if (node.side.standing() == Standing.WORKING
+        && outage.reason().isEmpty()
+        && freeze.refusal().isEmpty()) {
+      alarms.tick(types);
+    }
+    heap.relieve(system, node::activations, setup.partitions().localBytes());
+    return isBusy;
+  }
+
+  void close(boolean isPartAlive) {
+    store.close(drain.isFinal() && isPartAlive);
+    String reason = FailureCode.closed(node.self.name());
+    standIn.close(new CallFailure.NotSent(reason));
+    lanes.close();
+    loop.part().close();
+    node.router.refuseWhile(() -> Optional.of(reason));
+    var _ = node.router.tick(_ -> reason);
+    calls.close(reason);
+    var leaving = new ExitReason.NodeLeaving(node.self.name());
+    for (Shard shard : node.shards()) {
+      shard.lose(leaving);
+      shard.activations().forEach(activation -> system.exit(activation.pid(), leaving));
+    }
+  }
+
+  // Calls from a part to those above it
+
+  private Collection<Header> headers() {
+    return node.directory.all();
+  }
+
+  private void onOwnTraffic(ShardTraffic notice) {
+    traffic.onTraffic(node.self, notice);
+  }
+
+  private void onOwnStart(ShardTraffic.FirstStart start) {
+    starts.onFirstStart(node.self, start);
+  }
+
+  private void onFailed(FleetMessage.Failed failed) {
+    if (failed.kind() != Kind.STILL_CANNOT_START) {
+      WorkerFailures.of(system)
+          .add(failed.name(), failed.reason(), failed.kind() == Kind.CANNOT_START);
+    }
+    if (failed.kind() != Kind.RESTARTS) {
+      standIn.onCannotStart(failed.name(), failed.reason());
+    }
+  }
+
+  private void onOldFrame(NodeId from, ByteString payload) throws WireException {
+    DesiredMessage message = DesiredWire.decode(payload);
+    upgrade.ifPresentOrElse(it -> it.onMessage(from, message), () -> peers.onStore(from, ""));
+  }
+
+  private boolean isOldId(String type, ProcessName name, ByteString args) {
+    return upgrade.filter(it -> it.workers.isId(type, name, args)).isPresent();
+  }
+
+  /** Runs on the thread of the names. */
+  private void onName(NameEvent event) {
+    ProcessName name = event.name();
+    if (event instanceof NameEvent.Unregistered) {
+      return;
+    }
+    WorkerFailures.of(system).onRunning(name);
+    if (addresses.otherOwner(name).isPresent()) {
+      addresses.activationOf(name).ifPresent(activation -> activation.requestStop(NAME_TAKEN));
+    }
+  }
+
+  /** Otherwise an idle worker would show a conflict that needs no operator. */
+  private void wakeToMerge(Kept.Summary state) {
+    WorkerType<?, ?, ?> type = types.get(state.type());
+    if (type != null && type.merge().isPresent() && type.idOf(state.name()).isPresent()) {
+      ShardId shard = addresses.shardOf(state.type(), state.name());
+      if (node.belongsHere(shard)) {
+        var _ = locator.wake(new Envelopes.Address(shard, state.name(), ""), MERGE_WAKE_TIMEOUT);
+      }
+    }
+  }
+
+  /** The ports of the shards and the router. */
+  private final class NodeHost implements ShardNode.Host, Router.Host {
+    @Override
+    public long nowNanos() {
+      return loop.nowNanos();
+    }
+
+    @Override
+    public long nowMicros() {
+      return ShardLoop.nowMicros();
+    }
+
+    @Override
+    public StoreClient store() {
+      return client;
+    }
+
+    @Override
+    public List<Header> readHeaders(WorkerStore from) throws StoreException {
+      return holds.readHeaders(from);
+    }
+
+    @Override
+    public WorkingSide side() {
+      return node.side;
+    }
+
+    @Override
+    public boolean isRebalancing() {
+      return store.isRebalancing();
+    }
+
+    @Override
+    public String obstacle(ShardId shard) {
+      return obstacles.of(shard);
+    }
+
+    @Override
+    public Optional<String> refusal(ProcessName worker) {
+      return checks.refusal(worker);
+    }
+
+    @Override
+    public Ring ringOf(Map<NodeName, Integer> weights) {
+      return new Ring(weights);
+    }
+
+    @Override
+    public ShardNode.Type type(String alias) {
+      WorkerType<?, ?, ?> type = requireNonNull(types.get(alias));
+      return new ShardNode.Type(type.isPerId(), type.durability().holdsAnswers(), type.isMovable());
+    }
+
+    @Override
+    public boolean hasRoomFor(int workers) {
+      return system.stats().processes() + workers < setup.processesMax();
+    }
+
+    @Override
+    public Set<NodeId> peers() {
+      return links.peers;
+    }
+
+    @Override
+    public Sent send(NodeId to, ShardTraffic traffic) {
+      return links.send(to, traffic);
+    }
+
+    @Override
+    public void onMoveEnded(ShardNode.Moving move, Optional<String> failure) {
+      running.onMoveEnded(move, failure);
+    }
+
+    @Override
+    public void onShutDown(int workers) {
+      running.onShutDown(workers);
+    }
+
+    @Override
+    public WorkerLoop<?> spawn(Activation worker) {
+      return WorkerProcess.start(
+          processes, worker, requireNonNull(types.get(worker.ownership().type())));
+    }
+
+    @Override
+    public boolean isAwaited(Pid process) {
+      return probes.isAwaited(process);
+    }
+
+    @Override
+    public void keep(Header ownership, Kept state) {
+      loop.execute(() -> node.keep(ownership, state, () -> links.announceKept(state.name())));
+    }
+
+    @Override
+    public void onChanged(Shard shard) {
+      loop.execute(() -> node.onChanged(shard));
+    }
+
+    @Override
+    public boolean offer(Header ownership, ShardEnvelope envelope) {
+      return node.offer(ownership.shard(), ownership.term(), envelope);
+    }
+
+    @Override
+    public boolean sendMarker(Header ownership) {
+      return send(ownership.owner().orElseThrow(), new ShardTraffic.Marker(ownership, false))
+          instanceof Sent.Queued;
+    }
+
+    @Override
+    public void onHolding(ShardId shard) {
+      loop.execute(() -> node.onHolding(shard));
+    }
+  }
+}

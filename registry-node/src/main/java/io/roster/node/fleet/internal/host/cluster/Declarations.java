@@ -1,0 +1,213 @@
+package io.roster.node.fleet.internal.host.cluster;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.limit.ChangeLimits;
+import io.roster.node.fleet.internal.host.report.NameReports;
+import io.roster.node.fleet.internal.host.routing.StartChecks;
+import io.roster.node.fleet.internal.host.storage.StoreLanes;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.standin.FleetRequest;
+import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The calls of {@code Fleet.start} that wait for a first start. Confined to the fleet's part.
+ *
+ * <p>A worker that fails its first start is removed only by a declarer that still waits, and that
+ * gets the failure. A declarer that has been told that the worker stays then declares it again.
+ */
+public final class Declarations {
+
+  private record Waiting(long generation, CompletableFuture<WorkerStart> result) {}
+
+  /** A declaration that has returned before the first start of this generation was known. */
+  private record Promised(long generation, FleetRequest.Start start) {}
+
+  private final ShardNode node;
+  private final ShardLoop loop;
+  private final StoreLanes lanes;
+  private final NameReports names;
+  private final StartChecks checks;
+  private final ChangeLimits changes;
+  private final StandIn standIn;
+  private final Duration timeout;
+  private final ListMultimap<ProcessName, Waiting> waiting = ArrayListMultimap.create();
+  private final Map<ProcessName, Promised> promised = new HashMap<>();
+
+  public Declarations(
+      ShardNode node,
+      ShardLoop loop,
+      StoreLanes lanes,
+      NameReports names,
+      StartChecks checks,
+      ChangeLimits changes,
+      StandIn standIn,
+      Duration timeout) {
+    this.node = node;
+    this.loop = loop;
+    this.lanes = lanes;
+    this.names = names;
+    this.checks = checks;
+    this.changes = changes;
+    this.standIn = standIn;
+    this.timeout = timeout;
+  }
+
+  /** Thread-safe. */
+  public void submit(FleetRequest request) {
+    if (standIn.offer(request)) {
+      if (request instanceof FleetRequest.Start start) {
+        var _ = loop.part().after(timeout, () -> start.result().complete(late(request.worker())));
+      }
+      return;
+    }
+    if (request instanceof FleetRequest.Stop) {
+      node.router.suspend(ShardId.declared(request.worker()));
+    }
+    loop.execute(() -> perform(request));
+  }
+
+  public void perform(FleetRequest request) {
+    switch (request) {
+      case FleetRequest.Start start -> declare(start);
+      case FleetRequest.Stop(ProcessName name) -> {
+        promised.remove(name);
+        node.undeclare(name);
+      }
+    }
+  }
+
+  private void declare(FleetRequest.Start request) {
+    ProcessName name = request.worker();
+    CompletableFuture<WorkerStart> result = request.result();
+    Optional<String> refusal = node.side.cutOff().or(() -> changes.refusal(0, 1));
+    if (refusal.isPresent()) {
+      refuseIfNew(request, refusal.get());
+      return;
+    }
+    Optional<Header> proposed =
+        node.declare(name, request.type(), request.args(), stored -> onDeclared(request, stored));
+    if (proposed.isEmpty()) {
+      result.complete(new WorkerStart.Failed("too many declarations wait for the store"));
+      return;
+    }
+    var start = new Waiting(proposed.get().generation(), result);
+    waiting.put(name, start);
+    var timer = loop.part().after(timeout, () -> promise(request, start.generation, late(name)));
+    var _ =
+        result.whenComplete(
+            (_, _) -> {
+              var _ = timer.cancel();
+              loop.part().execute(() -> waiting.remove(name, start));
+            });
+  }
+
+  /** A program that restarts during a freeze declares its workers again. */
+  private void refuseIfNew(FleetRequest.Start request, String reason) {
+    var _ =
+        lanes
+            .ask(store -> store.headers(List.of(ShardId.declared(request.worker()))))
+            .whenComplete(
+                (stored, _) -> {
+                  if (stored == null || stored.isEmpty()) {
+                    request.result().complete(new WorkerStart.Failed(reason));
+                  } else {
+                    onDeclared(request, stored.getFirst());
+                  }
+                });
+  }
+
+  private void onDeclared(FleetRequest.Start request, Header stored) {
+    ProcessName name = request.worker();
+    if (!waiting.containsEntry(name, new Waiting(stored.generation(), request.result()))) {
+      promise(
+          request,
+          stored.generation(),
+          new WorkerStart.AlreadyDesired(stored.type(), names.table.whereis(name)));
+    }
+  }
+
+  /** Keeps the request for as long as another declarer may wait. */
+  private void promise(FleetRequest.Start request, long generation, WorkerStart outcome) {
+    ProcessName name = request.worker();
+    if (request.result().complete(outcome) && names.table.whereis(name).isEmpty()) {
+      var promise = new Promised(generation, request);
+      promised.put(name, promise);
+      var _ = loop.part().after(timeout.multipliedBy(2), () -> promised.remove(name, promise));
+    }
+  }
+
+  /** The report of the start may have been lost with a link. */
+  private WorkerStart late(ProcessName name) {
+    return names
+        .table
+        .whereis(name)
+        .<WorkerStart>map(WorkerStart.Started::new)
+        .orElseGet(() -> new WorkerStart.Pending(checks.whyLate(name)));
+  }
+
+  /** Removes the worker if its declarer waits here, and then reports the failure to all nodes. */
+  void onStartFailed(ShardTraffic.StartFailed failed) {
+    ProcessName name = failed.worker();
+    long generation = failed.generation();
+    if (waiting.get(name).stream()
+        .anyMatch(it -> it.generation == generation && !it.result.isDone())) {
+      var report = new ShardTraffic.FirstStart(name, generation, 0, failed.failure());
+      var _ =
+          lanes
+              .ask(store -> remove(store, name, generation))
+              .whenComplete((_, _) -> names.reportStart(report));
+    }
+  }
+
+  /** If this fails, the report makes the worker's node remove it. */
+  private static List<Header> remove(WorkerStore store, ProcessName name, long generation)
+      throws StoreException {
+    List<Header> found =
+        store.headers(List.of(ShardId.declared(name))).stream()
+            .filter(it -> it.generation() == generation)
+            .toList();
+    store.remove(found);
+    return found;
+  }
+
+  public void onFirstStart(NodeId from, ShardTraffic.FirstStart start) {
+    WorkerStart outcome;
+    if (start.serial() != 0) {
+      outcome = new WorkerStart.Started(new Pid(from, start.serial()));
+    } else {
+      checks.forget(start.worker());
+      node.onEnded(ShardId.declared(start.worker()), start.generation());
+      outcome =
+          start.failure().isEmpty()
+              ? new WorkerStart.Ignored()
+              : new WorkerStart.Failed(start.failure());
+    }
+    List.copyOf(waiting.get(start.worker())).stream()
+        .filter(one -> one.generation == start.generation())
+        .forEach(one -> one.result.complete(outcome));
+    Promised promise = promised.get(start.worker());
+    if (promise != null && promise.generation == start.generation()) {
+      promised.remove(start.worker());
+      if (outcome instanceof WorkerStart.Failed) {
+        var _ = node.declare(start.worker(), promise.start.type(), promise.start.args(), _ -> {});
+      }
+    }
+  }
+}

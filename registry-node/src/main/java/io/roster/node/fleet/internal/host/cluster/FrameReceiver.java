@@ -1,0 +1,79 @@
+package io.roster.node.fleet.internal.host.cluster;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.net.transport.Frame;
+import io.roster.net.wire.WireException;
+import io.roster.node.fleet.internal.host.routing.CallProbes;
+import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.wire.FleetWire;
+import io.roster.node.fleet.internal.wire.ShardWire;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decodes the frames of other fleets, on the threads of the links. */
+public final class FrameReceiver {
+
+  private static final Logger LOG = LoggerFactory.getLogger(FrameReceiver.class);
+
+  /** Takes the frames of other formats. */
+  @FunctionalInterface
+  public interface Fallback {
+    void onFrame(NodeId from, ByteString payload) throws WireException;
+  }
+
+  private final TrafficReceiver shards;
+  private final StorePeers peers;
+  private final CallProbes probes;
+  private final Consumer<FleetMessage.Failed> onFailed;
+  private final Fallback fallback;
+  private final AtomicLong framesRefused = new AtomicLong();
+
+  public FrameReceiver(
+      TrafficReceiver shards,
+      StorePeers peers,
+      CallProbes probes,
+      Consumer<FleetMessage.Failed> onFailed,
+      Fallback fallback) {
+    this.shards = shards;
+    this.peers = peers;
+    this.probes = probes;
+    this.onFailed = onFailed;
+    this.fallback = fallback;
+  }
+
+  public long framesRefused() {
+    return framesRefused.get();
+  }
+
+  public void onFrame(NodeId from, Frame frame) {
+    try {
+      ShardTraffic traffic = ShardWire.decode(frame.payload()).orElse(null);
+      if (traffic != null) {
+        shards.onTraffic(from, traffic);
+        return;
+      }
+      FleetMessage message = FleetWire.decode(frame.payload()).orElse(null);
+      if (message != null) {
+        onMessage(from, message);
+        return;
+      }
+      fallback.onFrame(from, frame.payload());
+    } catch (WireException e) {
+      framesRefused.incrementAndGet();
+      LOG.warn("workers: dropped an invalid frame from {}: {}", from, e.getMessage());
+    }
+  }
+
+  private void onMessage(NodeId from, FleetMessage message) {
+    switch (message) {
+      case FleetMessage.Store(String id) -> peers.onStore(from, id);
+      case FleetMessage.Probe probe -> probes.deliver(probe);
+      case FleetMessage.CallFailed failed -> probes.deliver(failed);
+      case FleetMessage.Failed failed -> onFailed.accept(failed);
+    }
+  }
+}

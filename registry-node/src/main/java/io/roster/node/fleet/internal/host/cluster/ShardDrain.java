@@ -1,0 +1,150 @@
+package io.roster.node.fleet.internal.host.cluster;
+
+import com.google.common.collect.Comparators;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.DrainReport;
+import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.report.RunningWorkers;
+import io.roster.node.fleet.internal.host.storage.StoreHost;
+import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.standin.StandIn;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Waits until the shards of a leaving node have moved or stopped. Thread-safe. */
+public final class ShardDrain {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ShardDrain.class);
+
+  /** A node that stops ends its drain itself, if it has less time. */
+  private static final Duration TIMEOUT_MIN = Duration.ofSeconds(30);
+
+  /** Time to forward late messages for the old processes before the drain completes. */
+  private static final Duration LINGER = Duration.ofMillis(300);
+
+  private final ShardNode node;
+  private final ShardLoop loop;
+  private final MemberWatch members;
+  private final RunningWorkers workers;
+  private final StoreHost store;
+  private final StandIn standIn;
+  private final long timeoutNanos;
+
+  // Guarded by this.
+  private @Nullable CompletableFuture<DrainReport> requested;
+  private boolean isFinal;
+
+  // Confined to the part.
+  private @Nullable CompletableFuture<DrainReport> running;
+  private DrainReport before = new DrainReport(0, 0);
+  private long deadlineNanos;
+
+  private volatile DrainReport progress = new DrainReport(0, 0);
+
+  public ShardDrain(
+      ShardNode node,
+      ShardLoop loop,
+      MemberWatch members,
+      RunningWorkers workers,
+      StoreHost store,
+      StandIn standIn,
+      Duration timeout) {
+    this.node = node;
+    this.loop = loop;
+    this.members = members;
+    this.workers = workers;
+    this.store = store;
+    this.standIn = standIn;
+    timeoutNanos = TimeUnit.NANOSECONDS.convert(Comparators.max(timeout, TIMEOUT_MIN));
+  }
+
+  /** Idempotent. A final drain cannot be cancelled. */
+  public synchronized CompletableFuture<DrainReport> start(boolean isForGood) {
+    isFinal |= isForGood;
+    if (requested == null) {
+      var result = new CompletableFuture<DrainReport>();
+      requested = result;
+      setLeaving(
+          true,
+          () -> {
+            running = result;
+            before = workers.departures();
+            deadlineNanos = loop.nowNanos() + timeoutNanos;
+          });
+    }
+    return requested.copy();
+  }
+
+  public synchronized boolean isFinal() {
+    return isFinal;
+  }
+
+  /** Returns false if the node is not drained. */
+  public synchronized boolean cancel() {
+    if (isFinal) {
+      throw new IllegalStateException(
+          "expected a drained node, got: " + node.self.name() + ", which is shutting down");
+    }
+    var result = requested;
+    requested = null;
+    if (result != null) {
+      setLeaving(
+          false,
+          () -> {
+            running = null;
+            progress = new DrainReport(0, 0);
+            result.cancel(false);
+          });
+    }
+    return result != null;
+  }
+
+  private void setLeaving(boolean isLeaving, Runnable onPart) {
+    loop.execute(onPart);
+    members.setLeaving(isLeaving);
+  }
+
+  public DrainReport progress() {
+    return progress;
+  }
+
+  /** Runs on the part. */
+  public void timeOut() {
+    deadlineNanos = loop.nowNanos();
+  }
+
+  /** Runs on the part. */
+  public void tick() {
+    var result = running;
+    if (result == null) {
+      return;
+    }
+    boolean isLate = loop.nowNanos() - deadlineNanos >= 0;
+    if (isLate) {
+      int stuck = node.shards().stream().mapToInt(Shard::size).sum();
+      LOG.warn("{}: could not move {} workers; they restart elsewhere", node.self.name(), stuck);
+      workers.onShutDown(stuck);
+      node.abandon(new ExitReason.NodeLeaving(node.self.name()));
+    }
+    DrainReport now = workers.departures();
+    progress = new DrainReport(now.moved() - before.moved(), now.ended() - before.ended());
+    // Behind a stand-in it has no shard, and its requests to the store would wait for the switch.
+    if (isLate || node.isEmpty() || standIn.isActive()) {
+      running = null;
+      // A leaving node gives up the memory store next, and cannot read its workers after that.
+      var saved = store.save();
+      var _ =
+          loop.part()
+              .after(
+                  LINGER,
+                  () -> {
+                    var _ = saved.thenRun(() -> result.complete(progress));
+                  });
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.roster.node.fleet.internal.host.cluster;
+
+import io.roster.core.identity.NodeId;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.limit.Freeze;
+import io.roster.node.fleet.internal.host.report.NameReports;
+import io.roster.node.fleet.internal.host.routing.Envelopes;
+import io.roster.node.fleet.internal.host.routing.ShardAddresses;
+import io.roster.node.fleet.internal.shard.ShardMessage;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.names.internal.WorkerNames;
+import java.util.List;
+
+/** Passes each {@link ShardTraffic} to the part that it is for. Thread-safe. */
+public record TrafficReceiver(
+    ShardNode node,
+    ShardLoop loop,
+    Envelopes envelopes,
+    NameReports names,
+    Declarations starts,
+    ShardAddresses addresses,
+    Freeze freeze) {
+
+  /** Takes a message of any node, including this one. */
+  public void onTraffic(NodeId from, ShardTraffic traffic) {
+    switch (traffic) {
+      case ShardTraffic.Letter letter -> envelopes.onLetter(from, letter);
+      case ShardTraffic.Returned(var letter, boolean wasHandled) ->
+          envelopes.onReturned(letter, wasHandled);
+      case ShardTraffic.Refusal refusal -> envelopes.onRefusal(refusal);
+      case ShardTraffic.Marker marker -> envelopes.onMarker(from, marker);
+      case ShardTraffic.Names(boolean isFirst, boolean isLast, var updates) -> {
+        // Not on the part: a reply may follow, and its receiver may look the name up.
+        names.table.onReport(from, isFirst, isLast, heeded(from, updates));
+        names.table.announceEvents();
+      }
+      case ShardTraffic.FirstStart start -> loop.execute(() -> starts.onFirstStart(from, start));
+      case ShardTraffic.StartFailed failed -> loop.execute(() -> starts.onStartFailed(failed));
+      case ShardTraffic.NewKept(var worker) ->
+          addresses.activationOf(worker).ifPresent(Activation::load);
+      case ShardTraffic.Frozen frozen -> freeze.onFrozen(from, frozen);
+      case ShardMessage.Resend message ->
+          loop.execute(
+              () -> {
+                node.onMessage(from, message);
+                names.onLinkUp(from);
+              });
+      case ShardMessage message -> loop.execute(() -> node.onMessage(from, message));
+    }
+  }
+
+  /** The end of a worker counts on any side. */
+  private List<WorkerNames.Update> heeded(NodeId from, List<WorkerNames.Update> updates) {
+    return updates.isEmpty() || node.side.heeds(from)
+        ? updates
+        : updates.stream().filter(update -> update.serial() == 0).toList();
+  }
+}

@@ -1,0 +1,158 @@
+package io.roster.node.fleet.internal.host.delivery;
+
+import com.google.common.util.concurrent.RateLimiter;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.Request;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.Signal;
+import io.roster.net.internal.mail.MailMessage;
+import io.roster.net.internal.mail.MailMessage.Answer;
+import io.roster.node.fleet.internal.activation.ActivationPorts;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
+import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.routing.Envelopes;
+import io.roster.node.fleet.internal.host.routing.ShardAddresses;
+import io.roster.node.fleet.internal.host.storage.StoreHost;
+import io.roster.node.fleet.internal.mail.Addressee;
+import io.roster.node.fleet.internal.store.ShardId;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries {@link MailMessage}s to workers, and has what the mail of all workers shares.
+ * Thread-safe.
+ */
+public final class MailTransport implements ActivationPorts.Carrier {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MailTransport.class);
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** A worker that is slow to start holds up a scan or a publication for so long. */
+  private static final Duration POKE_TIMEOUT = Duration.ofSeconds(2);
+
+  /** How far a sender's clock may be ahead of that of the node that found a loss. */
+  private static final Duration CLOCK_MARGIN = Duration.ofSeconds(1);
+
+  private final ProcessSystem system;
+  private final Envelopes envelopes;
+  private final ShardAddresses addresses;
+  private final ShardLoop loop;
+  private final StoreHost store;
+  private final SecureRandom random = new SecureRandom();
+
+  private final RateLimiter warnings = RateLimiter.create(0.1);
+
+  public MailTransport(
+      ProcessSystem system,
+      Envelopes envelopes,
+      ShardAddresses addresses,
+      ShardLoop loop,
+      StoreHost store) {
+    this.system = system;
+    this.envelopes = envelopes;
+    this.addresses = addresses;
+    this.loop = loop;
+    this.store = store;
+  }
+
+  @Override
+  public long random() {
+    return random.nextLong();
+  }
+
+  /**
+   * A post or release with this stamp or an earlier one may come from a state that the database has
+   * lost. It would have an effect without a cause. A sender that still has the message repeats it.
+   */
+  @Override
+  public long lostUntilMillis() {
+    return store.goneBack().map(it -> it.plus(CLOCK_MARGIN).toEpochMilli()).orElse(Long.MIN_VALUE);
+  }
+
+  private Envelopes.Address addressOf(Addressee to) {
+    var name = new ProcessName(to.worker());
+    return to.declaredType().isEmpty()
+        ? addressOfId(name)
+        : new Envelopes.Address(ShardId.declared(name), name, to.declaredType());
+  }
+
+  Envelopes.Address addressOfId(ProcessName name) {
+    String type = name.value().substring(0, name.value().indexOf('/'));
+    return new Envelopes.Address(addresses.shardOf(type, name), name, "");
+  }
+
+  /** {@code done} runs once, and must not block. */
+  @Override
+  public void call(
+      Addressee to, Function<ReplyTo<Answer>, ? extends MailMessage> build, Consumer<Answer> done) {
+    call(addressOf(to), build, TIMEOUT, done);
+  }
+
+  private void call(
+      Envelopes.Address to,
+      Function<ReplyTo<Answer>, ? extends MailMessage> build,
+      Duration timeout,
+      Consumer<Answer> done) {
+
+    Request request = Request.of(system).expiringAfter(timeout);
+    request.whenDone(
+        outcome ->
+            done.accept(
+                switch (CallResult.of(outcome)) {
+                  case CallResult.Replied<?>(Answer answer) -> answer;
+                  case CallResult.Failed<?>(CallFailure.NoSuchName _) -> Answer.MISSING;
+                  default -> Answer.BUSY;
+                }));
+    envelopes.call(
+        to, ShardEnvelope.Kind.MESSAGE, request, build.apply(ReplyTo.of(system, request)));
+  }
+
+  @Override
+  public void cast(Addressee to, MailMessage message) {
+    cast(addressOf(to), message);
+  }
+
+  void cast(Envelopes.Address to, MailMessage message) {
+    envelopes
+        .cast(to, new Signal.Message(message))
+        .ifPresent(it -> envelopes.warn(to.worker(), it));
+  }
+
+  /** Starts stored ids. {@code done} runs on the part, when each has caught up or has failed to. */
+  void poke(List<Envelopes.Address> ids, Runnable done) {
+    var left = new AtomicInteger(ids.size() + 1);
+    Runnable arrive =
+        () -> {
+          if (left.decrementAndGet() == 0) {
+            loop.execute(done);
+          }
+        };
+    ids.forEach(id -> call(id, MailMessage.Poke::new, POKE_TIMEOUT, _ -> arrive.run()));
+    arrive.run();
+  }
+
+  @Override
+  public void onUnreadable(ProcessName worker, String problem) {
+    if (warnings.tryAcquire()) {
+      LOG.warn("worker {}: cannot read a stored message, which stays stored: {}", worker, problem);
+    }
+  }
+
+  @Override
+  public void onStuck(ProcessName sender, Addressee to) {
+    if (warnings.tryAcquire()) {
+      LOG.warn(
+          "worker {}: {} does not take its reliable sends; they stay stored", sender, to.worker());
+    }
+  }
+}

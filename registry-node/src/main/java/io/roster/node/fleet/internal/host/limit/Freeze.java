@@ -1,0 +1,149 @@
+package io.roster.node.fleet.internal.host.limit;
+
+import io.roster.core.identity.NodeId;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.Membership;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.host.ShardLinks;
+import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether the cluster refuses all changes of state. Thread-safe.
+ *
+ * <p>Each node has a copy, and sends it to the others when it changes and on each new link. The
+ * highest stamp wins. A node that becomes frozen stores the changes that it has accepted, and then
+ * sends its copy again, marked as saved.
+ */
+public final class Freeze {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Freeze.class);
+
+  private static final Optional<String> REFUSAL =
+      Optional.of("the cluster is frozen for an export; 'roster unfreeze' ends that");
+
+  private final ShardNode node;
+  private final ShardLinks links;
+  private final Membership membership;
+  private final Map<NodeId, ShardTraffic.Frozen> others = new ConcurrentHashMap<>();
+  private volatile ShardTraffic.Frozen own;
+
+  /** The workers that may have unsaved changes. Null until the first tick of a freeze. */
+  private @Nullable List<BooleanSupplier> saving;
+
+  public Freeze(ShardNode node, ShardLinks links, Membership membership, String storeId) {
+    this.node = node;
+    this.links = links;
+    this.membership = membership;
+    own = new ShardTraffic.Frozen(storeId, 0, false, true);
+  }
+
+  /** Present while the cluster is frozen. */
+  public Optional<String> refusal() {
+    return own.isOn() ? REFUSAL : Optional.empty();
+  }
+
+  public void requireOff(String action) {
+    if (own.isOn()) {
+      throw new IllegalStateException("cannot " + action + ": " + REFUSAL.orElseThrow());
+    }
+  }
+
+  public ShardTraffic.Frozen state() {
+    return own;
+  }
+
+  /** Whether that node has the same state as this one, and has nothing left to store. */
+  public boolean isConfirmedBy(NodeId peer) {
+    ShardTraffic.Frozen mine = own;
+    ShardTraffic.Frozen theirs = peer.equals(node.self) ? mine : others.get(peer);
+    return theirs != null && theirs.stamp() == mine.stamp() && theirs.isSaved();
+  }
+
+  /** Returns whether the cluster was frozen. */
+  public synchronized boolean set(boolean isOn) {
+    boolean wasOn = own.isOn();
+    // The end is always sent, because this node may have missed the start.
+    if (!isOn || !wasOn) {
+      adopt(Math.max(own.stamp() + 1, ShardLoop.nowMicros()), isOn);
+    }
+    return wasOn;
+  }
+
+  private void adopt(long stamp, boolean isOn) {
+    if (isOn != own.isOn()) {
+      LOG.warn(
+          isOn ? "{}: frozen: workers refuse all changes" : "{}: no longer frozen",
+          node.self.name());
+    }
+    saving = null;
+    publish(new ShardTraffic.Frozen(own.store(), stamp, isOn, !isOn));
+  }
+
+  private void publish(ShardTraffic.Frozen next) {
+    own = next;
+    links.linked().forEach(this::tell);
+  }
+
+  /** A new node must have this before it opens shards, so it goes first on a link. */
+  public void tell(NodeId peer) {
+    ShardTraffic.Frozen mine = own;
+    if (mine.stamp() != 0) {
+      var _ = links.send(peer, mine);
+    }
+  }
+
+  public synchronized void onFrozen(NodeId from, ShardTraffic.Frozen theirs) {
+    if (theirs.store().equals(own.store())) {
+      others.merge(from, theirs, Freeze::later);
+      if (theirs.stamp() > own.stamp()) {
+        adopt(theirs.stamp(), theirs.isOn());
+      }
+    }
+  }
+
+  /** The frame for a new link can overtake a change. */
+  private static ShardTraffic.Frozen later(ShardTraffic.Frozen known, ShardTraffic.Frozen next) {
+    return next.stamp() > known.stamp() || (next.stamp() == known.stamp() && next.isSaved())
+        ? next
+        : known;
+  }
+
+  public void onLinkDown(NodeId peer) {
+    others.remove(peer);
+  }
+
+  /** Runs on the part. */
+  public void tick() {
+    if (!own.isSaved()) {
+      save();
+    }
+  }
+
+  private synchronized void save() {
+    if (saving == null) {
+      saving = new ArrayList<>(node.activations().map(Activation::save).toList());
+    }
+    saving.removeIf(BooleanSupplier::getAsBoolean);
+    if (saving.isEmpty() && !node.hasPendingRequests() && sharesStore()) {
+      publish(new ShardTraffic.Frozen(own.store(), own.stamp(), own.isOn(), true));
+    }
+  }
+
+  private boolean sharesStore() {
+    return membership.members().stream()
+        .filter(Member::isUp)
+        .map(Member::id)
+        .allMatch(node.side::sharesStoreWith);
+  }
+}

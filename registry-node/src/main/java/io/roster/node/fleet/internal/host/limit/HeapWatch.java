@@ -1,0 +1,147 @@
+package io.roster.node.fleet.internal.host.limit;
+
+import com.google.common.util.concurrent.RateLimiter;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.internal.codec.Snapshot;
+import io.roster.node.fleet.internal.activation.Activation;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passivates workers when the heap is tight. An estimate from the sizes of their states reacts at
+ * once. What garbage collections leave shows later if that was too low. Confined to the fleet's
+ * part, except for {@link #add}.
+ */
+public final class HeapWatch {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
+
+  /** Of the heap: what is certainly alive, what may include garbage, and the goal. */
+  private static final double LIVE_MAX = 0.70;
+
+  private static final double USED_MAX = 0.85;
+  private static final double GOAL = 0.55;
+
+  /** Of the heap: what the estimate may reach alone, with the memory store, and in any case. */
+  private static final double ESTIMATE_MAX = 0.5;
+
+  private static final double WITH_STORE_MAX = 0.6;
+  private static final double ESTIMATE_MIN = 0.05;
+
+  /** Of that limit. */
+  private static final double ESTIMATE_GOAL = 0.8;
+
+  private static final int WORKER_BYTES = 2_000;
+
+  /** A state is in memory as bytes, and as objects that are usually larger. */
+  private static final int STATE_FACTOR = 3;
+
+  private static final double SHARE_MIN = 0.1;
+
+  /** Passivated workers are garbage for a while. */
+  private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
+
+  private final List<GarbageCollectorMXBean> collectors =
+      ManagementFactory.getGarbageCollectorMXBeans();
+  private final List<MemoryPoolMXBean> pools =
+      ManagementFactory.getMemoryPoolMXBeans().stream()
+          .filter(pool -> pool.getType() == MemoryType.HEAP)
+          .toList();
+  private final LongAdder estimate = new LongAdder();
+  private final RateLimiter notices = RateLimiter.create(0.1);
+  private long estimatedNanos = System.nanoTime();
+  private long collections;
+  private long lastLive;
+  private long reliefNanos = System.nanoTime() - PAUSE_NANOS;
+
+  /** The estimated memory of a running worker. */
+  public static long bytesOf(Snapshot state) {
+    return WORKER_BYTES + (long) STATE_FACTOR * state.size();
+  }
+
+  public void add(long bytes) {
+    estimate.add(bytes);
+  }
+
+  /** Passivates the least recently used workers with an id, if that is due. */
+  public void relieve(
+      ProcessSystem system, Supplier<Stream<Activation>> activations, long storeBytes) {
+    double share = Math.max(estimatedExcess(storeBytes), excess());
+    if (share == 0) {
+      return;
+    }
+    long now = system.ticker().nowNanos();
+    long[] ages =
+        withIds(activations.get()).mapToLong(it -> now - it.usedNanos()).sorted().toArray();
+    if (ages.length > 0) {
+      int kept = (int) (ages.length * (1 - share));
+      if (notices.tryAcquire()) {
+        LOG.info(
+            "{}: the heap is tight; passivating {} workers early",
+            system.node().name(),
+            ages.length - kept);
+      }
+      withIds(activations.get())
+          .filter(it -> now - it.usedNanos() >= ages[kept])
+          .forEach(Activation::evict);
+    }
+  }
+
+  private static Stream<Activation> withIds(Stream<Activation> activations) {
+    return activations.filter(activation -> !activation.isDeclared());
+  }
+
+  private double estimatedExcess(long storeBytes) {
+    double heap = (double) Runtime.getRuntime().maxMemory();
+    double used = estimate.sum() / heap;
+    double limit = Math.clamp(WITH_STORE_MAX - storeBytes / heap, ESTIMATE_MIN, ESTIMATE_MAX);
+    if (used <= limit || System.nanoTime() - estimatedNanos < PAUSE_NANOS / 10) {
+      return 0;
+    }
+    estimatedNanos = System.nanoTime();
+    return (used - ESTIMATE_GOAL * limit) / used;
+  }
+
+  /** The share of the running workers that should be passivated now; usually zero. */
+  private double excess() {
+    long count = collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
+    if (count == collections || System.nanoTime() - reliefNanos < PAUSE_NANOS) {
+      return 0;
+    }
+    collections = count;
+    double live = 0;
+    long lasting = 0;
+    // Only pools for old objects have a usage threshold.
+    for (MemoryPoolMXBean pool : pools) {
+      MemoryUsage collected = pool.getCollectionUsage();
+      if (pool.isUsageThresholdSupported() && collected != null) {
+        lasting += pool.getUsage().getUsed();
+        if (collected.getUsed() != lastLive && collected.getMax() > 0) {
+          lastLive = collected.getUsed();
+          live = (double) lastLive / collected.getMax();
+        }
+      }
+    }
+    double share = share(live, (double) lasting / Runtime.getRuntime().maxMemory());
+    reliefNanos = share > 0 ? System.nanoTime() : reliefNanos;
+    return share;
+  }
+
+  /** {@code live} is zero unless the old objects have just been collected. */
+  private static double share(double live, double used) {
+    if (live > LIVE_MAX) {
+      return (live - GOAL) / live;
+    }
+    return used > USED_MAX ? SHARE_MIN : 0;
+  }
+}

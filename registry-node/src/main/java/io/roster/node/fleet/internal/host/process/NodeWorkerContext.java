@@ -1,0 +1,292 @@
+package io.roster.node.fleet.internal.host.process;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static com.google.common.base.Preconditions.checkState;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.time.temporal.ChronoUnit.MILLIS;
+
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.ProcessRuntime;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.server.ServerRef;
+import io.roster.core.time.Timers;
+import io.roster.net.codec.CodecException;
+import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.activation.WorkerLoop;
+import io.roster.node.fleet.internal.codec.TypeWarnings;
+import io.roster.node.fleet.internal.codec.WorkerTypes;
+import io.roster.node.fleet.internal.mail.Addressee;
+import io.roster.node.fleet.internal.mail.DurableMailbox;
+import io.roster.node.groups.PublishResult;
+import io.roster.node.groups.Topics;
+import io.roster.node.names.GlobalNames;
+import io.roster.node.toolbox.Toolbox;
+import io.roster.worker.ObjectSource;
+import io.roster.worker.WorkerContext;
+import io.roster.worker.WorkerRef;
+import io.roster.worker.WorkerType;
+import io.roster.worker.Workers;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The services of this node for one process of a worker. */
+public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessContext self)
+    implements WorkerContext {
+
+  private static final int MESSAGE_BYTES_MAX = 1 << 20;
+  private static final int KEY_CHARS_MAX = 255;
+  private static final Duration PERIOD_MIN = Duration.ofMillis(10);
+  private static final Duration PERIOD_MAX = Duration.ofDays(36_500);
+  private static final Instant TIME_MAX = Instant.parse("9999-12-31T23:59:59Z");
+
+  /** What the contexts of a node share. Modules supply the {@code provided} objects. */
+  public record Services(
+      Workers workers,
+      GlobalNames names,
+      WorkerTypes types,
+      Map<Class<?>, Object> provided,
+      InstantSource clock) {}
+
+  /** Whether this thread runs code of the server whose changes are stored. */
+  private boolean isInHandler() {
+    return self.system().self().equals(loop.activation().pid())
+        && loop.handlers().current() != null;
+  }
+
+  @Override
+  public ProcessName name() {
+    return loop.activation().name();
+  }
+
+  @Override
+  public String id() {
+    return loop.type().idOf(name()).orElse(name().value());
+  }
+
+  @Override
+  public NodeName node() {
+    return self.pid().nodeName();
+  }
+
+  @Override
+  public GlobalNames names() {
+    return services.names;
+  }
+
+  @Override
+  public <M> ServerRef<M> ref(String other) {
+    return names().ref(other);
+  }
+
+  @Override
+  public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String otherId) {
+    return services.workers.worker(type, otherId);
+  }
+
+  @Override
+  public boolean exists(WorkerType<?, ?, ?> type, String otherId) {
+    return services.workers.exists(type, otherId);
+  }
+
+  @Override
+  public List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
+    return services.workers.ids(type, prefix, after, limit);
+  }
+
+  @Override
+  public List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
+    return services.workers.idsTagged(type, tag, after, limit);
+  }
+
+  @Override
+  public <M> void send(WorkerType<?, M, ?> type, String otherId, M message) {
+    DurableMailbox mailbox = mailbox("send");
+    var to =
+        new Addressee(
+            services.types.nameOf(type, otherId).value(), type.isPerId() ? "" : type.alias());
+    checkArgument(
+        type.durability().holdsAnswers(),
+        "expected a receiver with the default durability, got: %s with %s",
+        type,
+        type.durability());
+    mailbox.enqueue(to, pack(type, message));
+  }
+
+  @Override
+  public void schedule(String key, Instant time, Object message) {
+    mailbox("schedule").schedule(checked(key), millisOf(time), 0, pack(loop.type(), message));
+  }
+
+  /** A timer starts its idle worker, and would never fire if that start put it off. */
+  @Override
+  public void schedule(String key, Duration delay, Object message) {
+    Instant time =
+        dueOf(key, Duration.ZERO)
+            .filter(_ -> loop.handlers().isStarting())
+            .orElseGet(() -> now().plus(delay));
+    schedule(key, time, message);
+  }
+
+  @Override
+  public void scheduleEvery(String key, Instant first, Duration period, Object message) {
+    checkArgument(
+        period.compareTo(PERIOD_MIN) >= 0 && period.compareTo(PERIOD_MAX) <= 0,
+        "expected a period from 10 ms to 100 years, got: %s",
+        period);
+    long firstMillis = millisOf(first);
+    long periodMillis = period.toMillis();
+    DurableMailbox mailbox = mailbox("schedule");
+    if (loop.handlers().isStarting()) {
+      mailbox.scheduleAtStart(checked(key), firstMillis, periodMillis, pack(loop.type(), message));
+    } else {
+      mailbox.schedule(checked(key), firstMillis, periodMillis, pack(loop.type(), message));
+    }
+  }
+
+  @Override
+  public void scheduleEvery(String key, Duration period, Object message) {
+    scheduleEvery(key, dueOf(key, period).orElseGet(() -> now().plus(period)), period, message);
+  }
+
+  /** When the timer with this key and period is next due. One that does not repeat has zero. */
+  private Optional<Instant> dueOf(String key, Duration period) {
+    return mailbox("schedule")
+        .timer(key)
+        .filter(known -> Duration.ofMillis(known.periodMillis()).equals(period.truncatedTo(MILLIS)))
+        .map(known -> Instant.ofEpochMilli(known.dueMillis()));
+  }
+
+  @Override
+  public boolean cancel(String key) {
+    return mailbox("cancel").cancel(key);
+  }
+
+  private DurableMailbox mailbox(String method) {
+    checkState(
+        isInHandler(),
+        "worker %s: expected %s in a handler or in onStart, on its thread",
+        name(),
+        method);
+    checkState(
+        loop.type().durability().holdsAnswers(),
+        "%s: expected the default durability for %s, got: %s",
+        loop.type(),
+        method,
+        loop.type().durability());
+    return loop.handlers().mailbox();
+  }
+
+  private static String checked(String key) {
+    checkArgument(
+        key.length() <= KEY_CHARS_MAX && UTF_8.newEncoder().canEncode(key),
+        "expected a key of at most %s characters of valid text, got: %s characters",
+        KEY_CHARS_MAX,
+        key.length());
+    return key;
+  }
+
+  /** Rounds up, so that no timer fires early. */
+  private static long millisOf(Instant time) {
+    checkArgument(!time.isAfter(TIME_MAX), "expected a time before the year 10000, got: %s", time);
+    return time.isAfter(Instant.EPOCH) ? time.plusNanos(999_999).toEpochMilli() : 0;
+  }
+
+  private Packed pack(WorkerType<?, ?, ?> receiver, Object message) {
+    checkArgument(
+        receiver.messages().isInstance(message),
+        "expected a message of %s, got: %s",
+        receiver,
+        message.getClass().getName());
+    try {
+      Packed packed = services.types.codec().pack(message);
+      int bytes = packed.bytes() - packed.layouts().length;
+      int bytesMax = Math.min(MESSAGE_BYTES_MAX, services.types.messageBytesMax() / 2);
+      checkArgument(
+          bytes <= bytesMax,
+          "expected a stored message of at most %s bytes, got: %s",
+          bytesMax,
+          bytes);
+      return packed;
+    } catch (CodecException e) {
+      throw new IllegalArgumentException("the message cannot be stored: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.ofEpochMilli(services.clock.millis());
+  }
+
+  @Override
+  public Optional<Instant> dueTime() {
+    return current().flatMap(DurableMailbox::dueTime);
+  }
+
+  @Override
+  public Optional<String> messageId() {
+    return current().flatMap(DurableMailbox::messageId).map(UUID::toString);
+  }
+
+  private Optional<DurableMailbox> current() {
+    return isInHandler() ? loop.handlers().mailboxIfAny() : Optional.empty();
+  }
+
+  @Override
+  public Timers.Scheduled sendAfter(Duration delay, Object message) {
+    if (loop.type().idleTimeout().filter(idle -> delay.compareTo(idle) > 0).isPresent()) {
+      TypeAdvice.onFleetingTimer(TypeWarnings.of(self.system()), loop.type());
+    }
+    return WorkerContext.super.sendAfter(delay, message);
+  }
+
+  @Override
+  public Timers timers() {
+    ProcessRuntime.of(self.system()).onEffect();
+    return self.system().timers();
+  }
+
+  @Override
+  public void subscribe(String topic) {
+    var _ = topics().subscribe(topic, self.pid());
+    if (loop.type().isPerId()) {
+      TypeAdvice.onFleetingSubscription(TypeWarnings.of(self.system()), loop.type());
+    }
+  }
+
+  @Override
+  public void unsubscribe(String topic) {
+    var _ = topics().unsubscribe(topic, self.pid());
+  }
+
+  @Override
+  public void publish(String topic, Object message) {
+    if (topics().publish(topic, message) instanceof PublishResult.NotEncodable(String detail)) {
+      throw new IllegalArgumentException("cannot publish to " + topic + ": " + detail);
+    }
+  }
+
+  private Topics topics() {
+    return Toolbox.of(self.system()).topics();
+  }
+
+  @Override
+  public <T> T provided(Class<T> type) {
+    var objects = services.provided;
+    Object found = type == GlobalNames.class ? names() : objects.get(type);
+    if (found == null && objects.get(ObjectSource.class) instanceof ObjectSource source) {
+      found = source.find(type).orElse(null);
+    }
+    if (found == null) {
+      throw new IllegalArgumentException(
+          "worker %s: expected a module that provides a %s, got: %s"
+              .formatted(name(), type.getName(), objects.keySet()));
+    }
+    return type.cast(found);
+  }
+}

@@ -1,0 +1,63 @@
+package io.roster.node.fleet.internal.host.process;
+
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tracks when a worker's own code runs, and acts if a run takes long. Thread-safe. */
+final class UserCodeRuns implements HandlerWatch.Watched {
+
+  private static final Logger LOG = LoggerFactory.getLogger(UserCodeRuns.class);
+
+  private final WorkerProcess process;
+
+  // Guarded by this.
+  private long runs;
+  private boolean isWatched;
+
+  /** The number of the current run, or zero. */
+  private long run;
+
+  UserCodeRuns(WorkerProcess process) {
+    this.process = process;
+  }
+
+  synchronized void enter() {
+    run = ++runs;
+    if (!isWatched) {
+      isWatched = true;
+      process.shared.handlers().add(this);
+    }
+  }
+
+  synchronized void leave() {
+    run = 0;
+    Thread.interrupted(); // the code may have left the flag set; a kill has marked the process dead
+  }
+
+  @Override
+  public synchronized long currentRun() {
+    isWatched = run != 0;
+    return run;
+  }
+
+  @Override
+  public synchronized void onRunning(long id, Duration duration, boolean isReportDue) {
+    if (run != id) {
+      return;
+    }
+
+    if (duration.isPositive()) {
+      process.loop.handlers().onLongRun(duration);
+    }
+    if (isReportDue) {
+      var stack = new Throwable("the stack of worker " + process.name());
+      stack.setStackTrace(process.hosted.stack());
+      LOG.warn(
+          "worker {}: its code has been running for {} s, and its other messages wait",
+          process.name(),
+          duration.toSeconds(),
+          stack);
+    }
+  }
+}

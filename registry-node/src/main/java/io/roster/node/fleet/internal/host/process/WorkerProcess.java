@@ -1,0 +1,429 @@
+package io.roster.node.fleet.internal.host.process;
+
+import static java.util.Objects.requireNonNullElseGet;
+
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.HostedProcess;
+import io.roster.core.internal.process.Labelled;
+import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.internal.scheduler.ThreadContext;
+import io.roster.core.machine.Machine;
+import io.roster.core.process.ExitHook;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.process.ProcessReport;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.StartOptions;
+import io.roster.core.server.GenServer;
+import io.roster.core.server.Init;
+import io.roster.core.server.Next;
+import io.roster.core.server.ServerSignal;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.core.time.Timers;
+import io.roster.net.internal.codec.Snapshot;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.ActivationPorts;
+import io.roster.node.fleet.internal.activation.CallerPort;
+import io.roster.node.fleet.internal.activation.Handlers;
+import io.roster.node.fleet.internal.activation.Origin;
+import io.roster.node.fleet.internal.activation.ProcessPort;
+import io.roster.node.fleet.internal.activation.WorkerLoop;
+import io.roster.node.fleet.internal.host.limit.HeapWatch;
+import io.roster.node.fleet.internal.host.routing.CallProbes;
+import io.roster.node.fleet.internal.host.routing.Envelopes;
+import io.roster.node.groups.internal.PublicationTap;
+import io.roster.node.internal.metrics.MessageMeter;
+import io.roster.node.internal.metrics.NodeMeters;
+import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.worker.WorkerContext;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
+
+/**
+ * The process that runs a {@link WorkerLoop}: gives it the mailbox, and is replaced when a handler
+ * throws. This object's lock keeps the new process waiting until the old one is done.
+ */
+@SuppressWarnings("NullAway.Init") // start and init set the process
+public final class WorkerProcess
+    implements GenServer<Object, Object>, ProcessPort, ExitHook, Labelled {
+  private static final String MDC_KEY = "worker";
+
+  /** How long a move waits for the old process. A call with the default timeout outlasts it. */
+  private static final Duration MOVE_EXIT_MAX = Duration.ofSeconds(3);
+
+  /** What the workers' processes of a node share. */
+  public record Shared(
+      ProcessSystem system,
+      ActivationPorts ports,
+      Envelopes envelopes,
+      CallProbes probes,
+      HandlerWatch handlers,
+      HeapWatch heap,
+      int messageBytesMax,
+      NodeWorkerContext.Services services) {}
+
+  private record Exit(ExitReason reason, @Nullable Throwable thrown) {}
+
+  final Shared shared;
+  final WorkerLoop<?> loop;
+  private final OpenCalls calls = new OpenCalls(this);
+  private final UserCodeRuns runs = new UserCodeRuns(this);
+  private final MessageMeter meter;
+
+  private volatile Pid pid;
+  private ProcessContext self;
+  HostedProcess hosted;
+
+  /** The crashed process, until the loop holds all messages that it has left. */
+  private volatile @Nullable Pid predecessor;
+
+  /** Null unless the start of this process has begun others. */
+  private volatile @Nullable StartChildren children;
+
+  private @Nullable Exit exit;
+  private int postponed;
+  private long idleTimeoutNanos = Machine.NEVER;
+  private volatile long weight;
+
+  private WorkerProcess(Shared shared, Activation activation, WorkerType<?, ?, ?> type) {
+    this.shared = shared;
+    meter = new MessageMeter(NodeMeters.of(shared.system).ofType(type.alias()));
+    loop = new WorkerLoop<>(activation, type, shared.ports, this);
+  }
+
+  /** Starts it outside the sender's process, which would become the worker's parent. */
+  public static WorkerLoop<?> start(
+      Shared shared, Activation activation, WorkerType<?, ?, ?> type) {
+    var process = new WorkerProcess(shared, activation, type);
+    ThreadContext.runOutsideProcess(process::startFirst);
+    return process.loop;
+  }
+
+  private synchronized void startFirst() {
+    Pid first = spawn();
+    HostedProcess.setBoundary(shared.system, first, new WorkerBoundary(this));
+    runAs(first);
+  }
+
+  private Pid spawn() {
+    return begin(shared.system, StartOptions.DEFAULT.withMailboxMax(loop.type().mailboxMax()))
+        .pid();
+  }
+
+  private void runAs(Pid process) {
+    pid = process;
+    if (!shared.system.onExit(process, this)) {
+      var _ = after(Duration.ZERO, () -> onExit(process, ExitReason.killed()));
+    }
+  }
+
+  private Timers.Scheduled after(Duration delay, Runnable task) {
+    return shared.ports.clocks().protocolTimers().after(delay, task);
+  }
+
+  ProcessName name() {
+    return loop.activation().name();
+  }
+
+  @Override
+  public String label() {
+    return loop.type().alias();
+  }
+
+  // The mailbox
+
+  @Override
+  public synchronized Init<Object> init(ProcessContext self) {
+    this.self = self;
+    hosted = new HostedProcess(self);
+    self.setLabel(name().value());
+    postponed = 0;
+    children = null;
+    idleTimeoutNanos = Machine.NEVER;
+    return Init.ok(name());
+  }
+
+  @Override
+  public Next<Object> handle(Object message, Object unused) throws Exception {
+    return switch (message) {
+      case WorkerLoop.Task task -> work(task);
+      case WorkerBoundary.OwnMessage own when own.isVoidFor(pid) -> {
+        if (!own.from().equals(pid)) {
+          calls
+              .lostWith(own.body())
+              .ifPresent(call -> calls.fail(call, loop.handlers().lastCrash()));
+        }
+        yield next();
+      }
+      case WorkerBoundary.OwnMessage own -> receive(self.envelope(own.body()), own.origin());
+      default -> {
+        TypeAdvice.checkForNull(shared.ports, loop.type(), message);
+        yield receive(self.envelope(message), Origin.OTHERS);
+      }
+    };
+  }
+
+  @Override
+  public Next<Object> handleSignal(ServerSignal signal, Object unused) throws Exception {
+    if (signal instanceof ServerSignal.IdleTimeout) {
+      idleTimeoutNanos = Machine.NEVER;
+    }
+    return receive(signal, Origin.PROCESS);
+  }
+
+  private Next<Object> receive(Object item, Origin origin) throws Exception {
+    loop.held().add(item, origin);
+    return work(item);
+  }
+
+  private Next<Object> work(Object arrived) throws Exception {
+    try (var _ = MDC.putCloseable(MDC_KEY, name().value())) {
+      if (arrived instanceof WorkerLoop.Task(Runnable action)) {
+        action.run();
+      }
+      for (boolean goesOn = predecessor == null; goesOn; ) {
+        goesOn = loop.take(loop.next(), arrived);
+      }
+      if (loop.handlers().hasCrashed()) {
+        return replace(loop.handlers().endCrashed());
+      }
+    }
+    if (loop.held().size() == 0) {
+      meter.onNothingHeld();
+    } else {
+      meter.hold(arrived);
+    }
+    return next();
+  }
+
+  private Next<Object> next() throws Exception {
+    Object visibleState = loop.state().<Object>map(state -> state).orElse(name());
+    if (exit != null) {
+      return switch (exit.thrown) {
+        case null -> Next.stop(exit.reason, visibleState);
+        case Error error -> throw error;
+        case Exception exception -> throw exception;
+        case Throwable other -> throw new IllegalStateException(other);
+      };
+    }
+    if (postponed != loop.held().size()) {
+      postponed = loop.held().size();
+      var _ = self.postponed(postponed);
+    }
+    if (idleTimeoutNanos == Machine.NEVER) {
+      return Next.proceed(visibleState);
+    }
+    // Tasks also cancel the idle timeout, so set the remaining time again.
+    long restNanos = Math.max(0, idleTimeoutNanos - shared.system.ticker().nowNanos());
+    return Next.proceed(visibleState).withIdleTimeout(Duration.ofNanos(restNanos));
+  }
+
+  /** Exits, and leaves the mailbox and the loop to a new process. */
+  private synchronized Next<Object> replace(Handlers.Crash crash) {
+    List<Alias> failed = calls.endingWith(crash);
+    predecessor = pid;
+    hosted.exitToSuccessor(
+        crash.reason(),
+        this::spawn,
+        calls::isRestored,
+        next -> {
+          runAs(next);
+          send(new WorkerLoop.Task(() -> predecessor = null));
+          loop.handlers().onReplaced();
+        });
+    failed.forEach(call -> calls.fail(call, crash.reason()));
+    return Next.stop(crash.reason(), name());
+  }
+
+  // The exit
+
+  @Override
+  public void exit(ExitReason reason, @Nullable Throwable thrown) {
+    exit = new Exit(reason, thrown);
+    if (loop.isMoving()) {
+      Timers.Scheduled limit = after(MOVE_EXIT_MAX, () -> abandon(reason));
+      // Unlike an exit hook, a watch fires after the process's names are released.
+      shared
+          .system
+          .watchExit(pid)
+          .whenExited(
+              _ -> {
+                var _ = limit.cancel();
+                killChildren();
+                loop.onMoved(reason);
+              });
+    }
+  }
+
+  private void abandon(ExitReason reason) {
+    TypeAdvice.onSlowExit(shared.ports.warnings(), loop.type(), MOVE_EXIT_MAX);
+    killChildren();
+    hosted.abandon(reason);
+  }
+
+  void onSpawn(Pid child) {
+    if (loop.handlers().isStarting()) {
+      StartChildren begun =
+          requireNonNullElseGet(children, () -> new StartChildren(shared.system, hosted));
+      begun.add(child);
+      children = begun;
+    }
+  }
+
+  private void killChildren() {
+    StartChildren begun = children;
+    if (begun != null) {
+      begun.kill();
+    }
+  }
+
+  @Override
+  public void terminate(ExitReason reason, Object unused) throws Exception {
+    self.sendThrough(loop.maySendAtExit() ? Runnable::run : _ -> {});
+    try (var _ = MDC.putCloseable(MDC_KEY, name().value())) {
+      loop.terminate(reason);
+    } finally {
+      StartChildren begun = children;
+      if (begun != null && loop.isMoving()) {
+        begun.stop(MOVE_EXIT_MAX);
+      }
+    }
+  }
+
+  @Override
+  public void onExit(Pid process, ExitReason reason) {
+    if (process.equals(pid)) {
+      weigh(0);
+      loop.onExit(reason);
+    }
+  }
+
+  /** A handler can outlast its killed process, so two threads may call it. */
+  private void weigh(long bytes) {
+    synchronized (runs) {
+      long next = bytes == 0 || isKilled() ? 0 : bytes;
+      shared.heap.add(next - weight);
+      weight = next;
+    }
+  }
+
+  // What the loop needs
+
+  @Override
+  public Pid pid() {
+    return pid;
+  }
+
+  @Override
+  public boolean isAlive() {
+    Pid process = pid;
+    return shared.system.isAlive(process) || predecessor != null || !process.equals(pid);
+  }
+
+  @Override
+  public void send(WorkerLoop.Task task) {
+    SignalGateway.of(shared.system).inform(pid, task);
+  }
+
+  @Override
+  public void killSoon(ExitReason reason) {
+    var _ = after(LeaseTiming.GRACE, () -> SignalGateway.of(shared.system).terminate(pid, reason));
+  }
+
+  @Override
+  public boolean isKilled() {
+    return !hosted.isAlive();
+  }
+
+  @Override
+  public boolean isMailboxEmpty() {
+    return hosted.isMailboxEmpty();
+  }
+
+  @Override
+  public CallerPort callers() {
+    return calls;
+  }
+
+  @Override
+  public WorkerContext newContext() {
+    return new NodeWorkerContext(shared.services, loop, self);
+  }
+
+  @Override
+  public ExitReason reasonFor(Throwable thrown) {
+    return hosted.reasonFor(thrown);
+  }
+
+  @Override
+  public void setIdleTimeout(@Nullable Duration timeout) {
+    idleTimeoutNanos =
+        timeout == null ? Machine.NEVER : shared.system.ticker().nowNanos() + timeout.toNanos();
+  }
+
+  @Override
+  public <T> T traceLate(Object item, Callable<T> handler) throws Exception {
+    return item instanceof Signal.Message late && late.isTraced()
+        ? shared.system.tracing().handle(late.body(), late.traceparent(), handler)
+        : handler.call();
+  }
+
+  @Override
+  public void enterUserCode() {
+    runs.enter();
+  }
+
+  @Override
+  public void leaveUserCode() {
+    runs.leave();
+  }
+
+  @Override
+  public long beforeHandler(Object item) {
+    return meter.begin(name(), item);
+  }
+
+  @Override
+  public void afterHandler(Object item, long startNanos) {
+    meter.end(item, startNanos, loop.output());
+    if (!loop.type().isMovable()) {
+      calls.addIfDeferred(item);
+    }
+  }
+
+  @Override
+  public void onUnhandled(Object item) {
+    idleTimeoutNanos = Machine.NEVER;
+    Object body =
+        switch (item) {
+          case Signal.Message message -> message.body();
+          case ServerSignal.Stray(Object message) -> message;
+          default -> item;
+        };
+    shared.system.report(new ProcessReport.UnexpectedMessage(self.pid(), self.label(), body));
+  }
+
+  @Override
+  public void onRow(Snapshot row) {
+    long bytes = HeapWatch.bytesOf(row);
+    if (bytes != weight) {
+      weigh(bytes);
+    }
+  }
+
+  @Override
+  public void onPassivated() {
+    if (!hosted.timerMessages().isEmpty()) {
+      TypeAdvice.onFleetingTimer(shared.ports.warnings(), loop.type());
+    }
+    if (PublicationTap.of(shared.system).isSubscriber(pid)) {
+      TypeAdvice.onFleetingSubscription(shared.ports.warnings(), loop.type());
+    }
+  }
+}

@@ -1,0 +1,99 @@
+package io.roster.node.fleet.internal.host.report;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.ActivationPorts;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.names.internal.WorkerNames;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Passes what happens to the activations of this node on to names, counters and other nodes. */
+public final class ActivationReports implements ActivationPorts.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(ActivationReports.class);
+
+  private final NameReports names;
+  private final RunningWorkers running;
+  private final Consumer<ShardTraffic> toAllNodes;
+  private final RefusedCasts refusedCasts = new RefusedCasts();
+
+  public ActivationReports(
+      NameReports names, RunningWorkers running, Consumer<ShardTraffic> toAllNodes) {
+    this.names = names;
+    this.running = running;
+    this.toAllNodes = toAllNodes;
+  }
+
+  @Override
+  public void onNamed(Activation worker, Pid process, long term, long startMicros) {
+    names.add(new WorkerNames.Update(worker.name(), process.serial(), term, startMicros));
+  }
+
+  @Override
+  public void onUnnamed(Activation worker, Pid process, Optional<Pid> successor) {
+    successor.ifPresentOrElse(
+        next -> names.removeMoved(worker.name(), process, next),
+        () -> names.remove(worker.name(), process));
+  }
+
+  @Override
+  public void onStarted(Activation worker, boolean isNew) {
+    running.onStarted(worker, !isNew);
+    if (isNew) {
+      reportFirstStart(worker, worker.pid().serial(), "");
+    }
+  }
+
+  private void reportFirstStart(Activation worker, long serial, String failure) {
+    if (worker.isDeclared()) {
+      names.reportStart(
+          new ShardTraffic.FirstStart(
+              worker.name(), worker.ownership().generation(), serial, failure));
+    }
+  }
+
+  @Override
+  public void onRestarted(Activation worker, ExitReason reason) {
+    running.onRestarted(worker, reason);
+  }
+
+  @Override
+  public void onFailedStart(Activation worker, ExitReason reason, String why, boolean hasNeverRun) {
+    LOG.warn("worker {}: cannot start: {}", worker.name(), why);
+    running.onFailedStart(worker, why, hasNeverRun);
+    if (hasNeverRun && worker.isDeclared()) {
+      toAllNodes.accept(
+          new ShardTraffic.StartFailed(
+              worker.name(), worker.ownership().generation(), reason.toString()));
+    }
+  }
+
+  @Override
+  public void onRejected(Activation worker, Change.Result result) {
+    LOG.warn(
+        result == Change.Result.CONFLICT
+            ? "worker {}: its stored version has gone back, as after a restore; it starts again"
+            : "worker {}: the store has refused its state; it starts again with the last one",
+        worker.name());
+  }
+
+  @Override
+  public void onDropped(Activation worker, String reason) {
+    refusedCasts.report(worker.name(), reason);
+  }
+
+  @Override
+  public void onExited(Activation worker, ExitReason reason, boolean hasServed) {
+    running.onExited(worker, reason, hasServed);
+  }
+
+  @Override
+  public void onDeleted(Activation worker, Optional<String> startFailure) {
+    running.forget(worker.name());
+    startFailure.ifPresent(failure -> reportFirstStart(worker, 0, failure));
+  }
+}

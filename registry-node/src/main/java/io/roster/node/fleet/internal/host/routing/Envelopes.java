@@ -1,0 +1,532 @@
+package io.roster.node.fleet.internal.host.routing;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.util.concurrent.RateLimiter;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.Named;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.Request;
+import io.roster.core.internal.process.Request.Outcome;
+import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.SendResult;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.core.time.Timers;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.Encoded;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.codec.ReplyAddresses;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Sent;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
+import io.roster.node.fleet.internal.host.ShardLinks;
+import io.roster.node.fleet.internal.shard.Router;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
+import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
+import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.internal.text.Words;
+import io.roster.node.names.internal.WorkerNames;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries messages between the {@link Router}, other nodes and the workers' mailboxes. */
+public final class Envelopes {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Envelopes.class);
+
+  /** A call fails this long before its deadline, so that the reason reaches its caller. */
+  private static final long DUE_NANOS = Duration.ofMillis(120).toNanos();
+
+  /** How long a cast waits for an owner. */
+  private static final long CAST_NANOS = Duration.ofSeconds(30).toNanos();
+
+  /** How long casts are refused here after another node has found a mailbox full. */
+  private static final Duration FULL_PAUSE = Duration.ofMillis(20);
+
+  /** The body of a wake or a stop. */
+  static final Object NO_BODY = "";
+
+  /** A worker with its shard, and the alias that its type must have, if any. */
+  public record Address(ShardId shard, ProcessName worker, String type) {
+    boolean accepts(Header header) {
+      return type.isEmpty() || type.equals(header.type());
+    }
+  }
+
+  private final ShardNode node;
+  private final ShardLinks links;
+  private final CallProbes probes;
+  private final Timers timers;
+  private final StandIn standIn;
+  private final ProcessSystem system;
+  private final SignalGateway gateway;
+  private final WorkerNames names;
+  private final MessageTypes types;
+  private final ReplyAddresses replies;
+  private final Map<ProcessName, CallFailure> full = new ConcurrentHashMap<>();
+  private final RateLimiter warnings = RateLimiter.create(1);
+
+  public Envelopes(
+      ProcessSystem system,
+      MessageTypes types,
+      ShardNode node,
+      ShardLinks links,
+      CallProbes probes,
+      Timers timers,
+      StandIn standIn) {
+    this.node = node;
+    this.links = links;
+    this.probes = probes;
+    this.timers = timers;
+    this.standIn = standIn;
+    this.system = system;
+    names = WorkerNames.of(system);
+    gateway = SignalGateway.of(system);
+    this.types = types;
+    replies = alias -> ReplyTo.of(system, alias);
+  }
+
+  public static boolean isDue(long deadlineNanos) {
+    return deadlineNanos != Signal.Message.NO_DEADLINE
+        && deadlineNanos - System.nanoTime() < DUE_NANOS;
+  }
+
+  /** The pid of no process if this node knows none. */
+  Pid processOf(ProcessName worker) {
+    return names.whereis(worker).orElseGet(() -> Pid.outside(node.self));
+  }
+
+  // Sending. Thread-safe, like everything here.
+
+  /** The request has its deadline. An {@link Encoded} body is a client's. */
+  public void call(Address to, ShardEnvelope.Kind kind, Request request, Object body) {
+    if (request.prepare(body, () -> processOf(to.worker))) {
+      dispatch(to.shard, new Outgoing(to, kind, request, request.message()));
+    }
+  }
+
+  /** Returns the failure, if there is one at once. An {@link Encoded} body is a client's. */
+  public Optional<CallFailure> cast(Address to, Signal.Message message) {
+    CallFailure refusal = full.isEmpty() ? null : full.get(to.worker);
+    if (refusal != null) {
+      return Optional.of(refusal);
+    }
+    var envelope = new Outgoing(to, ShardEnvelope.Kind.MESSAGE, null, message);
+    envelope.sender = Thread.currentThread();
+    dispatch(to.shard, envelope);
+    envelope.sender = null;
+    return Optional.ofNullable(envelope.failure);
+  }
+
+  private void dispatch(ShardId shard, ShardEnvelope envelope) {
+    if (!standIn.offer(shard, envelope)) {
+      node.router.send(shard, envelope);
+    }
+  }
+
+  /** Sends a message of a worker that moves to its successor, on the lane of their shard. */
+  public void forward(Header ownership, Pid to, Signal.Message message) {
+    if (system.dropIfExpired(message)) {
+      return;
+    }
+    var from = new Pid(system.node(), ShardLinks.laneKey(ownership.shard()));
+    SendResult result = gateway.deliver(from, to, message);
+    Ref call = message.monitor();
+    if (!(result instanceof SendResult.Delivered)) {
+      String reason = "worker %s moved, and the message cannot follow: %s".formatted(to, result);
+      LOG.warn("{}", reason);
+      if (call != null) {
+        probes.refuse(CallProbes.addressOf(call), reason);
+      }
+    }
+  }
+
+  /** Detaches a message from a process that exits before the message has had a stored effect. */
+  public Optional<ShardEnvelope> takeBack(
+      Activation activation, Signal.Message message, boolean wasHandled) {
+    var to =
+        new Address(
+            activation.ownership().shard(), activation.name(), activation.ownership().type());
+    Ref monitor = message.monitor();
+    if (monitor == null) {
+      return Optional.of(new Outgoing(to, ShardEnvelope.Kind.MESSAGE, null, message));
+    }
+    Alias call = CallProbes.addressOf(monitor);
+    if (call.node().equals(system.node())) {
+      return gateway
+          .request(call)
+          .map(request -> recall(to, ShardEnvelope.Kind.MESSAGE, request, wasHandled));
+    }
+    var letter =
+        new Letter(
+            to.shard, 0, to.worker, ShardEnvelope.Kind.MESSAGE, to.type, call.id(), Contents.NONE);
+    if (!gateway.endMonitor(call)) {
+      return Optional.empty();
+    }
+    var envelope = new Incoming(call.node(), letter, message);
+    envelope.wasHandled = wasHandled;
+    return Optional.of(envelope);
+  }
+
+  private ShardEnvelope recall(
+      Address to, ShardEnvelope.Kind kind, Request request, boolean wasHandled) {
+    if (wasHandled) {
+      request.markHandled();
+    }
+    request.recall();
+    return new Outgoing(to, kind, request, request.message());
+  }
+
+  // Receiving, on an I/O thread
+
+  public void onLetter(NodeId from, Letter letter) {
+    Contents contents = letter.contents();
+    Optional<Alias> call =
+        letter.call() == 0 ? Optional.empty() : Optional.of(new Alias(from, letter.call()));
+    Object body;
+    try {
+      body = letter.kind() == ShardEnvelope.Kind.MESSAGE ? decode(contents, call) : NO_BODY;
+    } catch (CodecException e) {
+      refuse(from, letter, new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
+      return;
+    }
+    var message =
+        Signal.Message.withBudget(body, contents.budgetMillis())
+            .withMonitor(letter.call() == 0 ? null : new Ref(from, letter.call()))
+            .withTrace(contents.traceparent());
+    if (!node.offer(letter.shard(), letter.term(), new Incoming(from, letter, message))) {
+      giveBack(from, letter, letter.term(), false);
+    }
+  }
+
+  private Object decode(Contents contents, Optional<Alias> call) throws CodecException {
+    return contents.isFromClient()
+        ? types.decodeFromClient(new Encoded(contents.type(), contents.value(), call), system)
+        : types.decode(contents.type(), contents.value(), replies);
+  }
+
+  private void giveBack(NodeId to, Letter letter, long term, boolean wasHandled) {
+    Contents contents = letter.call() == 0 ? letter.contents() : Contents.NONE;
+    var back =
+        new Letter(
+            letter.shard(),
+            term,
+            letter.worker(),
+            letter.kind(),
+            letter.type(),
+            letter.call(),
+            contents);
+    var _ = links.send(to, new ShardTraffic.Returned(back, wasHandled));
+  }
+
+  /** The refusal of a cast may be dropped: a flood of casts must not close the link. */
+  private void refuse(NodeId to, Letter letter, CallFailure failure) {
+    var refusal = new ShardTraffic.Refusal(letter.worker(), letter.call(), failure);
+    var _ = letter.call() == 0 ? links.offer(to, Lane.data(0), refusal) : links.send(to, refusal);
+  }
+
+  public void onReturned(Letter letter, boolean wasHandled) {
+    var to = new Address(letter.shard(), letter.worker(), letter.type());
+    Optional<ShardEnvelope> envelope;
+    if (letter.call() != 0) {
+      envelope =
+          request(letter.call()).map(request -> recall(to, letter.kind(), request, wasHandled));
+    } else {
+      envelope = reread(to, letter);
+    }
+    envelope.ifPresent(it -> node.router.onReturned(letter.shard(), letter.term(), it));
+  }
+
+  private Optional<ShardEnvelope> reread(Address to, Letter cast) {
+    Contents contents = cast.contents();
+    try {
+      Object body = decode(contents, Optional.empty());
+      var message =
+          Signal.Message.withBudget(body, contents.budgetMillis())
+              .withTrace(contents.traceparent());
+      return Optional.of(new Outgoing(to, ShardEnvelope.Kind.MESSAGE, null, message));
+    } catch (CodecException e) {
+      warn(to.worker, new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
+      return Optional.empty();
+    }
+  }
+
+  public void onMarker(NodeId from, ShardTraffic.Marker marker) {
+    Header ownership = marker.ownership();
+    if (marker.isBack()) {
+      node.router.onMarker(ownership.shard(), ownership.term());
+    } else {
+      var _ = links.send(from, new ShardTraffic.Marker(ownership, true));
+    }
+  }
+
+  public void onRefusal(ShardTraffic.Refusal refusal) {
+    ProcessName worker = refusal.worker();
+    if (refusal.call() != 0) {
+      request(refusal.call()).ifPresent(request -> refuse(request, worker, refusal.failure()));
+      return;
+    }
+    warn(worker, refusal.failure());
+    if (refusal.failure() instanceof CallFailure.Overloaded
+        && full.put(worker, refusal.failure()) == null) {
+      var _ = timers.after(FULL_PAUSE, () -> full.remove(worker));
+    }
+  }
+
+  private Optional<Request> request(long call) {
+    return gateway.request(new Alias(system.node(), call));
+  }
+
+  private void refuse(Request request, ProcessName worker, CallFailure failure) {
+    var name = new Named(worker, system.node().name());
+    request.refuse(
+        switch (failure) {
+          case CallFailure.NoSuchName _ -> new Outcome.ServerEnded(name, ExitReason.noProcess());
+          case CallFailure.Overloaded(_, long queued) ->
+              new Outcome.Refused(new SendResult.Overloaded(name, queued));
+          case CallFailure.TooLarge(long bytes, long bytesMax) ->
+              new Outcome.Refused(new SendResult.TooLarge(bytes, bytesMax));
+          case CallFailure.NotEncodable(String detail) ->
+              new Outcome.Refused(new SendResult.NotEncodable(detail));
+          case CallFailure.NotSent(String detail) -> new Outcome.NotSent(detail);
+          case CallFailure.ServerDown(_, ExitReason reason) ->
+              new Outcome.ServerEnded(name, reason);
+          default -> new Outcome.NotSent(failure.toString());
+        });
+  }
+
+  public void warn(ProcessName worker, CallFailure failure) {
+    if (warnings.tryAcquire()) {
+      LOG.warn("worker {}: dropped a message: {}", worker, Words.of(failure));
+    }
+  }
+
+  /** An envelope on the node of its sender. */
+  private final class Outgoing implements ShardEnvelope {
+    private final Address to;
+    private final Kind kind;
+    private final @Nullable Request request;
+    private final Signal.Message message;
+
+    /** Set when a cast is first found waiting. */
+    private long dueNanos;
+
+    /** The thread that waits for the result of a cast. */
+    private volatile @Nullable Thread sender;
+
+    private @Nullable CallFailure failure;
+
+    Outgoing(Address to, Kind kind, @Nullable Request request, Signal.Message message) {
+      this.to = to;
+      this.kind = kind;
+      this.request = request;
+      this.message = message;
+    }
+
+    @Override
+    public ProcessName worker() {
+      return to.worker;
+    }
+
+    @Override
+    public Kind kind() {
+      return kind;
+    }
+
+    @Override
+    public String type() {
+      return to.type;
+    }
+
+    @Override
+    public boolean isDue() {
+      if (request != null) {
+        return request.isDone() || Envelopes.isDue(message.deadlineNanos());
+      }
+      dueNanos = dueNanos == 0 ? System.nanoTime() + CAST_NANOS : dueNanos;
+      return System.nanoTime() - dueNanos >= 0;
+    }
+
+    @Override
+    public boolean transmit(Header ownership) {
+      if (request != null && request.isDone()) {
+        return true;
+      }
+      Letter letter;
+      try {
+        long call = request == null ? 0 : request.alias().id();
+        letter = new Letter(to.shard, ownership.term(), to.worker, kind, to.type, call, contents());
+      } catch (CodecException e) {
+        fail(new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
+        return true;
+      }
+      NodeId owner = ownership.owner().orElseThrow();
+      SendResult result =
+          request == null
+              ? send(owner, letter)
+              : request.transmit(owner, ShardLinks.laneKey(to.shard), () -> send(owner, letter));
+      // Nobody would learn that a cast which has waited is refused, so it waits longer.
+      boolean isUnwatched = request == null && !Thread.currentThread().equals(sender);
+      if (result instanceof SendResult.ConnectionLost
+          || (isUnwatched && result instanceof SendResult.Overloaded)) {
+        return false;
+      }
+      if (!(result instanceof SendResult.Delivered)) {
+        fail(CallFailure.of(result));
+      }
+      return true;
+    }
+
+    private Contents contents() throws CodecException {
+      long budget = message.budgetMillis();
+      if (kind != Kind.MESSAGE) {
+        return new Contents("", ByteString.EMPTY, false, budget, "");
+      }
+      Object body = message.body();
+      Encoded encoded = body instanceof Encoded bytes ? bytes : types.encode(body);
+      return new Contents(
+          encoded.type(), encoded.value(), body instanceof Encoded, budget, message.traceparent());
+    }
+
+    private SendResult send(NodeId owner, Letter letter) {
+      return switch (links.offer(owner, ShardLinks.laneOf(to.shard), letter)) {
+        case Sent.Queued() -> SendResult.delivered();
+        case Sent.NotConnected() -> new SendResult.ConnectionLost(owner.name());
+        case Sent.Overloaded(long buffered) ->
+            new SendResult.Overloaded(new Named(to.worker, owner.name()), buffered);
+        case Sent.TooLarge(long bytes, long bytesMax) -> new SendResult.TooLarge(bytes, bytesMax);
+      };
+    }
+
+    @Override
+    public void deliver(Pid process) {
+      if (kind != Kind.MESSAGE) {
+        var _ = requireNonNull(request).reply(process);
+        return;
+      }
+      boolean isHere = process.node().equals(system.node());
+      Object body;
+      try {
+        body =
+            isHere && message.body() instanceof Encoded bytes
+                ? types.decodeFromClient(bytes, system)
+                : message.body();
+      } catch (CodecException e) {
+        fail(new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
+        return;
+      }
+      if (request != null) {
+        request.deliver(process, body);
+        return;
+      }
+      var cast = new Signal.Message(body, message.deadlineNanos(), null, message.traceparent());
+      SendResult result =
+          isHere
+              ? gateway.offer(process, cast)
+              : gateway.deliver(Pid.outside(system.node()), process, cast);
+      if (!(result instanceof SendResult.Delivered)) {
+        fail(CallFailure.of(result));
+      }
+    }
+
+    @Override
+    public void giveBack(Header ownership) {
+      node.router.onReturned(to.shard, ownership.term(), this);
+    }
+
+    @Override
+    public void fail(CallFailure why) {
+      if (request != null) {
+        refuse(request, to.worker, why);
+      } else if (Thread.currentThread().equals(sender)) {
+        failure = why;
+      } else {
+        warn(to.worker, why);
+      }
+    }
+  }
+
+  /** An envelope from the router of another node. */
+  private final class Incoming implements ShardEnvelope {
+    private final NodeId from;
+    private final Letter letter;
+    private final Signal.Message message;
+
+    /** A process that has handled it has lost its shard, so it can only be given back. */
+    private boolean wasHandled;
+
+    Incoming(NodeId from, Letter letter, Signal.Message message) {
+      this.from = from;
+      this.letter = letter;
+      this.message = message;
+    }
+
+    @Override
+    public ProcessName worker() {
+      return letter.worker();
+    }
+
+    @Override
+    public Kind kind() {
+      return letter.kind();
+    }
+
+    @Override
+    public String type() {
+      return letter.type();
+    }
+
+    @Override
+    public boolean isDue() {
+      return Envelopes.isDue(message.deadlineNanos());
+    }
+
+    @Override
+    public boolean transmit(Header ownership) {
+      throw new IllegalStateException("invariant: only the sender's router holds an envelope");
+    }
+
+    @Override
+    public void deliver(Pid process) {
+      if (letter.kind() != Kind.MESSAGE) {
+        var _ = gateway.offer(new Alias(from, letter.call()), new Signal.Message(process));
+        return;
+      }
+      Ref monitor = message.monitor();
+      if (monitor != null) {
+        gateway.acceptCall(monitor, process);
+      }
+      if (gateway.offer(process, message) instanceof SendResult.Overloaded full) {
+        fail(CallFailure.of(full));
+      }
+    }
+
+    @Override
+    public void giveBack(Header ownership) {
+      Envelopes.this.giveBack(from, letter, ownership.term(), wasHandled);
+    }
+
+    @Override
+    public void fail(CallFailure failure) {
+      refuse(from, letter, failure);
+    }
+  }
+}

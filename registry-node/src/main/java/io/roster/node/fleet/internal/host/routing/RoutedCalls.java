@@ -1,0 +1,164 @@
+package io.roster.node.fleet.internal.host.routing;
+
+import com.google.common.collect.Comparators;
+import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.Request;
+import io.roster.core.internal.process.Request.Outcome;
+import io.roster.core.machine.Part;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.codec.Encoded;
+import io.roster.net.internal.call.CallerFuture;
+import io.roster.node.fleet.internal.activation.ShardEnvelope.Kind;
+import io.roster.node.fleet.internal.codec.MessageCodec;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Calls workers. A call is sent again only if a process was killed before the call reached it.
+ * Thread-safe.
+ */
+public final class RoutedCalls {
+
+  /** Longer timeouts would overflow. */
+  static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
+
+  private final ProcessSystem system;
+  private final Envelopes envelopes;
+  private final MessageCodec codec;
+  private final CallerMeter meter;
+  private final Part part;
+  private final PendingCalls pending = new PendingCalls();
+
+  public RoutedCalls(
+      ProcessSystem system, Envelopes envelopes, MessageCodec codec, CallerMeter meter, Part part) {
+    this.system = system;
+    this.envelopes = envelopes;
+    this.codec = codec;
+    this.meter = meter;
+    this.part = part;
+  }
+
+  <R> CallResult<R> call(Envelopes.Address to, Function<ReplyTo<R>, ?> build, Duration timeout) {
+    long startNanos = System.nanoTime();
+    CallResult<R> result = callAndWait(to, build, timeout, startNanos);
+    meter.onEnded(to, System.nanoTime() - startNanos, result);
+    return result;
+  }
+
+  private <R> CallResult<R> callAndWait(
+      Envelopes.Address to, Function<ReplyTo<R>, ?> build, Duration timeout, long startNanos) {
+    for (Duration rest = timeout; ; ) {
+      Request request = Request.of(system).within(rest);
+      Pid caller = request.from();
+      if (caller.serial() != 0 && caller.equals(envelopes.processOf(to.worker()))) {
+        return CallResult.failed(new CallFailure.CallingSelf(caller));
+      }
+      envelopes.call(to, Kind.MESSAGE, request, build.apply(ReplyTo.of(system, request)));
+      Outcome outcome = request.awaitDeadline(rest);
+      if (!hasMissed(outcome)) {
+        return CallResult.of(outcome);
+      }
+      rest = timeout.minusNanos(System.nanoTime() - startNanos);
+      if (!rest.isPositive()) {
+        return CallResult.of(outcome);
+      }
+    }
+  }
+
+  private static boolean hasMissed(Outcome outcome) {
+    return outcome instanceof Outcome.ServerEnded(Pid _, ExitReason.NoProcess());
+  }
+
+  <R> CompletableFuture<CallResult<R>> callAsync(
+      Envelopes.Address to, Function<ReplyTo<R>, ?> build, Duration timeout) {
+    Request request = Request.of(system);
+    Object message;
+    try {
+      message = codec.isolate(build.apply(ReplyTo.of(system, request)));
+    } catch (RuntimeException | Error e) {
+      request.cancel(); // releases its alias
+      throw e;
+    }
+    var call = new Pending<R>(to, request, message, Comparators.min(timeout, TIMEOUT_MAX));
+    Optional<CallFailure> refusal = pending.add(call);
+    if (refusal.isPresent()) {
+      request.cancel();
+      CallResult<R> refused = CallResult.failed(refusal.get());
+      meter.onEnded(to, System.nanoTime() - call.startNanos, refused);
+      return CompletableFuture.completedFuture(refused);
+    }
+    call.attempt(request);
+    return call.future.cancelling(() -> call.accept(new CallFailure.Cancelled()));
+  }
+
+  /** A call for which no thread waits. It accepts a failure that ends it early. */
+  private final class Pending<R> implements Consumer<CallFailure> {
+    private final CallerFuture<CallResult<R>> future = new CallerFuture<>();
+    private final long startNanos = System.nanoTime();
+    private final Envelopes.Address to;
+    private final Object message;
+    private final Duration timeout;
+    private volatile Request current;
+
+    Pending(Envelopes.Address to, Request request, Object message, Duration timeout) {
+      this.to = to;
+      this.message = message;
+      this.timeout = timeout;
+      current = request;
+    }
+
+    private Duration rest() {
+      return Comparators.max(timeout, Duration.ZERO).minusNanos(System.nanoTime() - startNanos);
+    }
+
+    void attempt(Request request) {
+      current = request;
+      request.expiringAfter(rest()).whenDone(outcome -> onOutcome(request, outcome));
+      envelopes.call(to, Kind.MESSAGE, request, message);
+    }
+
+    private void onOutcome(Request request, Outcome outcome) {
+      if (hasMissed(outcome) && rest().isPositive()) {
+        part.execute(() -> attempt(request.again()));
+      } else {
+        finish(
+            CallResult.of(
+                outcome instanceof Outcome.TimedOut ? new Outcome.TimedOut(timeout) : outcome));
+      }
+    }
+
+    @Override
+    public void accept(CallFailure failure) {
+      finish(CallResult.failed(failure));
+      current.cancel();
+    }
+
+    private void finish(CallResult<R> result) {
+      if (pending.remove(this)) {
+        meter.onEnded(to, System.nanoTime() - startNanos, result);
+        future.complete(() -> result);
+      }
+    }
+  }
+
+  /** Sends the call of a client, which reports its end to {@link #onForwardedEnded}. */
+  void forward(Envelopes.Address to, Request request, Encoded message) {
+    envelopes.call(to, Kind.MESSAGE, request, message);
+  }
+
+  void onForwardedEnded(Envelopes.Address to, long nanos, CallResult<?> result) {
+    meter.onEnded(to, nanos, result);
+  }
+
+  /** Fails the calls for which no thread waits. */
+  public void close(String reason) {
+    pending.close(reason);
+  }
+}

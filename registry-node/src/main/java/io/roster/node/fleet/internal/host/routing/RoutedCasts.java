@@ -1,0 +1,99 @@
+package io.roster.node.fleet.internal.host.routing;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.ProcessRuntime;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.SendResult;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.signal.Signal;
+import io.roster.node.fleet.internal.codec.MessageCodec;
+import io.roster.node.fleet.internal.codec.WorkerTypes;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+
+/**
+ * Casts to workers. Thread-safe.
+ *
+ * <p>A cast first waits until its worker runs, so that its sender learns if the worker cannot
+ * start. A worker's cast does not, because its receiver's start may be waiting for that worker.
+ */
+public final class RoutedCasts {
+
+  private final ProcessSystem system;
+  private final Envelopes envelopes;
+  private final WorkerTypes types;
+  private final WorkerLocator locator;
+  private final StartChecks checks;
+
+  public RoutedCasts(
+      ProcessSystem system,
+      Envelopes envelopes,
+      WorkerTypes types,
+      WorkerLocator locator,
+      StartChecks checks) {
+    this.system = system;
+    this.envelopes = envelopes;
+    this.types = types;
+    this.locator = locator;
+    this.checks = checks;
+  }
+
+  CallResult<SendResult.Delivered> cast(Envelopes.Address to, Object message, Duration timeout) {
+    if (locator.runningProcess(to).isEmpty()) {
+      Optional<CallFailure> refusal =
+          mayCastUnstarted(to) ? checks.predictFailure(to) : awaitStart(to, timeout);
+      if (refusal.isPresent()) {
+        return CallResult.failed(refusal.get());
+      }
+    }
+    MessageCodec codec = types.codec();
+    var taken = new Signal.Message(codec.isolate(message)).withTrace(system.tracing().current());
+    Optional<Executor> held = system.sendsThrough();
+    Optional<CallFailure> failure;
+    if (held.isEmpty()) {
+      failure = send(to, taken);
+    } else {
+      // The sender does not learn the result of a delayed send, so this predicts it.
+      failure =
+          locator.isHere(to)
+              ? Optional.empty()
+              : codec.refusalOf(message, types.messageBytesMax(), _ -> true).map(CallFailure::of);
+      if (failure.isEmpty()) {
+        held.get().execute(() -> send(to, taken).ifPresent(it -> envelopes.warn(to.worker(), it)));
+      }
+    }
+    return failure.isPresent()
+        ? CallResult.failed(failure.get())
+        : new CallResult.Replied<>(new SendResult.Delivered());
+  }
+
+  Optional<CallFailure> send(Envelopes.Address to, Signal.Message message) {
+    return envelopes.cast(to, message);
+  }
+
+  /** Without a node or a declaration there is no start to wait for, and a wake finds the reason. */
+  private boolean mayCastUnstarted(Envelopes.Address to) {
+    return ProcessRuntime.of(system).isInWorker() && checks.isPlaced(to);
+  }
+
+  private Optional<CallFailure> awaitStart(Envelopes.Address to, Duration timeout) {
+    return await(locator.wake(to, timeout)) instanceof CallResult.Failed<Pid>(CallFailure failure)
+        ? Optional.of(failure)
+        : Optional.empty();
+  }
+
+  private static CallResult<Pid> await(CompletableFuture<CallResult<Pid>> located) {
+    try {
+      return located.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return CallResult.failed(new CallFailure.NotSent("interrupted"));
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("invariant: every lookup has a result", e);
+    }
+  }
+}

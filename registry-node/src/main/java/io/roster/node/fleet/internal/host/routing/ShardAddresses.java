@@ -1,0 +1,67 @@
+package io.roster.node.fleet.internal.host.routing;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.codec.WorkerTypes;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.names.GlobalNames;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.WorkerNames;
+import io.roster.worker.WorkerType;
+import java.util.Optional;
+
+/** Finds the shard and the process of a worker's name, in local memory. Thread-safe. */
+public record ShardAddresses(
+    ShardNode node, WorkerTypes types, WorkerNames names, GlobalNames global, StandIn standIn) {
+
+  public ShardId shardOf(String type, ProcessName worker) {
+    return ShardId.of(type, worker, node.shardsPerType);
+  }
+
+  /** Empty unless this node knows the name as a worker's. A declared worker goes before an id. */
+  public Optional<ShardId> shardOf(ProcessName name) {
+    Optional<ShardId> listed = standIn.listing().flatMap(it -> it.shardOf(name));
+    if (listed.isPresent()) {
+      return listed;
+    }
+    ShardId declared = ShardId.declared(name);
+    if (node.directory.find(declared).isPresent()) {
+      return Optional.of(declared);
+    }
+    int slash = name.value().indexOf('/');
+    if (slash < 1 || slash + 1 == name.value().length()) {
+      return Optional.empty();
+    }
+    ShardId shard = shardOf(name.value().substring(0, slash), name);
+    WorkerType<?, ?, ?> type = types.get(shard.name());
+    // A node without the type's module forwards the messages of clients too.
+    return (type != null && type.isPerId()) || node.directory.find(shard).isPresent()
+        ? Optional.of(shard)
+        : Optional.empty();
+  }
+
+  /** False for a declared worker that this node does not know with that type. */
+  boolean exists(Envelopes.Address to) {
+    return !to.shard().isDeclared()
+        || node.directory.find(to.shard()).filter(to::accepts).isPresent();
+  }
+
+  /** Empty unless the worker runs on this node. */
+  public Optional<Activation> activationOf(ProcessName worker) {
+    return shardOf(worker).flatMap(node::find).flatMap(shard -> shard.find(worker));
+  }
+
+  /** The owner of a name, if that is no worker. The workers behind a stand-in have fenced names. */
+  public Optional<Pid> otherOwner(ProcessName name) {
+    Optional<Pid> owner = global.whereis(name);
+    return owner.isEmpty() || owner.equals(names.whereis(name))
+        ? Optional.empty()
+        : global
+            .claim(name)
+            .filter(it -> !WorkerNames.isWorker(it) && !(standIn.isActive() && it.isFenced()))
+            .map(Claim::owner);
+  }
+}

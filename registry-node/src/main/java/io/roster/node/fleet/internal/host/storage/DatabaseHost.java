@@ -1,0 +1,136 @@
+package io.roster.node.fleet.internal.host.storage;
+
+import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.Waits;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.StoreClient;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects a database to a node. */
+public final class DatabaseHost implements StoreHost {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DatabaseHost.class);
+
+  private static final Duration LEAVE_TIMEOUT = Duration.ofMillis(500);
+  private static final int KEPT_MAX = 10_000;
+  private static final long STATUS_NANOS = Duration.ofMillis(500).toNanos();
+  private static final Duration STATUS_WAIT = Duration.ofSeconds(3);
+
+  private record Reading(Map<String, Long> ids, List<String> warnings, long kept) {}
+
+  private final Database database;
+  private final StoreLanes lanes;
+  private final ShardNode node;
+  private final ShardLoop loop;
+  private final GoneBackWatch watch;
+
+  private CompletableFuture<Boolean> refreshed = CompletableFuture.completedFuture(true);
+  private volatile Reading reading = new Reading(Map.of(), List.of(), 0);
+  private volatile long readNanos = System.nanoTime() - STATUS_NANOS;
+
+  public DatabaseHost(Database database, StoreLanes lanes, ShardNode node, ShardLoop loop) {
+    this.database = database;
+    this.lanes = lanes;
+    this.node = node;
+    this.loop = loop;
+    watch = new GoneBackWatch(database, lanes, node::onGoneBack, loop.nowNanos());
+  }
+
+  @Override
+  public WorkerStore store() {
+    return database;
+  }
+
+  @Override
+  public void tick() {
+    watch.tick(loop.nowNanos());
+  }
+
+  @Override
+  public Optional<String> problem() {
+    return lanes.problem();
+  }
+
+  @Override
+  public boolean isUp() {
+    return problem().isEmpty();
+  }
+
+  @Override
+  public <T> T read(StoreClient.Query<T> query, T unknown) throws StoreException {
+    return query.on(database);
+  }
+
+  @Override
+  public Optional<Instant> goneBack() {
+    return database.goneBack();
+  }
+
+  /** Reads the counts and warnings again, unless they are recent or the store is away. */
+  public void refresh() {
+    if (lanes.problem().isEmpty()) {
+      var _ = Waits.await(startReading(), STATUS_WAIT, false);
+    }
+  }
+
+  private synchronized CompletableFuture<Boolean> startReading() {
+    if (refreshed.isDone() && System.nanoTime() - readNanos >= STATUS_NANOS) {
+      refreshed =
+          lanes
+              .ask(
+                  store ->
+                      new Reading(store.counts(), database.warnings(), store.kept(KEPT_MAX).size()))
+              .handle(
+                  (result, _) -> {
+                    reading = result == null ? reading : result;
+                    readNanos = System.nanoTime();
+                    return true;
+                  });
+    }
+    return refreshed;
+  }
+
+  /** Does not block. */
+  public StoreStatus status() {
+    Reading last = reading;
+    return new StoreStatus(
+        database.location(),
+        node.side.standing(),
+        lanes.problem(),
+        node.side.nodes(),
+        last.ids,
+        last.warnings,
+        last.kept,
+        database.goneBack());
+  }
+
+  @Override
+  public void close(boolean hasLeft) {
+    if (hasLeft) {
+      leaveNodeTable();
+    }
+  }
+
+  /** Without its row, the others need not find out whether this node is only cut off. */
+  private void leaveNodeTable() {
+    CompletableFuture<Boolean> left =
+        lanes.ask(
+            _ -> {
+              database.nodes().leave(node.self);
+              return true;
+            });
+    if (!Waits.await(left.exceptionally(_ -> false), LEAVE_TIMEOUT, false)) {
+      LOG.debug("{}: its row stays in the store", node.self.name());
+    }
+  }
+}

@@ -1,0 +1,272 @@
+package io.roster.node.fleet.internal.host.storage;
+
+import com.google.common.util.concurrent.RateLimiter;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.memory.Census;
+import io.roster.node.fleet.internal.memory.Keys;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
+import io.roster.node.fleet.internal.memory.MemoryStore;
+import io.roster.node.fleet.internal.memory.WorkersFile;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.StoreClient;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Connects the memory store to a node. Surveys keep the node's picture of the store current.
+ * Thread-safe, except for {@link #tick}.
+ */
+public final class MemoryHost implements StoreHost {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MemoryHost.class);
+
+  /** How often the store is surveyed: at least, at most, and until a survey succeeds. */
+  private static final long SURVEY_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private static final long SURVEY_SOON_NANOS = Duration.ofMillis(500).toNanos();
+  private static final long SURVEY_AGAIN_NANOS = Duration.ofMillis(50).toNanos();
+
+  /** Longer than a failover. */
+  private static final long OUTAGE_NANOS = Duration.ofSeconds(4).toNanos();
+
+  private static final int WAKES_MAX = 10_000;
+
+  private static final Optional<String> FULL =
+      Optional.of(
+          "the memory store is full: delete workers, give the nodes more heap, or use a database");
+
+  private final MemoryStore store;
+  private final StoreLanes lanes;
+  private final ShardNode node;
+  private final ShardLoop loop;
+  private final Optional<WorkersFile> file;
+  private final StandIn standIn;
+  private final Consumer<Kept.Summary> onKept;
+  private final MemoryPartitions partitions;
+  private final RateLimiter notices = RateLimiter.create(0.1);
+  private volatile boolean isClosed;
+  private volatile Optional<String> problem = Optional.empty();
+
+  // Confined to the part.
+  private NodeTable.Side side = NodeTable.Side.NONE;
+  private boolean isSurveying;
+  private boolean isOutdated;
+  private long surveyNanos;
+  private long declarations;
+  private OptionalLong failingSince = OptionalLong.empty();
+  private long kept;
+  private int lost;
+
+  public MemoryHost(
+      MemoryStore store,
+      StoreLanes lanes,
+      ShardNode node,
+      ShardLoop loop,
+      Optional<WorkersFile> file,
+      StandIn standIn,
+      Consumer<Kept.Summary> onKept) {
+    this.store = store;
+    this.lanes = lanes;
+    this.node = node;
+    this.loop = loop;
+    this.file = file;
+    this.standIn = standIn;
+    this.onKept = onKept;
+    partitions = store.partitions();
+    surveyNanos = loop.nowNanos() - SURVEY_NANOS;
+  }
+
+  @Override
+  public void start() {
+    partitions.onLoss(which -> loop.execute(() -> restore(which)));
+  }
+
+  /** Running workers have their states, which these partitions may have lost. */
+  private void restore(IntPredicate partition) {
+    isOutdated = true;
+    node.shards().stream()
+        .filter(shard -> partition.test(Keys.partition(shard.ownership().shard())))
+        .forEach(shard -> shard.activations().forEach(Activation::check));
+  }
+
+  @Override
+  public WorkerStore store() {
+    return store;
+  }
+
+  @Override
+  public boolean isUp() {
+    return store.census.report().isPresent() && problem.isEmpty();
+  }
+
+  @Override
+  public boolean isRebalancing() {
+    return partitions.isRebalancing();
+  }
+
+  @Override
+  public boolean isFull() {
+    return store.census.isFull();
+  }
+
+  @Override
+  public boolean lacksStates() throws StoreException {
+    return store.census.survey(ShardLoop.nowMicros()).lostPercent() > 0;
+  }
+
+  /** The store fails for a moment with every node, which is no problem. */
+  @Override
+  public Optional<String> problem() {
+    return problem;
+  }
+
+  @Override
+  public Optional<String> refuseGrowth() {
+    if (!store.census.isFull()) {
+      return Optional.empty();
+    }
+    if (notices.tryAcquire()) {
+      LOG.warn("{}: {}", node.self.name(), FULL.orElseThrow());
+    }
+    return FULL;
+  }
+
+  public Optional<MemoryStatus> status() {
+    return store
+        .census
+        .report()
+        .map(
+            it ->
+                new MemoryStatus(
+                    store.census.fill(),
+                    it.bytes(),
+                    it.ids(),
+                    it.lostPercent(),
+                    it.lostAtStop(),
+                    it.kept()));
+  }
+
+  public void acceptLoss() {
+    try {
+      store.census.acceptLoss();
+      var _ = store.census.survey(ShardLoop.nowMicros());
+    } catch (StoreException e) {
+      throw new IllegalStateException("cannot reach the store: " + e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public CompletableFuture<Boolean> save() {
+    return file.isPresent() && store.census.report().isPresent()
+        ? lanes.ask(_ -> surveyAndSave()).exceptionally(_ -> false)
+        : CompletableFuture.completedFuture(false);
+  }
+
+  @Override
+  public void close(boolean hasLeft) {
+    isClosed = true;
+    file.ifPresent(WorkersFile::close);
+  }
+
+  @Override
+  public <T> T read(StoreClient.Query<T> query, T unknown) throws StoreException {
+    long startNanos = System.nanoTime();
+    while (!isClosed && store.census.report().isPresent()) {
+      try {
+        return query.on(store);
+      } catch (StoreException e) {
+        if (problem.isPresent() || System.nanoTime() - startNanos >= OUTAGE_NANOS) {
+          throw e;
+        }
+        Uninterruptibles.sleepUninterruptibly(MemoryClient.RETRY_DELAY);
+      }
+    }
+    return unknown;
+  }
+
+  // Surveys
+
+  @Override
+  public void tick() {
+    boolean isUsable = !partitions.side().nodes().isEmpty();
+    NodeTable.Side now = store.side();
+    isOutdated |= !now.equals(side) || declarations != node.directory.declarations();
+    side = now;
+    declarations = node.directory.declarations();
+    long interval =
+        (failingSince.isPresent() || now.nodes().isEmpty()) && isUsable
+            ? SURVEY_AGAIN_NANOS
+            : isOutdated ? SURVEY_SOON_NANOS : SURVEY_NANOS;
+    if (!isSurveying && loop.nowNanos() - surveyNanos >= interval) {
+      survey();
+    }
+  }
+
+  private void survey() {
+    isSurveying = true;
+    isOutdated = false;
+    surveyNanos = loop.nowNanos();
+    lanes.submitUrgent(
+        _ -> surveyAndSave(),
+        new StoreClient.Reply<Boolean>() {
+          @Override
+          public void onResult(Boolean hasRestored) {
+            isSurveying = false;
+            failingSince = OptionalLong.empty();
+            problem = Optional.empty();
+            if (hasRestored) {
+              node.notice(file.orElseThrow().names());
+            }
+            onReport(store.census.report().orElseThrow());
+          }
+
+          @Override
+          public void onFailure(StoreException failure) {
+            isSurveying = false;
+            isOutdated = true;
+            failingSince = OptionalLong.of(failingSince.orElse(surveyNanos));
+            boolean isOutage = loop.nowNanos() - failingSince.getAsLong() >= OUTAGE_NANOS;
+            boolean hasWorked = store.census.report().isPresent();
+            problem = Optional.ofNullable(failure.getMessage()).filter(_ -> isOutage && hasWorked);
+          }
+        });
+  }
+
+  /** Returns whether the store has just got the workers of the file. */
+  private synchronized boolean surveyAndSave() throws StoreException {
+    boolean mayRun = !standIn.isActive();
+    Census.Report report = store.census.survey(ShardLoop.nowMicros());
+    return mayRun
+        && file.isPresent()
+        && file.get().update(store.census, report, ShardLoop.nowMicros());
+  }
+
+  private void onReport(Census.Report report) {
+    if (report.lost() > lost) {
+      LOG.warn(
+          "{}: {} of {} partitions of the memory store have no copy on the nodes that it reaches",
+          node.self.name(),
+          report.lost(),
+          MemoryPartitions.COUNT);
+      restore(_ -> true);
+    }
+    if (report.kept() != kept && report.kept() > 0) {
+      var _ = lanes.ask(from -> from.kept(WAKES_MAX)).thenAccept(all -> all.forEach(onKept));
+    }
+    lost = report.lost();
+    kept = report.kept();
+  }
+}

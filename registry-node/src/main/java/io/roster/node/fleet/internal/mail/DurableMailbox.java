@@ -1,0 +1,640 @@
+package io.roster.node.fleet.internal.mail;
+
+import static com.google.common.base.Preconditions.checkState;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Ascii;
+import io.roster.core.identity.Alias;
+import io.roster.core.server.ReplyTo;
+import io.roster.net.internal.mail.MailMessage.Answer;
+import io.roster.net.internal.mail.MailMessage.Decision;
+import io.roster.net.internal.mail.MailMessage.Post;
+import io.roster.net.internal.mail.MailMessage.Release;
+import io.roster.net.internal.mail.OnceCall;
+import io.roster.net.internal.mail.Packed;
+import io.roster.worker.internal.Traits;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which messages of one worker run, and what is stored about them. Confined to its process.
+ *
+ * <p>The worker takes steps, and each ends with a {@link #mail} that is stored with the state. A
+ * step with a handler has {@code admit} or {@link #takeDue} before it, if it is for such a message;
+ * then {@link #prepare} and {@link #commit}, or else {@link #fail} or {@link #refuse}. Any step may
+ * end with {@link #send}.
+ */
+public final class DurableMailbox {
+
+  /** The worker's surroundings. All output leaves when the current step is stored. */
+  public interface Host {
+    String name();
+
+    Traits<?> traits();
+
+    long nowMillis();
+
+    long random();
+
+    /** Empty if the reply has no codec. */
+    Optional<Packed> pack(@Nullable Object reply);
+
+    /** Equal for equal requests; zero if it is unknown. */
+    long fingerprint(Object request);
+
+    /** A call gets the reply to another request with its key. */
+    void onReusedKey();
+
+    void answer(Alias to, @Nullable Object reply);
+
+    void replay(Alias to, Packed reply);
+
+    /** Makes a call. {@code done} runs once, like a task of {@link #later}. */
+    void post(Addressee to, Function<ReplyTo<Answer>, Post> build, Consumer<Answer> done);
+
+    void release(Addressee to, Release release);
+
+    /**
+     * Runs a task between two steps, and then looks at {@link #hasSends}.
+     *
+     * @param isUsers whether the delay is one that the user has chosen, and that a test moves
+     */
+    void later(long millis, boolean isUsers, Runnable task);
+
+    void onDeadLetter(DeadLetter letter);
+
+    /** A receiver has taken no message for a while. */
+    void onStuck(Addressee to);
+  }
+
+  static final int TIMERS_MAX = 10_000;
+  static final int SENDS_MAX = 100_000;
+  private static final long BYTES_MAX = 32 << 20;
+  private static final int REASON_CHARS_MAX = 1_000;
+
+  /** Calls are refused first, so that workers with full outboxes still take each other's sends. */
+  private static final int OUTBOX_FACTOR_FOR_POSTS = 10;
+
+  /** How long timers wait after one was refused. */
+  private static final long REFUSED_MILLIS = 1_000;
+
+  private static final OnceCall.Failed NO_REPLY =
+      new OnceCall.Failed(
+          true, "the call ran, but its reply has no codec, or the worker ended before it replied");
+
+  private static final OnceCall.Failed KEY_REUSED =
+      new OnceCall.Failed(false, "its key was used for another request");
+
+  private record Reply(Alias to, @Nullable Object value) {}
+
+  /** A handler's changes, until they are committed. */
+  private static final class Step {
+    Mail draft;
+
+    /** A call, a post, a timer or a dead letter; null for any other message. */
+    @Nullable Object subject;
+
+    /** The fingerprint of a call with a key, taken before the handler can change the message. */
+    long request;
+
+    final List<StoredOutbox.Entry> sends = new ArrayList<>(0);
+    final List<Reply> replies = new ArrayList<>(1);
+    boolean hasGrown;
+
+    Step(Mail mail, @Nullable Object subject) {
+      draft = mail;
+      this.subject = subject;
+    }
+  }
+
+  private final Host host;
+  private Mail mail = Mail.NONE;
+  private @Nullable Step step;
+  private @Nullable OutboxRelay relay;
+  private long pausedUntilMillis;
+
+  /** Whether the outbox has messages that the relay has not seen. */
+  private boolean hasNewSends;
+
+  public DurableMailbox(Host host) {
+    this.host = host;
+  }
+
+  public void load(Mail stored) {
+    mail = stored;
+    hasNewSends = !stored.outbox().entries().isEmpty();
+  }
+
+  /** Undoes a step that had no handler and has sent nothing. */
+  public void restore(Mail earlier) {
+    mail = earlier;
+  }
+
+  /** As of the last step. An unchanged one is the same instance. */
+  public Mail mail() {
+    return mail;
+  }
+
+  // Before a handler
+
+  /** Returns whether the handler runs. Otherwise the caller has its answer, or waits for it. */
+  public boolean admit(OnceCall call, boolean isDeleted) {
+    long now = host.nowMillis();
+    Alias caller = call.replyTo().alias();
+    long request = call.key().isEmpty() ? 0 : host.fingerprint(call.body());
+    RememberedCalls.Call known = mail.calls().find(call, now).orElse(null);
+    if (known == null) {
+      Optional<String> refusal = mail.calls().refusal(call, now);
+      refusal.ifPresent(why -> host.answer(caller, new OnceCall.Failed(false, why)));
+      if (refusal.isEmpty()) {
+        step = new Step(mail, call);
+        step.request = request;
+      }
+      return refusal.isEmpty();
+    }
+    if (!known.isOf(call) && known.hasOtherRequest(request)) {
+      if (host.traits().hasStrictKeys()) {
+        host.answer(caller, KEY_REUSED);
+        return false;
+      }
+      host.onReusedKey();
+    }
+    if (mail.calls().outlastsKey(call, known, now)) {
+      mail = mail.with(mail.calls().withCopy(call, known, now));
+      known = mail.calls().calls().getLast();
+    }
+    if (known.reply().isPresent()) {
+      host.replay(caller, known.reply().get());
+    } else if (known.waiting().isEmpty() || isDeleted) {
+      host.answer(caller, NO_REPLY);
+    } else if (!known.waiting().contains(caller)) {
+      mail = mail.with(mail.calls().replacing(known, known.awaitedBy(caller)));
+    }
+    return false;
+  }
+
+  /** Returns whether the handler runs. Otherwise the sender has its answer. */
+  public boolean admit(Post post) {
+    Optional<Answer> answer = mail.receipts().answer(post, host.nowMillis());
+    answer.ifPresent(it -> host.answer(post.replyTo().alias(), it));
+    return answer.isEmpty() && begin(mail, post);
+  }
+
+  private boolean begin(Mail draft, Object subject) {
+    step = new Step(draft, subject);
+    return true;
+  }
+
+  /** The message of a timer that is due, or of a dead letter to retry. Its handler runs next. */
+  public Optional<Packed> takeDue() {
+    long due = handlerMillis();
+    if (due == 0 || host.nowMillis() < due) {
+      return Optional.empty();
+    }
+    DeadLetter letter = mail.retriedLetter().orElse(null);
+    if (letter != null) {
+      var _ = begin(mail.withDead(Mail.replace(mail.dead(), letter, Optional.empty())), letter);
+      return Optional.of(letter.message());
+    }
+    StoredTimer timer = mail.firstTimer().orElseThrow();
+    var _ = begin(mail.withTimers(Mail.replace(mail.timers(), timer, timer.nextTick())), timer);
+    return Optional.of(timer.message());
+  }
+
+  /** When {@link #takeDue} has a message; zero for never. */
+  public long handlerMillis() {
+    long due = mail.handlerMillis();
+    return due == 0 ? 0 : Math.max(due, pausedUntilMillis);
+  }
+
+  // In a handler
+
+  private Step step() {
+    if (step == null) {
+      step = new Step(mail, null);
+    }
+    return step;
+  }
+
+  private @Nullable Object subject() {
+    return step == null ? null : step.subject;
+  }
+
+  public Optional<UUID> messageId() {
+    return Optional.ofNullable(
+        switch (subject()) {
+          case OnceCall call when call.key().isEmpty() -> new UUID(call.caller(), call.number());
+          case OnceCall call ->
+              UUID.nameUUIDFromBytes((host.name() + "\0" + call.key()).getBytes(UTF_8));
+          case Post post -> new UUID(post.origin(), post.number());
+          case StoredTimer timer -> timer.messageId();
+          case DeadLetter letter -> letter.id();
+          case null, default -> null;
+        });
+  }
+
+  public Optional<Instant> dueTime() {
+    return switch (subject()) {
+      case StoredTimer timer -> Optional.of(Instant.ofEpochMilli(timer.dueMillis()));
+      case DeadLetter letter -> letter.dueTime();
+      case null, default -> Optional.empty();
+    };
+  }
+
+  public void enqueue(Addressee to, Packed message) {
+    Step current = step();
+    checkState(
+        current.sends.size() < SENDS_MAX, "expected at most %s sends from one handler", SENDS_MAX);
+    current.sends.add(new StoredOutbox.Entry(0, to, host.nowMillis(), message));
+    current.hasGrown = true;
+  }
+
+  public Optional<StoredTimer> timer(String key) {
+    List<StoredTimer> timers = (step == null ? mail : step.draft).timers();
+    return timers.stream().filter(timer -> timer.key().equals(key)).findFirst();
+  }
+
+  /** Sets a timer. One that repeats skips the time that the timer with this key has handled. */
+  public void schedule(String key, long firstMillis, long periodMillis, Packed message) {
+    StoredTimer known = timer(key).orElse(null);
+    long handled =
+        known == null || periodMillis == 0
+            ? StoredTimer.NONE_HANDLED
+            : known.lastHandledMillis(host.nowMillis());
+    long skipped = firstMillis > handled ? 0 : (handled - firstMillis) / periodMillis + 1;
+    long due = firstMillis + skipped * periodMillis;
+    var timer = new StoredTimer(key, host.random(), due, periodMillis, message, 0, 0, handled);
+    if (known == null) {
+      Step current = step();
+      List<StoredTimer> timers = current.draft.timers();
+      checkState(timers.size() < TIMERS_MAX, "expected at most %s durable timers", TIMERS_MAX);
+      current.draft = current.draft.withTimers(Mail.append(timers, List.of(timer)));
+      current.hasGrown |= timers.size() >= mail.timers().size();
+    } else if (isSame(known, timer)) {
+      setMessage(known, message);
+    } else {
+      replace(known, Optional.of(timer));
+    }
+  }
+
+  /**
+   * Sets a repeating timer in a start. If that continues one, its tick keeps its id and retries.
+   */
+  public void scheduleAtStart(String key, long firstMillis, long periodMillis, Packed message) {
+    timer(key)
+        .filter(known -> known.isContinuedBy(firstMillis, periodMillis, host.nowMillis()))
+        .ifPresentOrElse(
+            known -> setMessage(known, message),
+            () -> schedule(key, firstMillis, periodMillis, message));
+  }
+
+  private void setMessage(StoredTimer known, Packed message) {
+    Packed old = known.message();
+    if (!old.hasValueOf(message) || !Arrays.equals(old.layouts(), message.layouts())) {
+      replace(known, Optional.of(known.with(message)));
+    }
+  }
+
+  private void replace(StoredTimer known, Optional<StoredTimer> next) {
+    Step current = step();
+    current.draft = current.draft.withTimers(Mail.replace(current.draft.timers(), known, next));
+  }
+
+  /** A start that sets its timer again must not reset the failures, or change the message's id. */
+  private static boolean isSame(StoredTimer one, StoredTimer other) {
+    return one.dueMillis() == other.dueMillis()
+        && one.periodMillis() == other.periodMillis()
+        && one.message().hasValueOf(other.message());
+  }
+
+  public boolean cancel(String key) {
+    StoredTimer known = timer(key).orElse(null);
+    if (known != null) {
+      replace(known, Optional.empty());
+    }
+    return known != null;
+  }
+
+  /** The handler replies to a call, which need not be the current one. */
+  public void onReply(Alias to, @Nullable Object value) {
+    if ((subject() instanceof OnceCall call && call.replyTo().alias().equals(to))
+        || mail.calls().askedAt(to).isPresent()) {
+      step().replies.add(new Reply(to, value));
+    }
+  }
+
+  // After a handler
+
+  /** What a handler has done to the mail. */
+  public enum Change {
+    NONE,
+    /** It is not larger for long. */
+    SOME,
+    GROWTH
+  }
+
+  /**
+   * Completes the handler's changes.
+   *
+   * @param hasEffects whether it has changed the state, or has sent more than one signal
+   */
+  @SuppressWarnings("ReferenceEquality")
+  public Change prepare(BooleanSupplier hasEffects) {
+    Step current = step;
+    if (current == null) {
+      return Change.NONE;
+    }
+    long now = host.nowMillis();
+    if (!current.sends.isEmpty()) {
+      current.draft = current.draft.with(numbered(current.draft.outbox(), current.sends));
+    }
+    if (current.subject instanceof Post post) {
+      current.draft = current.draft.with(current.draft.receipts().handled(post, now));
+    } else if (current.subject instanceof OnceCall call && needsEntry(current, call, hasEffects)) {
+      long kept = host.traits().keysKept().orElse(OnceCall.SPAN_MAX).toMillis();
+      current.hasGrown |= !call.key().isEmpty();
+      var key =
+          call.key().isEmpty()
+              ? RememberedCalls.Key.NONE
+              : new RememberedCalls.Key(now + kept, current.request);
+      current.draft = current.draft.with(current.draft.calls().with(call, key, now));
+    }
+    current.replies.forEach(reply -> record(current, reply));
+    return current.draft == mail ? Change.NONE : current.hasGrown ? Change.GROWTH : Change.SOME;
+  }
+
+  /**
+   * A first attempt that only replies can run again. A repeat cannot: it could answer "no funds",
+   * and a delayed first attempt would then withdraw what has arrived since.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  private boolean needsEntry(Step current, OnceCall call, BooleanSupplier hasEffects) {
+    return call.isRepeat()
+        || !call.key().isEmpty()
+        || current.draft != mail
+        || current.replies.size() != 1
+        || !current.replies.getFirst().to.equals(call.replyTo().alias())
+        || hasEffects.getAsBoolean();
+  }
+
+  private void record(Step current, Reply reply) {
+    for (RememberedCalls.Call known : current.draft.calls().calls()) {
+      if (known.isAskedAt(reply.to)) {
+        var replied = known.replied(host.pack(reply.value));
+        current.draft = current.draft.with(current.draft.calls().replacing(known, replied));
+        known.waiting().stream().skip(1).forEach(repeat -> host.answer(repeat, reply.value));
+      }
+    }
+  }
+
+  /** Each process that finds the outbox empty has its own origin, so a restore reuses no number. */
+  private StoredOutbox numbered(StoredOutbox outbox, List<StoredOutbox.Entry> sends) {
+    boolean isNew = relay == null && outbox.entries().isEmpty();
+    // The clock keeps a number above those that the other side of a split has used.
+    long number = Math.max(isNew ? 0 : outbox.lastNumber(), host.nowMillis() * 1_000);
+    var all = new ArrayList<>(outbox.entries());
+    for (StoredOutbox.Entry send : sends) {
+      all.add(new StoredOutbox.Entry(++number, send.to(), send.millis(), send.message()));
+    }
+    long origin = isNew ? host.random() : outbox.origin();
+    return new StoredOutbox(origin, number, outbox.stampMillis(), List.copyOf(all));
+  }
+
+  /** Whether the running handler has made a reliable send. */
+  public boolean isSending() {
+    return step != null && !step.sends.isEmpty();
+  }
+
+  /** Why the outbox has no room for the sends of this step. */
+  public Optional<String> fullOutbox() {
+    Step current = step;
+    if (current == null || current.sends.isEmpty()) {
+      return Optional.empty();
+    }
+    int max =
+        host.traits().outboxMax() * (current.subject instanceof Post ? OUTBOX_FACTOR_FOR_POSTS : 1);
+    int waiting = mail.outbox().entries().size();
+    // Sends to the sender do not count: it may be refusing them for the same reason.
+    String sender = current.subject instanceof Post post ? post.sender() : "";
+    return waiting >= max && relay().unconfirmed(mail.outbox(), sender) >= max
+        ? Optional.of("its outbox is full: %d sends are not confirmed".formatted(waiting))
+        : Optional.empty();
+  }
+
+  /** Why the prepared changes would make the row too large. */
+  @SuppressWarnings("ReferenceEquality")
+  public Optional<String> excess() {
+    Step current = step;
+    if (current == null || current.draft == mail) {
+      return Optional.empty();
+    }
+    if (current.draft.calls().calls().size() > RememberedCalls.COUNT_MAX) {
+      return Optional.of("it remembers %d calls and keys".formatted(RememberedCalls.COUNT_MAX));
+    }
+    long bytes = current.draft.bytes();
+    if (bytes > BYTES_MAX) {
+      // Otherwise only the next call would make room.
+      current.draft = current.draft.with(current.draft.calls().withoutExpired(host.nowMillis()));
+      bytes = current.draft.bytes();
+    }
+    return bytes > BYTES_MAX && bytes > mail.bytes()
+        ? Optional.of("its stored messages, timers and replies would exceed 32 MiB")
+        : Optional.empty();
+  }
+
+  public void commit() {
+    Step current = step;
+    step = null;
+    if (current != null) {
+      mail = current.draft;
+      hasNewSends |= !current.sends.isEmpty();
+      if (current.subject instanceof Post post) {
+        host.answer(post.replyTo().alias(), Answer.DONE);
+      }
+    }
+  }
+
+  /** Undoes the step. Returns its subject. */
+  public @Nullable Object undo() {
+    Object subject = subject();
+    step = null;
+    return subject;
+  }
+
+  /**
+   * Undoes a step that may succeed later. Returns whether it was for the durable mailbox to answer.
+   */
+  public boolean refuse(String reason) {
+    switch (undo()) {
+      case OnceCall call -> host.answer(call.replyTo().alias(), new OnceCall.Failed(false, reason));
+      case Post post -> host.answer(post.replyTo().alias(), Answer.BUSY);
+      case null -> {
+        return false;
+      }
+      default -> pausedUntilMillis = host.nowMillis() + REFUSED_MILLIS;
+    }
+    return true;
+  }
+
+  /**
+   * Undoes a step whose handler has thrown. Returns whether it was for the durable mailbox to
+   * answer.
+   */
+  public boolean fail(String thrown) {
+    // The round trip replaces a surrogate without its partner, which cannot be encoded.
+    String reason =
+        new String(Ascii.truncate(thrown, REASON_CHARS_MAX, "…").getBytes(UTF_8), UTF_8);
+    long now = host.nowMillis();
+    switch (undo()) {
+      case OnceCall call -> fail(call, reason, now);
+      case Post post -> fail(post, reason, now);
+      case StoredTimer timer -> fail(timer, reason, now);
+      case DeadLetter letter ->
+          mail =
+              mail.withDead(
+                  Mail.replace(mail.dead(), letter, Optional.of(letter.failed(reason, now))));
+      case null, default -> {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** A delayed earlier attempt must not run after the caller has heard of the failure. */
+  private void fail(OnceCall call, String reason, long now) {
+    var failure = new OnceCall.Failed(true, reason);
+    if (call.isRepeat()) {
+      mail = mail.with(mail.calls().withAnswered(call, host.pack(failure), now));
+    }
+    host.answer(call.replyTo().alias(), failure);
+  }
+
+  private void fail(Post post, String reason, long now) {
+    int attempts = mail.receipts().failures(post) + 1;
+    var id = new UUID(post.origin(), post.number());
+    if (addDeadLetter(
+        new DeadLetter(
+            id, post.sender(), Optional.empty(), post.message(), reason, attempts, now, false))) {
+      mail = mail.with(mail.receipts().handled(post, now));
+      host.answer(post.replyTo().alias(), Answer.DONE);
+    } else {
+      long delay = host.traits().retries().delayMillis(attempts);
+      mail = mail.with(mail.receipts().failed(post, now + delay, now));
+      host.answer(post.replyTo().alias(), new Answer(Answer.Kind.WAIT, delay));
+    }
+  }
+
+  private void fail(StoredTimer timer, String reason, long now) {
+    int attempts = timer.failures() + 1;
+    String source = DeadLetter.TIMER + timer.key();
+    var letter =
+        new DeadLetter(
+            timer.messageId(),
+            source,
+            Optional.empty(),
+            timer.message(),
+            reason,
+            attempts,
+            now,
+            false);
+    Optional<StoredTimer> next =
+        addDeadLetter(letter)
+            ? timer.nextTick()
+            : Optional.of(timer.failed(now + host.traits().retries().delayMillis(attempts)));
+    mail = mail.withTimers(Mail.replace(mail.timers(), timer, next));
+  }
+
+  /** Keeps the letter if its attempts are used up and there is room. */
+  private boolean addDeadLetter(DeadLetter letter) {
+    if (letter.attempts() < host.traits().retries().attemptsMax()
+        || mail.dead().size() >= DeadLetter.COUNT_MAX
+        || mail.bytes() > BYTES_MAX) {
+      return false;
+    }
+    mail = mail.withDead(Mail.append(mail.dead(), List.of(letter)));
+    host.onDeadLetter(letter);
+    return true;
+  }
+
+  // Steps without a handler
+
+  /** Need not be stored soon. */
+  @SuppressWarnings("ReferenceEquality")
+  public void onRelease(Release release) {
+    Receipts next = mail.receipts().released(release, host.nowMillis());
+    mail = next == mail.receipts() ? mail : mail.with(next);
+  }
+
+  public void onDecision(Decision decision) {
+    DeadLetter letter =
+        mail.dead().stream()
+            .filter(it -> it.id().equals(decision.letter()))
+            .findFirst()
+            .orElse(null);
+    host.answer(decision.replyTo().alias(), letter == null ? Answer.MISSING : Answer.DONE);
+    if (letter == null) {
+      return;
+    }
+    boolean runsHere = decision.isRetry() && letter.to().isEmpty();
+    mail =
+        mail.withDead(
+            Mail.replace(mail.dead(), letter, Optional.of(letter.retried()).filter(_ -> runsHere)));
+    if (decision.isRetry() && letter.to().isPresent()) {
+      var entry = new StoredOutbox.Entry(0, letter.to().get(), host.nowMillis(), letter.message());
+      mail = mail.with(numbered(mail.outbox(), List.of(entry)));
+      hasNewSends = true;
+    }
+  }
+
+  public void merge(Mail other) {
+    if (other.hasMessages()) {
+      mail = mail.merge(other, host.name(), host.nowMillis());
+    }
+  }
+
+  /**
+   * Brings the expiry up to date. It moves in steps of a tenth, so that few reads need a write.
+   *
+   * @param isUsed whether a handler has run
+   */
+  public void touch(boolean isUsed) {
+    long span = host.traits().expiry().map(Duration::toMillis).orElse(0L);
+    long used = span == 0 ? 0 : mail.usedMillis();
+    if (isUsed && span > 0 && host.nowMillis() > used) {
+      used = host.nowMillis() + span / 10;
+    }
+    long expires = used == 0 ? 0 : used + span;
+    if (expires != mail.expiresMillis()) {
+      mail = mail.withUse(used, expires);
+    }
+  }
+
+  /** Whether the outbox needs a step. */
+  public boolean hasSends() {
+    return hasNewSends || (relay != null && relay.isDue());
+  }
+
+  /** Ends a step that waits for a write: sends the outbox, and removes what is confirmed. */
+  public void send() {
+    if (hasNewSends || relay != null) {
+      hasNewSends = false;
+      mail = relay().round(mail, host.nowMillis());
+    }
+  }
+
+  private OutboxRelay relay() {
+    if (relay == null) {
+      relay = new OutboxRelay(host);
+    }
+    return relay;
+  }
+}

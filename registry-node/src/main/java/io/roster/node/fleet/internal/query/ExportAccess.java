@@ -1,0 +1,220 @@
+package io.roster.node.fleet.internal.query;
+
+import static java.util.Objects.requireNonNull;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.supervisor.Restart;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.Membership;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Ending;
+import io.roster.node.fleet.internal.codec.WorkerTypes;
+import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.Waits;
+import io.roster.node.fleet.internal.host.limit.Freeze;
+import io.roster.node.fleet.internal.host.limit.ImportHolds;
+import io.roster.node.fleet.internal.host.limit.NameFilter;
+import io.roster.node.fleet.internal.host.storage.StoreHost;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * What an export and an import need of the fleet. Thread-safe. A method that waits throws {@link
+ * IllegalStateException} with one line for the operator.
+ */
+public final class ExportAccess {
+
+  private static final Duration WAIT_MAX = Duration.ofSeconds(20);
+  private static final Duration POLL_DELAY = Duration.ofMillis(20);
+
+  /** All these nodes have the freeze with this stamp, or its end, and have stored all changes. */
+  public record Agreement(long stamp, boolean isFrozen, Set<NodeId> nodes) {}
+
+  private final StoreHost source;
+  private final ShardNode node;
+  private final ShardLoop loop;
+  private final Freeze freeze;
+  private final ImportHolds holds;
+  private final WorkerTypes types;
+  private final Membership membership;
+  private final Consumer<ProcessName> stop;
+
+  public ExportAccess(
+      StoreHost source,
+      ShardNode node,
+      ShardLoop loop,
+      Freeze freeze,
+      ImportHolds holds,
+      WorkerTypes types,
+      Membership membership,
+      Consumer<ProcessName> stop) {
+    this.source = source;
+    this.node = node;
+    this.loop = loop;
+    this.freeze = freeze;
+    this.holds = holds;
+    this.types = types;
+    this.membership = membership;
+    this.stop = stop;
+  }
+
+  public WorkerStore store() {
+    return source.store();
+  }
+
+  /** Throws if the memory store has lost states, or they are beyond a split. It asks now. */
+  public void requireAllStates() throws StoreException {
+    if (source.lacksStates()) {
+      throw new IllegalStateException(
+          "some states are lost or beyond a split: heal it, or run 'roster workers accept-loss'");
+    }
+  }
+
+  public boolean isFull() {
+    return source.isFull();
+  }
+
+  public boolean isFrozen() {
+    return freeze.state().isOn();
+  }
+
+  /** Returns at once whether the cluster was frozen. */
+  public boolean setFrozen(boolean isOn) {
+    return freeze.set(isOn);
+  }
+
+  /** Waits until every node that is up, or may run workers, has confirmed {@link #setFrozen}. */
+  public Agreement awaitAgreement() throws InterruptedException {
+    long start = System.nanoTime();
+    while (true) {
+      var state = freeze.state();
+      Set<NodeId> nodes = nodes();
+      List<NodeId> missing = nodes.stream().filter(it -> !freeze.isConfirmedBy(it)).toList();
+      if (missing.isEmpty() && state.equals(freeze.state())) {
+        return new Agreement(state.stamp(), state.isOn(), nodes);
+      }
+      Optional<String> cutOff = node.side.cutOff();
+      if (cutOff.isPresent()) {
+        throw new IllegalStateException(cutOff.get());
+      }
+      if (System.nanoTime() - start > WAIT_MAX.toNanos()) {
+        throw new IllegalStateException(
+            "expected all nodes to confirm within %d s, got: no confirmation from %s"
+                .formatted(WAIT_MAX.toSeconds(), missing));
+      }
+      Thread.sleep(POLL_DELAY);
+    }
+  }
+
+  /** The nodes that are up, or may run workers. */
+  public Set<NodeId> nodes() {
+    var nodes = new TreeSet<>(node.side.nodes());
+    membership.members().stream().filter(Member::isUp).forEach(member -> nodes.add(member.id()));
+    return nodes;
+  }
+
+  /** The names of the {@linkplain ImportHolds holds}. */
+  public List<String> holds() {
+    return holds.active().map(ShardId::name).sorted().toList();
+  }
+
+  /** Stores a hold, and returns its name. Each node must then {@link #applyHold}. */
+  public ProcessName addHold(NameFilter workers) throws StoreException, InterruptedException {
+    var hold = ImportHolds.declarationOf(workers, ShardLoop.nowMicros());
+    var _ = StoreCall.repeat(() -> store().declare(List.of(hold)));
+    return hold.header().shard().key();
+  }
+
+  /** Each node must then {@link #applyHold}. */
+  public void removeHold(ProcessName hold) throws StoreException, InterruptedException {
+    var _ =
+        StoreCall.repeat(
+            () -> {
+              var headers = store().headers(List.of(ShardId.declared(hold)));
+              store().remove(headers.stream().filter(ImportHolds::isHold).toList());
+              return true;
+            });
+  }
+
+  /**
+   * Waits until this node obeys a hold, or its removal.
+   *
+   * @param passivates whether its running workers must end too, unless that would lose their states
+   */
+  public void applyHold(ProcessName name, boolean passivates)
+      throws StoreException, InterruptedException {
+    ShardId hold = ShardId.declared(name);
+    var _ = StoreCall.repeat(() -> holds.readHeaders(store()));
+    await(
+        "the store has not confirmed " + name,
+        () -> {
+          notice(List.of(name));
+          return holds.isCurrent(hold);
+        });
+    if (passivates) {
+      var asked = new HashSet<Activation>();
+      await(
+          "the workers to replace have not ended",
+          () -> {
+            List<Activation> running =
+                node.activations()
+                    .filter(it -> holds.covers(hold, it.name()) && survivesItsEnd(it))
+                    .toList();
+            running.stream().filter(asked::add).forEach(it -> it.requestStop(Ending.PASSIVATED));
+            return running.isEmpty();
+          });
+    }
+  }
+
+  private boolean survivesItsEnd(Activation worker) {
+    var type = requireNonNull(types.get(worker.ownership().type()));
+    return type.isMovable() && type.restart() != Restart.TEMPORARY;
+  }
+
+  /** The types that some node can run. */
+  public Set<String> types() {
+    return node.placement.types();
+  }
+
+  /** Makes all nodes see these declared workers, which were inserted into the store. */
+  public void notice(List<ProcessName> declared) {
+    loop.execute(() -> node.notice(declared));
+  }
+
+  /** Like {@code Fleet.stop}, but also in a frozen cluster, and it leaves no mail behind. */
+  public void stop(ProcessName worker) {
+    stop.accept(worker);
+  }
+
+  /** Waits until the store has deleted the declared workers that this node has stopped. */
+  public void awaitStops() throws InterruptedException {
+    await("the store has not deleted the workers", () -> !hasPendingRequests());
+  }
+
+  private static void await(String failure, BooleanSupplier isDone) throws InterruptedException {
+    long start = System.nanoTime();
+    while (!isDone.getAsBoolean()) {
+      if (System.nanoTime() - start > WAIT_MAX.toNanos()) {
+        throw new IllegalStateException("%s within %d s".formatted(failure, WAIT_MAX.toSeconds()));
+      }
+      Thread.sleep(POLL_DELAY);
+    }
+  }
+
+  private boolean hasPendingRequests() {
+    var answer = CompletableFuture.supplyAsync(node::hasPendingRequests, loop.part());
+    return Waits.await(answer, WAIT_MAX, true);
+  }
+}

@@ -1,0 +1,67 @@
+package io.roster.node.fleet.internal.query;
+
+import io.roster.core.identity.NodeName;
+import io.roster.node.fleet.internal.host.storage.OutageWatch;
+import io.roster.node.fleet.internal.host.storage.StoreHost;
+import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.fleet.internal.store.StoreClient;
+import io.roster.node.fleet.internal.store.StoreException;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+
+/** Reads the store on the caller's thread, or throws {@link IllegalStateException}. Thread-safe. */
+public final class StoreReader {
+
+  private final NodeName self;
+  private final StoreHost source;
+  private final OutageWatch watch;
+  private final StandIn standIn;
+
+  /** Readers leave the other connections to the workers. */
+  private final Semaphore readers = new Semaphore(1, true);
+
+  public StoreReader(NodeName self, StoreHost source, OutageWatch watch, StandIn standIn) {
+    this.self = self;
+    this.source = source;
+    this.watch = watch;
+    this.standIn = standIn;
+  }
+
+  boolean isUp() {
+    return !standIn.isActive() && source.isUp();
+  }
+
+  /** Before a node has joined the memory store, "not found" would be a guess. */
+  <T> T read(StoreClient.Query<T> query) {
+    return read(store -> Optional.of(query.on(store)), Optional.<T>empty())
+        .orElseThrow(() -> new IllegalStateException("node " + self + " has not joined the store"));
+  }
+
+  /**
+   * An interrupt would close the connection, so it is put aside.
+   *
+   * @param unknown see {@link StoreHost#read}
+   */
+  <T> T read(StoreClient.Query<T> query, T unknown) {
+    Optional<String> obstacle = standIn.obstacle();
+    if (obstacle.isPresent()) {
+      throw new IllegalStateException("cannot read the store yet: " + obstacle.get());
+    }
+    boolean wasInterrupted = Thread.interrupted();
+    readers.acquireUninterruptibly();
+    try {
+      Optional<String> outage = watch.certainReason();
+      if (outage.isPresent()) {
+        throw new IllegalStateException(outage.get());
+      }
+      return source.read(query, unknown);
+    } catch (StoreException e) {
+      throw new IllegalStateException("cannot read the store: " + e.getMessage(), e);
+    } finally {
+      readers.release();
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

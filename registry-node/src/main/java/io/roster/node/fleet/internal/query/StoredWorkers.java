@@ -1,0 +1,176 @@
+package io.roster.node.fleet.internal.query;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.host.routing.ShardAddresses;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.names.internal.WorkerNames;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Lists the workers in the store, on the caller's thread. Thread-safe. */
+public final class StoredWorkers {
+
+  private static final int PAGE_MAX = 10_000;
+
+  private static final Comparator<String> BY_BYTES =
+      Comparator.comparing(
+          ByteString::copyFromUtf8, ByteString.unsignedLexicographicalComparator());
+
+  private final StoreReader reader;
+  private final ShardNode node;
+  private final ShardAddresses addresses;
+  private final WorkerNames names;
+  private final StandIn standIn;
+
+  public StoredWorkers(
+      StoreReader reader,
+      ShardNode node,
+      ShardAddresses addresses,
+      WorkerNames names,
+      StandIn standIn) {
+    this.reader = reader;
+    this.node = node;
+    this.addresses = addresses;
+    this.names = names;
+    this.standIn = standIn;
+  }
+
+  public boolean isDesired(ProcessName name) {
+    Optional<StandIn.Listing> listing = standIn.listing();
+    if (listing.isPresent()) {
+      return listing.get().find(name).isPresent();
+    }
+    ShardId shard = addresses.shardOf(name).orElse(null);
+    return shard != null
+        && (shard.isDeclared()
+            || names.whereis(name).isPresent()
+            || reader.read(store -> store.exists(shard.name(), name), false));
+  }
+
+  public Optional<NodeName> placeOf(ProcessName name) {
+    return standIn
+        .listing()
+        .map(it -> it.find(name).flatMap(WorkerView::belongsOn))
+        .orElseGet(() -> addresses.shardOf(name).flatMap(this::placeOf));
+  }
+
+  private Optional<NodeName> placeOf(ShardId shard) {
+    return (shard.isDeclared()
+            ? node.directory.find(shard).map(Header::type)
+            : Optional.of(shard.name()))
+        .flatMap(type -> node.placement.place(type, shard))
+        .map(NodeId::name);
+  }
+
+  public List<WorkerView> all() {
+    var all = new ArrayList<WorkerView>();
+    for (String after = ""; ; after = all.getLast().name().value()) {
+      List<WorkerView> page = page(after, PAGE_MAX);
+      all.addAll(page);
+      if (page.size() < PAGE_MAX) {
+        all.sort(Comparator.comparing(WorkerView::name));
+        return all;
+      }
+    }
+  }
+
+  public List<WorkerView> page(String after, int limit) {
+    checkArgument(
+        limit >= 1 && limit <= PAGE_MAX, "expected a limit of 1 to %s, got: %s", PAGE_MAX, limit);
+    var page = new TreeMap<String, WorkerView>(BY_BYTES);
+    Map<String, Long> counts =
+        standIn.isActive() ? Map.of() : reader.read(WorkerStore::counts, Map.of());
+    for (String type : counts.keySet()) {
+      for (var row : living(type, after, limit)) {
+        page.put(row.name().value(), viewOfId(type, row.name(), row.generation()));
+      }
+    }
+    declared()
+        .filter(worker -> BY_BYTES.compare(worker.name().value(), after) > 0)
+        .forEach(worker -> page.put(worker.name().value(), worker));
+    return page.values().stream().limit(limit).toList();
+  }
+
+  /**
+   * Reads on past deleted workers, until it has at least {@code limit} others or there are none.
+   */
+  private List<WorkerStore.Listed> living(String type, String after, int limit) {
+    var living = new ArrayList<WorkerStore.Listed>();
+    String last = after;
+    for (int size = limit; ; size = Math.max(limit, WorkerStore.BATCH_MAX)) {
+      List<WorkerStore.Listed> rows = scan(type, last, size);
+      rows.stream().filter(row -> !row.isDeleted()).forEach(living::add);
+      if (rows.size() < size || living.size() >= limit) {
+        return living;
+      }
+      last = rows.getLast().name().value();
+    }
+  }
+
+  private List<WorkerStore.Listed> scan(String type, String after, int limit) {
+    return reader.read(store -> store.scan(type, after, limit), List.of());
+  }
+
+  public List<WorkerView> active(Predicate<ProcessName> isWantedId) {
+    var all = new ArrayList<>(declared().toList());
+    names
+        .names()
+        .filter(isWantedId)
+        .filter(name -> node.directory.find(ShardId.declared(name)).isEmpty())
+        .forEach(
+            name ->
+                addresses
+                    .shardOf(name)
+                    .map(shard -> viewOfId(shard.name(), name, 0))
+                    .filter(view -> !view.isIdle())
+                    .ifPresent(all::add));
+    return all;
+  }
+
+  /** Behind a stand-in, these are all workers. */
+  private Stream<WorkerView> declared() {
+    Optional<StandIn.Listing> listing = standIn.listing();
+    if (listing.isPresent()) {
+      return listing.get().all().stream();
+    }
+    return node.directory.all().stream()
+        .filter(header -> header.shard().isDeclared())
+        .map(
+            header -> {
+              ProcessName name = header.shard().key();
+              boolean isLost = names.isUnreachable(name);
+              Optional<Pid> pid = names.whereis(name).filter(_ -> !isLost);
+              return new WorkerView(
+                  name,
+                  header.type(),
+                  header.generation(),
+                  pid,
+                  placeOf(header.shard()),
+                  isLost,
+                  false);
+            });
+  }
+
+  private WorkerView viewOfId(String type, ProcessName name, long generation) {
+    Optional<Pid> pid = names.whereis(name);
+    return new WorkerView(
+        name, type, generation, pid, placeOf(addresses.shardOf(type, name)), false, pid.isEmpty());
+  }
+}

@@ -1,0 +1,157 @@
+package io.roster.node.fleet.internal.query;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.net.codec.CodecException;
+import io.roster.net.internal.mail.MailMessage;
+import io.roster.net.internal.mail.MailMessage.Answer;
+import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.codec.StateSnapshot;
+import io.roster.node.fleet.internal.codec.WorkerTypes;
+import io.roster.node.fleet.internal.host.Waits;
+import io.roster.node.fleet.internal.host.delivery.MailTransport;
+import io.roster.node.fleet.internal.host.storage.StoreLanes;
+import io.roster.node.fleet.internal.mail.Addressee;
+import io.roster.node.fleet.internal.mail.Labels;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.internal.metrics.DeadLetterCount;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * What an operator needs of stored workers and their dead letters. Only {@link #decide} starts a
+ * worker. Thread-safe. A method that reads the store throws {@link IllegalStateException} if that
+ * does not answer.
+ */
+public final class WorkerInspector {
+
+  private static final long COUNT_AGE_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final Duration COUNT_WAIT = Duration.ofSeconds(1);
+
+  /** Longer than the mail transport waits. */
+  private static final Duration DECISION_WAIT = Duration.ofSeconds(15);
+
+  private final StoreReader reader;
+  private final StoreLanes lanes;
+  private final ShardNode node;
+  private final WorkerTypes types;
+  private final MailTransport mailTransport;
+
+  private volatile Optional<DeadLetterCount> count = Optional.empty();
+
+  // Guarded by this: the latest query of the count, and its start.
+  private CompletableFuture<Boolean> counting = CompletableFuture.completedFuture(true);
+  private long countingNanos = System.nanoTime() - COUNT_AGE_NANOS;
+
+  public WorkerInspector(
+      StoreReader reader,
+      StoreLanes lanes,
+      ShardNode node,
+      WorkerTypes types,
+      MailTransport mailTransport) {
+    this.reader = reader;
+    this.lanes = lanes;
+    this.node = node;
+    this.types = types;
+    this.mailTransport = mailTransport;
+  }
+
+  /** Reads the store. This node does not need the worker's type. */
+  public Optional<StoredWorker> find(ProcessName name) {
+    return reader.read(store -> load(store, name));
+  }
+
+  private Optional<StoredWorker> load(WorkerStore store, ProcessName name) throws StoreException {
+    Header header =
+        node.directory.find(ShardId.declared(name)).or(() -> headerOfId(name)).orElse(null);
+    if (header == null) {
+      return Optional.empty();
+    }
+    Row row = store.load(List.of(new WorkerStore.Load(header, name, false))).getFirst();
+    return StoredWorker.of(name, header, row);
+  }
+
+  private Optional<Header> headerOfId(ProcessName name) {
+    int slash = name.value().indexOf('/');
+    return slash < 1
+        ? Optional.empty()
+        : Optional.of(
+            Header.unopened(
+                ShardId.of(name.value().substring(0, slash), name, node.shardsPerType)));
+  }
+
+  /**
+   * The state in its stored form; empty if the worker has none.
+   *
+   * @throws IllegalStateException if this node lacks the type
+   */
+  public Optional<Object> stateOf(StoredWorker worker) throws CodecException {
+    StateSnapshot state = StateSnapshot.of(worker.row()).orElse(null);
+    if (state == null) {
+      return Optional.empty();
+    }
+    WorkerType<?, ?, ?> type = types.get(worker.header().type());
+    if (type == null) {
+      throw new IllegalStateException(
+          "node %s does not have the type %s".formatted(node.self.name(), worker.header().type()));
+    }
+    return Optional.of(types.codec().decodeStoredForm(type, state));
+  }
+
+  public Object unpack(Packed message) throws CodecException {
+    return types.codec().unpack(message);
+  }
+
+  /** Reads one page of names from the store, in the order of their UTF-8 bytes. */
+  public List<ProcessName> withDeadLetters(String after, int limit) {
+    return reader.read(store -> store.labelled(Labels.DEAD, after, limit));
+  }
+
+  /** Asks the worker to retry or discard a dead letter, and waits until it has stored that. */
+  public Answer.Kind decide(StoredWorker worker, UUID letter, boolean isRetry) {
+    Header header = worker.header();
+    var to = new Addressee(worker.name().value(), header.shard().isDeclared() ? header.type() : "");
+    var answer = new CompletableFuture<Answer>();
+    mailTransport.call(
+        to, replyTo -> new MailMessage.Decision(replyTo, letter, isRetry), answer::complete);
+    return Waits.await(answer, DECISION_WAIT, Answer.BUSY).kind();
+  }
+
+  /**
+   * Asks the store at most every two seconds, and never throws. If the store has not answered a
+   * second after it was asked, this is the last count, or empty without one.
+   */
+  public Optional<DeadLetterCount> countDeadLetters() {
+    var _ = Waits.await(startCounting(), restOfWait(), false);
+    return count;
+  }
+
+  private synchronized CompletableFuture<Boolean> startCounting() {
+    if (counting.isDone()
+        && System.nanoTime() - countingNanos >= COUNT_AGE_NANOS
+        && reader.isUp()) {
+      countingNanos = System.nanoTime();
+      counting =
+          lanes
+              .search(store -> store.labelled(Labels.DEAD, "", DeadLetterCount.WORKERS_MAX).size())
+              .handle(
+                  (workers, _) -> {
+                    count = workers == null ? count : Optional.of(new DeadLetterCount(workers));
+                    return true;
+                  });
+    }
+    return counting;
+  }
+
+  private synchronized Duration restOfWait() {
+    return COUNT_WAIT.minusNanos(System.nanoTime() - countingNanos);
+  }
+}

@@ -1,0 +1,370 @@
+package io.roster.node.fleet.internal.mail;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.roster.core.identity.Alias;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.server.ReplyTo;
+import io.roster.net.internal.mail.MailMessage;
+import io.roster.net.internal.mail.MailMessage.Answer;
+import io.roster.net.internal.mail.MailMessage.Decision;
+import io.roster.net.internal.mail.MailMessage.Post;
+import io.roster.net.internal.mail.MailMessage.Release;
+import io.roster.net.internal.mail.OnceCall;
+import io.roster.net.internal.mail.Packed;
+import io.roster.worker.internal.Traits;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class DurableMailboxTest {
+
+  private static final long START = 1_800_000_000_000L;
+  private static final long KEYS_KEPT = 10_000;
+  private static final int OUTBOX_MAX = 2;
+  private static final Packed TEXT = text("text");
+  private static final Addressee OTHER = new Addressee("other", "");
+
+  @AutoClose private final ProcessSystem system = ProcessSystem.local("mailbox");
+  private final FakeMailboxHost host = new FakeMailboxHost();
+  private final DurableMailbox mailbox = new DurableMailbox(host);
+  private long aliases;
+
+  private static Packed text(String value) {
+    return new Packed("text", value.getBytes(UTF_8));
+  }
+
+  private <R> ReplyTo<R> address() {
+    return ReplyTo.of(system, new Alias(system.node(), ++aliases));
+  }
+
+  private OnceCall call(long caller, boolean isRepeat, String key) {
+    return new OnceCall(caller, 1, 1, List.of(), START + 30_000, isRepeat, key, "", address());
+  }
+
+  private Post post(String sender, long origin, long stamp) {
+    return new Post(address(), origin, 1, 0, stamp, sender, TEXT);
+  }
+
+  private @Nullable Object answerTo(OnceCall call) {
+    return host.answers.get(call.replyTo().alias());
+  }
+
+  /** Ends a handler. Returns why it was refused. */
+  private Optional<String> finish() {
+    var _ = mailbox.prepare(() -> true);
+    Optional<String> excess = mailbox.fullOutbox().or(mailbox::excess);
+    excess.ifPresentOrElse(mailbox::refuse, mailbox::commit);
+    return excess;
+  }
+
+  private void reply(OnceCall call, String value) {
+    mailbox.onReply(call.replyTo().alias(), value);
+    assertThat(finish()).isEmpty();
+  }
+
+  private Optional<String> send(Addressee to, int count) {
+    IntStream.range(0, count).forEach(_ -> mailbox.enqueue(to, TEXT));
+    return finish();
+  }
+
+  @Test
+  void a_call_that_was_answered_by_its_key_does_not_run_when_the_key_has_expired() {
+    var first = call(1, false, "key");
+    assertThat(mailbox.admit(first, false)).isTrue();
+    reply(first, "paid");
+    assertThat(mailbox.admit(call(2, true, "key"), false)).isFalse();
+
+    host.now += KEYS_KEPT;
+    var delayed = call(2, false, "key");
+
+    assertThat(mailbox.admit(delayed, false)).isFalse();
+    assertThat(answerTo(delayed)).isEqualTo("paid");
+    assertThat(mailbox.admit(call(3, false, "key"), false)).isTrue();
+  }
+
+  @Test
+  void a_deferred_reply_reaches_a_second_call_with_the_key() {
+    var first = call(1, false, "key");
+    var second = call(2, false, "key");
+    assertThat(mailbox.admit(first, false)).isTrue();
+    assertThat(finish()).isEmpty();
+    assertThat(mailbox.admit(second, false)).isFalse();
+
+    reply(first, "paid");
+
+    assertThat(answerTo(second)).isEqualTo("paid");
+  }
+
+  @Test
+  void a_delayed_attempt_does_not_run_after_a_repeat_has_thrown() {
+    assertThat(mailbox.admit(call(1, true, "key"), false)).isTrue();
+    assertThat(mailbox.fail("thrown")).isTrue();
+
+    assertThat(mailbox.admit(call(1, false, "key"), false)).isFalse();
+    assertThat(mailbox.admit(call(2, false, "key"), false)).isTrue();
+  }
+
+  @Test
+  void a_worker_that_was_created_again_fails_the_calls_that_the_deleted_one_owed() {
+    assertThat(mailbox.admit(call(1, false, ""), false)).isTrue();
+    assertThat(finish()).isEmpty();
+    mailbox.load(mailbox.mail().remains(START).orElseThrow());
+    var repeat = call(1, true, "");
+
+    assertThat(mailbox.admit(repeat, false)).isFalse();
+
+    assertThat(answerTo(repeat)).isInstanceOf(OnceCall.Failed.class);
+  }
+
+  @Test
+  void a_sender_with_a_slow_clock_catches_up_with_a_bound_that_keeps_rising() {
+    assertThat(send(OTHER, 1)).isEmpty();
+    mailbox.send();
+    long lead = 30_000;
+    host.posts.remove().done.accept(new Answer(Answer.Kind.STALE, host.now + lead));
+
+    host.now += 2_000;
+    host.tasks.remove().run();
+    mailbox.send();
+
+    assertThat(host.posts.remove().post.stampMillis())
+        .isGreaterThan(host.now + lead)
+        .isEqualTo(mailbox.mail().outbox().stampMillis());
+  }
+
+  @Test
+  void a_deleted_row_lasts_until_the_slowest_clock_refuses_late_copies() {
+    assertThat(mailbox.admit(post("other", 7, START))).isTrue();
+    assertThat(finish()).isEmpty();
+    mailbox.onRelease(new Release(7, 1, START));
+
+    host.now = mailbox.mail().endMillis(true) - Mail.SKEW_MILLIS;
+    mailbox.load(Mail.NONE);
+
+    assertThat(mailbox.admit(post("other", 7, START))).isFalse();
+  }
+
+  @Test
+  void a_full_outbox_refuses_a_call_that_sends_but_takes_a_reliable_send() {
+    assertThat(send(OTHER, OUTBOX_MAX)).isEmpty();
+
+    assertThat(mailbox.admit(call(1, false, ""), false)).isTrue();
+    assertThat(send(OTHER, 1)).hasValue("its outbox is full: 2 sends are not confirmed");
+    assertThat(mailbox.admit(post("third", 7, START))).isTrue();
+    assertThat(send(OTHER, 1)).isEmpty();
+  }
+
+  @Test
+  void an_overfull_outbox_takes_only_the_sends_of_the_worker_that_it_waits_for() {
+    assertThat(send(OTHER, 10 * OUTBOX_MAX)).isEmpty();
+
+    assertThat(mailbox.admit(post("third", 7, START))).isTrue();
+    assertThat(send(OTHER, 1)).isPresent();
+    assertThat(mailbox.admit(post("other", 8, START))).isTrue();
+    assertThat(send(OTHER, 1)).isEmpty();
+  }
+
+  @Test
+  void large_mail_is_refused_until_its_replies_have_expired() {
+    var first = call(1, false, "");
+    assertThat(mailbox.admit(first, false)).isTrue();
+    reply(first, "x".repeat((32 << 20) - 120));
+    assertThat(send(OTHER, 1)).get().asString().contains("32 MiB");
+
+    host.now += Duration.ofHours(1).toMillis();
+
+    assertThat(send(OTHER, 1)).isEmpty();
+  }
+
+  @Test
+  void one_handler_has_a_limit_of_sends() {
+    IntStream.range(0, DurableMailbox.SENDS_MAX).forEach(_ -> mailbox.enqueue(OTHER, TEXT));
+
+    assertThatIllegalStateException().isThrownBy(() -> mailbox.enqueue(OTHER, TEXT));
+  }
+
+  @Test
+  void a_retried_dead_letter_of_a_timer_has_its_due_time() {
+    var timer = new StoredTimer("k", 1, START - 5, 0, TEXT, 100, 0, 0);
+    mailbox.load(Mail.NONE.withTimers(List.of(timer)));
+    assertThat(mailbox.takeDue()).isPresent();
+    assertThat(mailbox.fail("thrown")).isTrue();
+
+    mailbox.onDecision(new MailMessage.Decision(address(), timer.messageId(), true));
+
+    assertThat(mailbox.takeDue()).isPresent();
+    assertThat(mailbox.dueTime()).contains(Instant.ofEpochMilli(START - 5));
+  }
+
+  @Test
+  void at_the_limit_of_timers_only_a_known_key_can_be_set() {
+    var timer = new StoredTimer("known", 1, START, 0, TEXT, 0, 0, 0);
+    mailbox.load(Mail.NONE.withTimers(Collections.nCopies(DurableMailbox.TIMERS_MAX, timer)));
+
+    mailbox.schedule("known", START + 1, 0, TEXT);
+
+    assertThatIllegalStateException().isThrownBy(() -> mailbox.schedule("new", START, 0, TEXT));
+  }
+
+  @Test
+  void at_the_limit_of_remembered_calls_a_new_one_is_refused() {
+    var known = new RememberedCalls.Call(9, 1, START + 1, "", 0, List.of(), Optional.of(TEXT), 0);
+    var calls = Collections.nCopies(RememberedCalls.COUNT_MAX, known);
+    mailbox.load(Mail.NONE.with(new RememberedCalls(calls, List.of())));
+
+    assertThat(mailbox.admit(call(1, false, ""), false)).isTrue();
+
+    assertThat(finish()).hasValue("it remembers 100000 calls and keys");
+  }
+
+  @Test
+  void at_the_limit_of_receipts_a_new_sender_waits() {
+    var known = new Receipts.Receipt(9, 1, START + 1, 0, 0, 0);
+    mailbox.load(Mail.NONE.with(new Receipts(Collections.nCopies(Receipts.COUNT_MAX, known), 0)));
+
+    assertThat(mailbox.admit(post("other", 7, START))).isFalse();
+    host.now++;
+    assertThat(mailbox.admit(post("other", 7, START))).isTrue();
+  }
+
+  @Test
+  void at_the_limit_of_dead_letters_a_send_that_throws_is_repeated() {
+    var letter = new DeadLetter(new UUID(1, 1), "", Optional.empty(), TEXT, "", 1, START, false);
+    mailbox.load(Mail.NONE.withDead(Collections.nCopies(DeadLetter.COUNT_MAX, letter)));
+    var post = post("other", 7, START);
+    assertThat(mailbox.admit(post)).isTrue();
+
+    assertThat(mailbox.fail("thrown")).isTrue();
+
+    assertThat(host.answers.get(post.replyTo().alias())).isEqualTo(new Answer(Answer.Kind.WAIT, 5));
+    assertThat(mailbox.mail().dead()).hasSize(DeadLetter.COUNT_MAX);
+  }
+
+  @Test
+  void a_send_without_a_receiver_stays_with_its_sender_until_it_is_retried() {
+    assertThat(send(OTHER, 1)).isEmpty();
+    mailbox.send();
+    host.posts.remove().done.accept(Answer.MISSING);
+    mailbox.send();
+    assertThat(mailbox.mail().outbox().entries()).isEmpty();
+
+    mailbox.onDecision(new Decision(address(), mailbox.mail().dead().getFirst().id(), true));
+    mailbox.send();
+
+    assertThat(host.posts).hasSize(1);
+    assertThat(mailbox.mail().dead()).isEmpty();
+  }
+
+  @Test
+  void a_timer_that_does_not_record_its_last_tick_repeats_none_and_skips_no_future_one() {
+    var running = new StoredTimer("running", 1, START + 20, 30, TEXT, 0, 0, 0);
+    var future = new StoredTimer("future", 2, START + 900, 30, TEXT, 0, 0, 0);
+    mailbox.load(Mail.NONE.withTimers(List.of(running, future)));
+
+    mailbox.schedule("running", START - 100, 45, TEXT);
+    mailbox.schedule("future", START + 10, 30, TEXT);
+
+    assertThat(finish()).isEmpty();
+    assertThat(mailbox.mail().timers())
+        .extracting(it -> it.dueMillis() - START)
+        .containsExactly(35L, 10L);
+  }
+
+  private record Attempt(Post post, Consumer<Answer> done) {}
+
+  private final class FakeMailboxHost implements DurableMailbox.Host {
+    final Map<Alias, @Nullable Object> answers = new HashMap<>();
+    final Deque<Attempt> posts = new ArrayDeque<>();
+    final Deque<Runnable> tasks = new ArrayDeque<>();
+    long now = START;
+
+    @Override
+    public String name() {
+      return "self";
+    }
+
+    @Override
+    public Traits<?> traits() {
+      return new Traits<String>(
+          Optional.of(Duration.ofMillis(KEYS_KEPT)),
+          false,
+          OUTBOX_MAX,
+          new Traits.Retries(1, Duration.ofMillis(5)),
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          false,
+          true,
+          1,
+          Map.of());
+    }
+
+    @Override
+    public long nowMillis() {
+      return now;
+    }
+
+    @Override
+    public long fingerprint(Object request) {
+      return 0;
+    }
+
+    @Override
+    public void onReusedKey() {}
+
+    @Override
+    public long random() {
+      return 42;
+    }
+
+    @Override
+    public Optional<Packed> pack(@Nullable Object reply) {
+      return Optional.of(text(String.valueOf(reply)));
+    }
+
+    @Override
+    public void answer(Alias to, @Nullable Object reply) {
+      answers.put(to, reply);
+    }
+
+    @Override
+    public void replay(Alias to, Packed reply) {
+      answer(to, new String(reply.value(), UTF_8));
+    }
+
+    @Override
+    public void post(Addressee to, Function<ReplyTo<Answer>, Post> build, Consumer<Answer> done) {
+      posts.add(new Attempt(build.apply(address()), done));
+    }
+
+    @Override
+    public void release(Addressee to, Release release) {}
+
+    @Override
+    public void later(long millis, boolean isUsers, Runnable task) {
+      tasks.add(task);
+    }
+
+    @Override
+    public void onDeadLetter(DeadLetter letter) {}
+
+    @Override
+    public void onStuck(Addressee to) {}
+  }
+}

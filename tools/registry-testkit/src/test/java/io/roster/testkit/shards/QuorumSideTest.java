@@ -1,0 +1,70 @@
+package io.roster.testkit.shards;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.shard.ShardMessage;
+import io.roster.node.fleet.internal.side.SideMessage;
+import io.roster.node.fleet.internal.side.Standing;
+import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.testkit.sim.Simulation;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** When the nodes of a memory store with three voters run workers. */
+class QuorumSideTest {
+
+  private static final ProcessName JOB = ShardsSim.WORKERS.getFirst();
+
+  private final ShardsSim world =
+      new ShardsSim(new Simulation(1), new ShardsSim.Plan(3, true, true, true));
+  private final SimShardNode owner =
+      world.nodes().stream().filter(this::runsJob).findAny().orElseThrow();
+  private final List<SimShardNode> others =
+      world.nodes().stream().filter(node -> !node.equals(owner)).toList();
+
+  private boolean runsJob(SimShardNode node) {
+    return node.node.find(ShardsSim.shardOf(JOB)).isPresent();
+  }
+
+  @Test
+  void the_workers_of_a_lost_node_start_after_its_lease() {
+    var _ = world.kill(owner);
+
+    world.simulation.runFor(LeaseTiming.HOLD.plus(LeaseTiming.GRACE));
+    assertThat(others).noneMatch(this::runsJob);
+
+    world.simulation.runFor(LeaseTiming.EXPIRY);
+    assertThat(others).anyMatch(this::runsJob);
+  }
+
+  @Test
+  void a_write_that_only_the_minority_has_is_not_acknowledged_although_the_lease_runs() {
+    var _ = world.split(List.of(owner));
+    world.write(owner, JOB);
+
+    world.simulation.runFor(Duration.ofSeconds(1));
+
+    assertThat(owner.side().mayRun()).isTrue();
+    assertThat(world.sent).noneMatch(call -> call.isAnswered);
+    assertThat(owner.processes).isEmpty();
+  }
+
+  @Test
+  void a_member_of_the_store_counts_only_while_it_says_that_it_is_ready() {
+    var _ = world.kill(others.getFirst());
+    List<SimShardNode> rest = world.nodes();
+    world.awaitCalm(rest);
+
+    owner.node.onMessage(
+        others.getLast().id, new ShardMessage.OfSide(new SideMessage.Shares(false, false)));
+    world.simulation.runFor(Duration.ofSeconds(1));
+    assertThat(owner.node.side.standing()).isEqualTo(Standing.JOINING);
+    assertThat(owner.node.shards()).isEmpty();
+
+    owner.node.onMessage(
+        others.getLast().id, new ShardMessage.OfSide(new SideMessage.Shares(true, true)));
+    world.awaitCalm(rest);
+  }
+}
