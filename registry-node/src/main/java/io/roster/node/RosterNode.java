@@ -30,7 +30,7 @@ import io.roster.node.internal.links.Admission;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.locks.Locks;
 import io.roster.node.names.GlobalNames;
-import io.roster.node.names.internal.StartGate;
+import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.quorum.Quorum;
 import io.roster.worker.RosterModule;
 import io.roster.worker.TopicSubscription;

@@ -16,7 +16,7 @@ import io.roster.node.locks.internal.LockHolders.Owned;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.StartGate;
+import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.quorum.Quorum;
 import io.roster.node.quorum.internal.Leases;
 import io.roster.node.quorum.internal.protocol.NameGate;

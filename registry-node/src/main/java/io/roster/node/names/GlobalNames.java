@@ -17,7 +17,7 @@ import io.roster.node.internal.listeners.ListenerQueue;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NamesInput.Mode;
-import io.roster.node.names.internal.StartGate;
+import io.roster.node.names.internal.start.StartGate;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.roster.node.names.internal;
+package io.roster.node.names.internal.start;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.Pid;

@@ -1,0 +1,5 @@
+/** Holds registrations while a node starts. */
+@NullMarked
+package io.roster.node.names.internal.start;
+
+import org.jspecify.annotations.NullMarked;
