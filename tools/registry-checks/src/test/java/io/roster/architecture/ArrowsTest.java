@@ -16,6 +16,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -143,28 +144,105 @@ class ArrowsTest {
           Map.entry("registry", apiAnd("internal.process", "internal.carrier")));
 
   private static Set<String> apiAnd(String... others) {
-    var all = new HashSet<>(API);
-    all.addAll(Set.of(others));
-    return all;
+    return union(API, others);
   }
 
   @ArchTest
   static void packages_of_the_core_import_what_lies_below_them(JavaClasses classes) {
-    for (JavaClass type : classes.that(resideInAPackage("io.roster.core.."))) {
-      var from = inCore(type);
-      assertThat(CORE).as("a package of the core without a row in this table").containsKey(from);
-      assertThat(type.getDirectDependenciesFromSelf())
-          .filteredOn(
-              arrow -> arrow.getTargetClass().getPackageName().startsWith("io.roster.core."))
-          .filteredOn(arrow -> !inCore(arrow.getTargetClass()).equals(from))
-          .filteredOn(arrow -> !CORE.get(from).contains(inCore(arrow.getTargetClass())))
-          .extracting(Dependency::getDescription)
-          .isEmpty();
-    }
+    checkTable(classes, "io.roster.core", CORE);
   }
 
-  private static String inCore(JavaClass type) {
-    return type.getPackageName().substring("io.roster.core.".length());
+  private static final String FLEET = "io.roster.node.fleet.internal";
+
+  private static final Set<String> LOGIC =
+      Set.of("store", "mail", "codec", "side", "activation", "shard", "protocol", "standin");
+
+  /** Inside the workers' engine. No row has the top package, which assembles the others. */
+  private static final Map<String, Set<String>> ENGINE =
+      Map.ofEntries(
+          Map.entry("store", Set.of()),
+          Map.entry("protocol", Set.of()),
+          Map.entry("mail", Set.of("store")),
+          Map.entry("codec", Set.of("store")),
+          Map.entry("side", Set.of("store")),
+          Map.entry("activation", Set.of("store", "mail", "codec", "side")),
+          Map.entry("shard", Set.of("store", "side", "activation")),
+          Map.entry("standin", Set.of("store", "activation")),
+          Map.entry("wire", Set.of("store", "side", "activation", "shard", "protocol")),
+          Map.entry("memory", Set.of("store", "wire")),
+          Map.entry("host", logicAnd("wire")),
+          Map.entry("host.report", logicAnd("host")),
+          Map.entry("host.storage", logicAnd("host", "memory")),
+          Map.entry("host.limit", logicAnd("host", "host.storage")),
+          Map.entry("host.routing", hostAnd()),
+          Map.entry("host.delivery", hostAnd("host.routing")),
+          Map.entry("host.process", hostAnd("host.routing")),
+          Map.entry("host.cluster", hostAnd("host.routing", "wire")),
+          Map.entry("query", hostAnd("host.routing", "host.delivery")),
+          Map.entry("upgrade.format", Set.of("store")),
+          Map.entry("upgrade.wire", Set.of("store", "upgrade.format")),
+          Map.entry("upgrade", logicAnd("host", "memory", "upgrade.format", "upgrade.wire")));
+
+  private static Set<String> logicAnd(String... others) {
+    return union(LOGIC, others);
+  }
+
+  private static Set<String> hostAnd(String... others) {
+    return union(logicAnd("host", "host.report", "host.storage", "host.limit"), others);
+  }
+
+  @ArchTest
+  static void packages_of_the_engine_import_what_lies_below_them(JavaClasses classes) {
+    checkTable(classes, FLEET, ENGINE);
+  }
+
+  /** The Hazelcast adapter implements its port, and reads its formats. */
+  @ArchTest
+  static final ArchRule only_the_assembly_knows_the_upgrade =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage(FLEET + ".upgrade..")
+          .and()
+          .haveNameNotMatching(".*\\.(NodeStarter|NodePorts|ShardSetup|FleetAssembly)(\\$.*)?")
+          .and()
+          .resideOutsideOfPackage("io.roster.node.hazelcast")
+          .should()
+          .dependOnClassesThat()
+          .resideInAPackage(FLEET + ".upgrade..");
+
+  @ArchTest
+  static final ArchRule only_the_assembly_knows_the_kind_of_side =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(FLEET, FLEET + ".side")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(".*\\.(Database|Memory|Quorum)Side");
+
+  /** Each package below {@code root} has a row, and uses only those that the row lists. */
+  private static void checkTable(JavaClasses classes, String root, Map<String, Set<String>> table) {
+    var forbidden = new ArrayList<String>();
+    for (JavaClass type : classes.that(resideInAPackage(root + ".*.."))) {
+      String from = below(root, type);
+      assertThat(table).as("the table of %s", root).containsKey(from);
+      Set<String> allowed = union(table.getOrDefault(from, Set.of()), from);
+      type.getDirectDependenciesFromSelf().stream()
+          .filter(arrow -> arrow.getTargetClass().getPackageName().startsWith(root))
+          .filter(arrow -> !allowed.contains(below(root, arrow.getTargetClass())))
+          .map(Dependency::getDescription)
+          .forEach(forbidden::add);
+    }
+    assertThat(forbidden).isEmpty();
+  }
+
+  private static String below(String root, JavaClass type) {
+    return type.getPackageName().replace(root + ".", "");
+  }
+
+  private static Set<String> union(Set<String> some, String... others) {
+    var all = new HashSet<>(some);
+    all.addAll(Set.of(others));
+    return all;
   }
 
   private ArrowsTest() {}

@@ -8,7 +8,7 @@ import io.roster.node.names.GlobalNames;
 import java.time.InstantSource;
 import java.util.Map;
 
-/** The dependencies of a fleet. Modules supply the {@code provided} objects for workers. */
+/** What a fleet is assembled from. Modules supply the {@code provided} objects for workers. */
 public record FleetPorts(
     ProcessSystem processes,
     Transport transport,
