@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class HeldMessages {
 
   /** Messages and {@link ServerSignal}s. */
-  private final Deque<Object> items = new ArrayDeque<>(0);
+  private final Deque<Object> items = new ArrayDeque<>(1);
 
   /** The origins other than {@code OTHERS}. Null until there is one. */
   private @Nullable IdentityHashMap<Object, Origin> origins;

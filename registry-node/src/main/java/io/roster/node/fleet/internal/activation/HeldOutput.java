@@ -20,7 +20,7 @@ public final class HeldOutput implements SteppedOutput {
   private record Numbered<T>(long number, T value) {}
 
   // Guarded by this.
-  private final Deque<Numbered<Signal.Message>> handled = new ArrayDeque<>(0);
+  private final Deque<Numbered<Signal.Message>> handled = new ArrayDeque<>(1);
   private final Deque<Numbered<Runnable>> sends = new ArrayDeque<>(0);
   private long current;
   private long released;
