@@ -11,24 +11,16 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.junit.Scripted.Message;
-import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.InMemoryDatabase;
-import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
-import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.worker.WorkerRef;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -40,44 +32,11 @@ class StoreOutageTest {
   private static final Duration DEADLINE = Duration.ofSeconds(2);
 
   private final Scripted words = new Scripted();
-  private final InMemoryDatabase database = new InMemoryDatabase("test", TestStore.SHARDS);
-  private volatile boolean isAway;
-
-  /** Whether the next commit applies, and then fails. */
-  private final AtomicBoolean losesAnswer = new AtomicBoolean();
+  private final FailingDatabase store = new FailingDatabase(TestStore.SHARDS);
+  private final InMemoryDatabase database = store.contents;
 
   private TestCluster start() {
-    Database failing = failing(Database.class);
-    return TestCluster.start(
-        List.of(NodeOptions.loopback("a"), NodeOptions.loopback("b"), NodeOptions.loopback("c")),
-        () -> Optional.of(failing),
-        words.perId);
-  }
-
-  private <T> T failing(Class<T> port) {
-    return port.cast(
-        Proxy.newProxyInstance(
-            port.getClassLoader(),
-            new Class<?>[] {port},
-            (_, method, args) -> {
-              if (isAway && method.getExceptionTypes().length > 0) {
-                throw new StoreException("connection refused", false, null);
-              }
-              if (method.getName().equals("loadSome")) {
-                return database.load(List.of((WorkerStore.Load) ((List<?>) args[0]).getFirst()));
-              }
-              if (method.getName().equals("commit") && losesAnswer.getAndSet(false)) {
-                var _ = method.invoke(database, args);
-                throw new StoreException("connection reset", true, null);
-              }
-              try {
-                return method.getName().equals("nodes")
-                    ? failing(NodeTable.class)
-                    : method.invoke(database, args);
-              } catch (InvocationTargetException e) {
-                throw e.getCause();
-              }
-            }));
+    return store.start(TestCluster.optionsOf(3, false), words.perId);
   }
 
   private CompletableFuture<CallResult<List<String>>> add(
@@ -95,13 +54,13 @@ class StoreOutageTest {
     try (var cluster = start()) {
       var _ = add(cluster.worker(words.perId, "running"), "before", Scripted.TIMEOUT).join();
 
-      isAway = true;
+      store.setAway(true);
       var running = add(cluster.worker(words.perId, "running"), "during", Scripted.TIMEOUT);
       var idle = add(cluster.worker(words.perId, "new"), "during", Scripted.TIMEOUT);
       cluster.settle();
       assertThat(running).isNotDone();
       assertThat(idle).isNotDone();
-      isAway = false;
+      store.setAway(false);
 
       assertThat(running.join().orElseThrow()).containsExactly("before", "during");
       assertThat(idle.join().orElseThrow()).containsExactly("during");
@@ -112,7 +71,7 @@ class StoreOutageTest {
   void calls_that_reach_their_deadline_leave_no_trace_and_no_process() {
     try (var cluster = start()) {
       var _ = add(cluster.worker(words.perId, "0"), "before", Scripted.TIMEOUT).join();
-      isAway = true;
+      store.setAway(true);
       cluster.settle();
 
       List<CallFailure> failures =
@@ -143,7 +102,7 @@ class StoreOutageTest {
                       .isEqualTo(1));
       assertThatThrownBy(cluster.node().fleet()::workers)
           .hasMessageContaining("connection refused");
-      isAway = false;
+      store.setAway(false);
       assertThat(words.read(cluster.worker(words.perId, "0"))).containsExactly("before");
     }
   }
@@ -153,7 +112,7 @@ class StoreOutageTest {
     try (var cluster = start()) {
       var fleet = cluster.node().fleet();
 
-      isAway = true;
+      store.setAway(true);
 
       await()
           .atMost(Scripted.TIMEOUT)
@@ -176,7 +135,7 @@ class StoreOutageTest {
             .toList();
     try (var cluster = start()) {
       cluster.settle();
-      losesAnswer.set(true);
+      store.losesAnswer().set(true);
       ids.forEach(
           id -> add(cluster.worker(words.perId, id), "one", Scripted.TIMEOUT).join().orElseThrow());
 
