@@ -5,6 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.server.PendingReply;
+import io.roster.core.server.ServerRef;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -83,6 +86,40 @@ class PlannedMoveTest {
 
       await().atMost(Scripted.TIMEOUT).until(() -> events.size() == 2);
       assertThat(events).containsExactly("started", "terminate has returned");
+    }
+  }
+
+  @Test
+  void a_call_that_has_followed_a_move_outlasts_the_failure_of_another_message() throws Exception {
+    var gate = new Scripted.Gate();
+    try (var cluster = TestCluster.start(3, words.perId)) {
+      var source = cluster.node(start(cluster));
+      Pid old = source.names().whereis("words/1").orElseThrow();
+      var _ = source.fleet().drain();
+      cluster.settle();
+      var target = cluster.node(cluster.nodeOf("words/1"));
+      var third =
+          cluster.nodes().stream()
+              .filter(it -> !it.equals(source) && !it.equals(target))
+              .findAny()
+              .orElseThrow();
+      third
+          .worker(words.perId, "1")
+          .cast(
+              words.tell(
+                  turn -> {
+                    gate.pass();
+                    Scripted.fail(turn);
+                  }));
+      gate.awaitEntered();
+
+      PendingReply<List<String>> call =
+          ServerRef.of(third.system(), old)
+              .ask(reply -> words.ask(reply, Scripted::replyWords), Scripted.TIMEOUT);
+      cluster.settle();
+      gate.open();
+
+      assertThat(call.await(Scripted.TIMEOUT).orElseThrow()).containsExactly("before");
     }
   }
 }

@@ -67,6 +67,11 @@ public final class HostedProcess {
                     || (item instanceof Signal.Message message && call.equals(message.monitor())));
   }
 
+  /** Visits the items of the mailbox. Call it only after the process has exited. */
+  public void forEachUnread(Consumer<Object> action) {
+    cell.mailbox().peekClosed(action);
+  }
+
   /** Whether the caller still waits for a reply, as far as this node knows. */
   public boolean isAwaited(Ref call) {
     return system.isWaiting(call);

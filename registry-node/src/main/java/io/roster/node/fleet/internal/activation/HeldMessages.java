@@ -64,7 +64,7 @@ public final class HeldMessages {
   }
 
   /** The held messages. */
-  Stream<Signal.Message> messages() {
+  public Stream<Signal.Message> messages() {
     return items.stream().filter(Signal.Message.class::isInstance).map(Signal.Message.class::cast);
   }
 

@@ -136,7 +136,7 @@ public final class HeldOutput implements SteppedOutput {
   }
 
   /** The messages whose output is held. */
-  synchronized List<Signal.Message> messages() {
+  public synchronized List<Signal.Message> messages() {
     return handled.stream().map(Numbered::value).toList();
   }
 

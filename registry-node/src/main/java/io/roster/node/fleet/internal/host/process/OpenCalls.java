@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.host.process;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Iterables;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
@@ -18,6 +19,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,8 +56,26 @@ final class OpenCalls implements CallerPort {
     restored.add(call);
   }
 
-  boolean isRestored(Ref monitor) {
-    return restored != null && restored.contains(CallProbes.addressOf(monitor));
+  /** Recognises the monitors of callers that have followed a move, while the process exits. */
+  Predicate<Ref> followers() {
+    Supplier<Set<Alias>> calls = Suppliers.memoize(this::unanswered);
+    return monitor -> calls.get().contains(CallProbes.addressOf(monitor));
+  }
+
+  /** A forwarded call can arrive after the start, so {@link #restored} does not have them all. */
+  private Set<Alias> unanswered() {
+    Set<Alias> calls = restored == null ? new HashSet<>() : new HashSet<>(restored);
+    Consumer<Object> add =
+        item -> {
+          // The search encodes a message, which would be too much for a long queue of casts.
+          if (item instanceof Signal.Message message && message.hasDeadline()) {
+            callerOf(message).ifPresent(calls::add);
+          }
+        };
+    process.loop.output().messages().forEach(add);
+    process.loop.held().messages().forEach(add);
+    process.hosted.forEachUnread(add);
+    return calls;
   }
 
   /** After a restart, the monitors are marked as calls. */

@@ -231,7 +231,7 @@ public final class WorkerProcess
     hosted.exitToSuccessor(
         crash.reason(),
         this::spawn,
-        calls::isRestored,
+        calls.followers(),
         next -> {
           runAs(next);
           send(new WorkerLoop.Task(() -> predecessor = null));
