@@ -96,6 +96,7 @@ import io.roster.node.fleet.internal.upgrade.UpgradeHost;
 import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
 import io.roster.node.fleet.internal.upgrade.wire.DesiredWire;
 import io.roster.node.groups.internal.PublicationTap;
+import io.roster.node.internal.listeners.Inline;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.names.NameEvent;
 import io.roster.node.quorum.internal.Leases;
@@ -314,7 +315,7 @@ final class FleetAssembly {
     }
     ports.membership().subscribe(event -> loop.execute(() -> members.onMember(event.member())));
     setup.beforeMonitors().subscribe(members::beforeMonitors);
-    var _ = ports.names().watchAll(this::onName);
+    var _ = ports.names().watchAll((NameEvent.Listener & Inline) this::onName);
     loop.execute(
         () -> {
           members.onMember(ports.membership().self());
