@@ -5,19 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
+import io.roster.core.server.ServerRef;
 import io.roster.junit.Scripted.Message;
 import io.roster.junit.Scripted.Script;
+import io.roster.node.locks.HeldLock;
 import io.roster.node.toolbox.Toolbox;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A message that is refused after its handler has run, here because of a full outbox. */
 class LateRefusalTest {
@@ -110,7 +114,37 @@ class LateRefusalTest {
   }
 
   @Test
-  void a_durable_timer_whose_call_has_left_is_not_repeated_for_a_full_outbox() {
+  void a_handler_that_has_released_an_earlier_lock_may_have_run() {
+    var lock = new CompletableFuture<HeldLock>();
+    var locks = cluster.node().locks();
+    shop.cast(words.tell(_ -> lock.complete(locks.lock("lock", Scripted.TIMEOUT).orElseThrow())));
+
+    assertThat(refuse(_ -> lock.resultNow().close()).certainlyNotRun()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"shop", "desk"})
+  void a_request_that_a_handler_has_passed_on_may_have_run(String first) {
+    shop.cast(words.tell(this::send));
+    var _ = words.read(cluster.worker(type, first));
+    ServerRef<Message> plain = cluster.node().names().ref(type.nameOf(first).value());
+
+    Script passOn =
+        turn -> {
+          turn.words().add("ordered");
+          turn.worker().worker(type, "shop").cast(words.ask(turn.reply(), this::send));
+        };
+
+    var result = plain.<List<String>>call(reply -> words.ask(reply, passOn), Scripted.TIMEOUT);
+
+    assertThat(failureOf(result)).isInstanceOf(CallFailure.ServerDown.class);
+    assertThat(failureOf(result).certainlyNotRun()).isFalse();
+    assertThat(words.read(cluster.worker(type, first))).containsExactly("ordered");
+  }
+
+  @ParameterizedTest(name = "durable: {0}")
+  @ValueSource(booleans = {true, false})
+  void a_timer_whose_call_has_left_is_not_repeated_for_a_full_outbox(boolean isDurable) {
     shop.cast(words.tell(this::send));
     var bill =
         words.tell(
@@ -118,7 +152,10 @@ class LateRefusalTest {
               charge(turn);
               send(turn);
             });
-    shop.cast(words.tell(turn -> turn.worker().schedule("bill", Duration.ofSeconds(1), bill)));
+    shop.cast(
+        isDurable
+            ? words.tell(turn -> turn.worker().schedule("bill", Duration.ofSeconds(1), bill))
+            : words.tell(turn -> turn.worker().sendAfter(Duration.ofSeconds(1), bill)));
 
     cluster.advance(Duration.ofSeconds(5));
 

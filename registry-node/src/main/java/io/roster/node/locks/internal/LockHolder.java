@@ -2,6 +2,7 @@ package io.roster.node.locks.internal;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.Labelled;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.internal.process.SteppedOutput;
 import io.roster.core.process.ExitHook;
@@ -133,7 +134,9 @@ public final class LockHolder {
     if (isAlive()) {
       long step = currentStep();
       synchronized (this) {
-        unclosed--;
+        if (--unclosed == 0) {
+          ProcessRuntime.of(system).onEffect();
+        }
         closedInStep = Math.max(closedInStep, step);
       }
       SteppedOutput.Cleanup release = this::releaseOne;

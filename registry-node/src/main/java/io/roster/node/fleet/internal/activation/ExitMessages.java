@@ -79,7 +79,7 @@ final class ExitMessages {
         : Optional.empty();
   }
 
-  private static boolean isCall(Signal.Message message) {
+  static boolean isCall(Signal.Message message) {
     return message.monitor() != null || message.hasDeadline();
   }
 

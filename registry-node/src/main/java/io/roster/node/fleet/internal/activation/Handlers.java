@@ -280,8 +280,12 @@ public final class Handlers<S> {
       gate.checkDeletion();
     }
     checkState(running.excess == null, "the reply cannot be sent: %s", running.excess);
-    // Each repeat of a stored message would repeat its effects, so it may overfill the outbox.
-    loop.row.accept(next, gate, running.hasEffects && isStored(item));
+    // Each repeat would repeat its effects, so it may overfill the outbox.
+    loop.row.accept(next, gate, running.hasEffects && isRepeatedIfRefused(running, item));
+  }
+
+  private static boolean isRepeatedIfRefused(CodeRun running, Object item) {
+    return running.origin == Origin.PROCESS || isStored(item);
   }
 
   private static boolean isStored(Object item) {
@@ -308,8 +312,7 @@ public final class Handlers<S> {
       return;
     }
     run = null;
-    boolean isRepeated = running.origin == Origin.PROCESS || isStored(item);
-    if (running.hasEffects && !isRepeated) {
+    if (running.hasEffects && !isRepeatedIfRefused(running, item)) {
       failAfterEffects(item, refusal);
     } else {
       running.undo();
@@ -323,8 +326,12 @@ public final class Handlers<S> {
     if (mail == null || !mail.mailbox.refuse(reason)) {
       if (origin == Origin.PROCESS && repeats < REPEATS_MAX) {
         repeatLater(item);
-      } else {
+      } else if (item instanceof Signal.Message message && ExitMessages.isCall(message)) {
         tellCaller(item, reason, call -> loop.process.callers().refuse(call, reason));
+      } else {
+        // A reply address in any other message belongs to a call that an earlier handler has had.
+        var passedOn = new ExitReason.Shutdown("refused after it had been passed on: " + reason);
+        tellCaller(item, reason, call -> loop.process.callers().fail(call, passedOn));
       }
     }
     loop.endFailedStep();
