@@ -7,10 +7,12 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.PendingReply;
 import io.roster.core.server.ServerRef;
+import io.roster.worker.Durability;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +43,37 @@ class PlannedMoveTest {
 
       assertThat(Stream.of("words/1", "second", "child").map(cluster::nodeOf))
           .doesNotContain(source);
+    }
+  }
+
+  @Test
+  void a_worker_without_a_stored_state_ends_after_the_children_of_its_start() {
+    var type = words.declared.withDurability(new Durability.Never());
+    words.onStart =
+        (worker, _) -> {
+          Pid parent = worker.self().pid();
+          var traps = new CountDownLatch(1);
+          var _ =
+              worker
+                  .self()
+                  .spawnLink(
+                      self -> {
+                        self.trapExits(true);
+                        traps.countDown();
+                        var _ = self.receive();
+                        events.add(self.system().isAlive(parent) ? "awaited" : "left behind");
+                      });
+          traps.await();
+          events.add("started");
+        };
+    try (var cluster = TestCluster.start(2, type)) {
+      var _ = cluster.node("a").fleet().start("job", type, "");
+
+      var _ = cluster.node(cluster.nodeOf("job")).fleet().drain();
+      cluster.settle();
+
+      await().atMost(Scripted.TIMEOUT).until(() -> events.size() == 3);
+      assertThat(events).containsExactly("started", "awaited", "started");
     }
   }
 

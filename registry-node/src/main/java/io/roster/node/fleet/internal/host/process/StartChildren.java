@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal.host.process;
 
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.HostedProcess;
 import io.roster.core.process.ProcessSystem;
@@ -34,6 +36,17 @@ final class StartChildren {
   void stop(Duration timeout) {
     for (Pid child : unlink().reversed()) {
       var _ = system.stop(child, ExitReason.shutdown(), timeout);
+    }
+  }
+
+  /** Sends them the exit signal of their link early, and waits for all. Runs in the parent. */
+  void signalAndAwait(ExitReason reason, Duration timeout) {
+    var spent = Stopwatch.createStarted();
+    List<Pid> children = unlink();
+    children.forEach(child -> system.exit(child, reason));
+    for (Pid child : children) {
+      var _ =
+          system.awaitExit(child, Comparators.max(Duration.ZERO, timeout.minus(spent.elapsed())));
     }
   }
 

@@ -292,8 +292,17 @@ public final class WorkerProcess
       StartChildren begun = children;
       if (begun != null && loop.isMoving()) {
         begun.stop(MOVE_EXIT_MAX);
+      } else if (begun != null && restartsElsewhere(reason)) {
+        begun.signalAndAwait(reason, MOVE_EXIT_MAX);
       }
     }
+  }
+
+  /** A drain does not move a worker without a stored state, but starts it on another node. */
+  private boolean restartsElsewhere(ExitReason reason) {
+    return reason instanceof ExitReason.NodeLeaving
+        && !loop.type().isMovable()
+        && loop.maySendAtExit();
   }
 
   @Override
