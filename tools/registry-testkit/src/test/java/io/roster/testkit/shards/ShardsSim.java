@@ -32,6 +32,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster: its nodes, gossip, callers and faults. */
 final class ShardsSim {
@@ -63,6 +64,14 @@ final class ShardsSim {
     LOSE
   }
 
+  /** A bug in the ports of the activations, which the checks must find. */
+  enum Defect {
+    NONE,
+    EARLY_REPLY,
+    REPEATED_UNCERTAIN_CALL,
+    LOST_TIMER
+  }
+
   record Plan(int nodes, boolean holdsAnswers, boolean isInMemory, boolean hasQuorum) {
     Plan(int nodes, boolean holdsAnswers, boolean isInMemory) {
       this(nodes, holdsAnswers, isInMemory, false);
@@ -74,6 +83,7 @@ final class ShardsSim {
   }
 
   final Simulation simulation;
+  final SimClock clock;
   final RandomGenerator random;
   final Plan plan;
 
@@ -86,6 +96,10 @@ final class ShardsSim {
   final StoreException lost = new StoreException("lost", true, null);
   final StoreException unsent = new StoreException("unsent", false, null);
 
+  /** If present, the ids are its accounts. */
+  @Nullable MailSim bank;
+
+  Defect defect = Defect.NONE;
   int outages;
   int flakiness;
 
@@ -107,6 +121,7 @@ final class ShardsSim {
     this.votersOf = votersOf;
     this.simulation = simulation;
     this.plan = plan;
+    clock = new SimClock(simulation);
     random = simulation.random();
     ledger = new Ledger(plan.holdsAnswers && !plan.isInMemory);
     for (int i = 0; i < plan.nodes; i++) {
@@ -130,6 +145,14 @@ final class ShardsSim {
   /** Whether the partition of this worker has ever been lost. */
   boolean lost(ProcessName worker) {
     return lostPartitions.contains(Keys.partition(shardOf(worker)));
+  }
+
+  MailSim bank() {
+    return requireNonNull(bank);
+  }
+
+  List<SimProcess> processes() {
+    return nodes.stream().flatMap(node -> node.processes.values().stream()).toList();
   }
 
   List<SimShardNode> nodes() {

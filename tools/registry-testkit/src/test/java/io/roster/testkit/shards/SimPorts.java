@@ -1,60 +1,88 @@
 package io.roster.testkit.shards;
 
-import com.google.common.reflect.Reflection;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.server.ReplyTo;
 import io.roster.core.time.Timers;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.mail.MailMessage;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ActivationPorts;
 import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.codec.TypeWarnings;
+import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** What the activations of a simulated node need of it. It has no limits. */
 record SimPorts(SimShardNode node)
-    implements ActivationPorts.Limits, ActivationPorts.Listener, Timers {
+    implements ActivationPorts.Limits, ActivationPorts.Listener, ActivationPorts.Carrier, Timers {
   /** It runs no process. */
-  private static final ProcessSystem SYSTEM =
+  static final ProcessSystem SYSTEM =
       ProcessSystem.builder(new NodeId(new NodeName("sim"), 1)).build();
 
-  static final MessageCodec CODEC = MessageCodec.of(MessageTypes.standard(), SYSTEM);
+  static final MessageCodec CODEC =
+      MessageCodec.of(
+          MessageTypes.builder().register("bank", SimAccount.Message.class).build(), SYSTEM);
 
   ActivationPorts all() {
     var clocks =
         new ActivationPorts.Clocks(
-            () -> Instant.ofEpochMilli(node.nowMicros() / 1_000),
-            node::nowNanos,
+            () -> Instant.ofEpochMilli(node.wallMillis()),
+            () -> node.world.clock.nowNanos(),
             this,
-            node::nowNanos,
+            () -> node.world.clock.nowNanos(),
             this,
             node::nowMicros);
-    var carrier =
-        Reflection.newProxy(
-            ActivationPorts.Carrier.class,
-            (_, method, _) -> {
-              throw new AssertionError("expected no mail, got: " + method);
-            });
-    return new ActivationPorts(CODEC, TypeWarnings.of(SYSTEM), clocks, this, carrier, this);
+    return new ActivationPorts(CODEC, TypeWarnings.of(SYSTEM), clocks, this, this, this);
   }
 
   @Override
   public Scheduled after(Duration delay, Runnable action) {
-    var isPending = new AtomicBoolean(true);
-    node.world.simulation.after(
-        delay,
-        () -> {
-          if (isPending.getAndSet(false)) {
-            node.run(action);
-          }
-        });
-    return () -> isPending.getAndSet(false);
+    if (node.world.defect == ShardsSim.Defect.LOST_TIMER && node.world.random.nextInt(10) == 0) {
+      return () -> false;
+    }
+    return node.world.clock.after(delay, () -> node.run(action));
+  }
+
+  @Override
+  public long random() {
+    return node.world.random.nextLong();
+  }
+
+  @Override
+  public void call(
+      Addressee to,
+      Function<ReplyTo<MailMessage.Answer>, ? extends MailMessage> build,
+      Consumer<MailMessage.Answer> done) {
+    node.world
+        .bank()
+        .post(new ProcessName(to.worker()), build, it -> node.run(() -> done.accept(it)));
+  }
+
+  @Override
+  public void cast(Addressee to, MailMessage message) {
+    node.world.bank().send(new ProcessName(to.worker()), message, null, true);
+  }
+
+  @Override
+  public long lostUntilMillis() {
+    return Long.MIN_VALUE;
+  }
+
+  @Override
+  public void onStuck(ProcessName sender, Addressee to) {}
+
+  @Override
+  public void onUnreadable(ProcessName worker, String problem) {
+    throw new AssertionError("expected a readable message for " + worker + ", got: " + problem);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.roster.testkit.shards;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.common.reflect.Reflection;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
@@ -8,58 +10,87 @@ import io.roster.core.process.ProcessContext;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
+import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.CallerPort;
+import io.roster.node.fleet.internal.activation.Handlers;
 import io.roster.node.fleet.internal.activation.Life;
 import io.roster.node.fleet.internal.activation.NextStep;
 import io.roster.node.fleet.internal.activation.Origin;
 import io.roster.node.fleet.internal.activation.ProcessPort;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.activation.WorkerLoop;
+import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import io.roster.worker.WorkerContext;
+import io.roster.worker.WorkerType;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A mailbox that runs the real {@link WorkerLoop}. Each step with user code takes some time. */
+/**
+ * A mailbox that runs the real {@link WorkerLoop}. Each step with user code takes some time. Unlike
+ * a real process, it keeps its pid in a restart.
+ */
 final class SimProcess implements ProcessPort, CallerPort {
   private static final ProcessContext SELF =
       Reflection.newProxy(ProcessContext.class, (_, _, _) -> null);
-  private static final WorkerContext CONTEXT =
-      Reflection.newProxy(WorkerContext.class, (_, _, _) -> SELF);
 
   final Activation activation;
   final WorkerLoop<?> loop;
+  final SimShardNode node;
+  final StepJournal journal = new StepJournal();
   private final ShardsSim world;
-  private final SimShardNode node;
   private final Pid pid;
   private final Deque<Object> mailbox = new ArrayDeque<>();
+  private final IdentityHashMap<Signal.Message, RoutedEnvelope> envelopes = new IdentityHashMap<>();
+
+  /** By the id of their monitor. */
+  private final List<RoutedEnvelope> calls = new ArrayList<>();
+
   private boolean isScheduled;
+  @Nullable ExitReason exitReason;
 
   SimProcess(SimShardNode node, Activation activation, Pid pid) {
     this.node = node;
     this.activation = activation;
     this.pid = pid;
     world = node.world;
-    loop =
-        new WorkerLoop<>(
-            activation,
-            SimWorker.type(activation.isDeclared(), world.plan.holdsAnswers()),
-            node.ports,
-            this);
+    WorkerType<?, ?, ?> type =
+        world.bank == null || activation.isDeclared()
+            ? SimWorker.type(activation.isDeclared(), world.plan.holdsAnswers())
+            : world.bank.type;
+    loop = new WorkerLoop<>(activation, type, node.ports, this);
   }
 
   boolean hasLoaded() {
     return activation.life().compareTo(Life.STARTING) > 0;
   }
 
-  void deliver(SimEnvelope envelope) {
-    envelope.output = loop.output();
-    offer(
-        new Signal.Message(envelope)
-            .withMonitor(
-                envelope.isCall ? new Ref(node.id, world.sent.lastIndexOf(envelope)) : null));
+  boolean isIdle() {
+    return !isScheduled;
+  }
+
+  void deliver(RoutedEnvelope envelope) {
+    var message = new Signal.Message(envelope.body());
+    if (envelope.isCall) {
+      message = message.withMonitor(new Ref(node.id, calls.size()));
+      calls.add(envelope);
+    }
+    envelopes.put(message, envelope);
+    offer(message);
+  }
+
+  /** Takes what the user's code sends. */
+  void output(Runnable send) {
+    if (world.defect == ShardsSim.Defect.EARLY_REPLY) {
+      send.run();
+    } else {
+      loop.output().execute(send);
+    }
   }
 
   @Override
@@ -108,6 +139,11 @@ final class SimProcess implements ProcessPort, CallerPort {
         () -> {
           if (loop.take(step, this)) {
             step();
+          } else if (loop.handlers().hasCrashed()) {
+            Handlers.Crash crash = loop.handlers().endCrashed();
+            loop.handlers().onReplaced();
+            crash.caller().ifPresent(call -> fail(call, crash.reason()));
+            then(1, this::step);
           } else if (isAlive()) {
             receive();
           }
@@ -127,6 +163,7 @@ final class SimProcess implements ProcessPort, CallerPort {
     world.simulation.note(
         () -> "%s: %s %s exits: %s".formatted(node, activation.name(), pid, reason));
     node.processes.remove(pid);
+    exitReason = reason;
     loop.onExit(reason);
     if (loop.isMoving()) {
       loop.onMoved(reason);
@@ -134,7 +171,9 @@ final class SimProcess implements ProcessPort, CallerPort {
   }
 
   @Override
-  public void killSoon(ExitReason reason) {}
+  public void killSoon(ExitReason reason) {
+    world.simulation.after(LeaseTiming.GRACE, () -> then(0, () -> exit(reason, null)));
+  }
 
   @Override
   public Pid pid() {
@@ -163,12 +202,33 @@ final class SimProcess implements ProcessPort, CallerPort {
 
   @Override
   public WorkerContext newContext() {
-    return CONTEXT;
+    return Reflection.newProxy(
+        WorkerContext.class, (_, method, _) -> method.getName().equals("provided") ? this : SELF);
   }
 
   @Override
   public ExitReason reasonFor(Throwable thrown) {
+    if (thrown instanceof SimAccount.ScriptedFailure) {
+      return new ExitReason.Crashed(thrown.toString());
+    }
     throw new AssertionError(thrown);
+  }
+
+  @Override
+  public long beforeHandler(Object item) {
+    journal.begin();
+    return 0;
+  }
+
+  @Override
+  public void afterHandler(Object item, long startNanos) {
+    journal.accept();
+  }
+
+  @Override
+  public void onRow(Snapshot row) {
+    var letters = loop.handlers().mailboxIfAny().map(it -> it.mail().dead()).orElse(List.of());
+    journal.onDeadLetters(letters, letter -> world.bank().onDeadLetter(letter));
   }
 
   // The callers
@@ -181,6 +241,7 @@ final class SimProcess implements ProcessPort, CallerPort {
 
   @Override
   public boolean dropIfExpired(Signal.Message message) {
+    requireNonNull(envelopes.get(message)).isTaken = true;
     return false;
   }
 
@@ -191,43 +252,44 @@ final class SimProcess implements ProcessPort, CallerPort {
 
   @Override
   public void reply(Pid from, Alias call, @Nullable Object reply) {
-    throw new AssertionError("expected no mail, got: " + reply);
+    world.bank().answer(call, requireNonNull(reply));
   }
 
   @Override
   public void refuse(Alias call, String reason) {
-    world.sent.get((int) call.id()).fail(new CallFailure.NotSent(reason));
+    calls.get((int) call.id()).fail(new CallFailure.NotSent(reason));
   }
 
   @Override
   public void fail(Alias call, ExitReason reason) {
     var failure = new CallFailure.ServerDown(null, reason);
     if (failure.certainlyNotRun()) {
-      world.sent.get((int) call.id()).fail(failure);
+      calls.get((int) call.id()).fail(failure);
     }
   }
 
   @Override
   public void failIfAwaited(Signal.Message message, ExitReason reason) {
-    callerOf(message).ifPresent(call -> fail(call, reason));
+    if (world.defect == ShardsSim.Defect.REPEATED_UNCERTAIN_CALL) {
+      detach(message).giveBack(activation.ownership());
+    } else {
+      callerOf(message).ifPresent(call -> fail(call, reason));
+    }
   }
 
   @Override
   public void forward(Signal.Message message, Pid successor) {
-    var envelope = (SimEnvelope) message.body();
-    var _ =
-        node.send(
-            successor.node(),
-            activation.ownership().shard(),
-            next -> {
-              envelope.at = next;
-              envelope.router = next;
-              next.deliver(successor, envelope);
-            });
+    detach(message).forward(activation.ownership(), successor);
   }
 
   @Override
   public Optional<ShardEnvelope> takeBack(Signal.Message message, boolean wasHandled) {
-    return Optional.of((ShardEnvelope) message.body());
+    return Optional.of(detach(message));
+  }
+
+  private RoutedEnvelope detach(Signal.Message message) {
+    RoutedEnvelope envelope = requireNonNull(envelopes.remove(message));
+    envelope.receiver = null;
+    return envelope;
   }
 }

@@ -9,6 +9,7 @@ import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ActivationPorts;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.activation.WorkerLoop;
+import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.Ring;
 import io.roster.node.fleet.internal.shard.Router;
@@ -216,11 +217,10 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
     return true;
   }
 
-  void deliver(Pid process, SimEnvelope envelope) {
-    SimProcess receiver = processes.get(process);
-    if (receiver != null) {
-      receiver.deliver(envelope);
-    }
+  /** The clock of its workers. Two in three are as slow or as fast as a clock may be. */
+  long wallMillis() {
+    long skew = 3 * clockSkewMicros / 1_000 - Mail.SKEW_MILLIS;
+    return world.clock.wallMillis() + Math.clamp(skew, 0, Mail.SKEW_MILLIS - 1);
   }
 
   @Override
@@ -328,6 +328,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   public WorkerLoop<?> spawn(Activation activation) {
     var process = new SimProcess(this, activation, new Pid(id, ++serials));
     processes.put(process.pid(), process);
+    store.journals.put(activation.name(), process.journal);
     return process.loop;
   }
 

@@ -1,16 +1,30 @@
 package io.roster.testkit.shards;
 
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Iterables;
+import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 /** One node's connection to its store. Its results are late, lost or repeated. */
 final class SimStore implements StoreClient {
+
+  /** Those of the latest activations on this node. */
+  final Map<ProcessName, StepJournal> journals = new HashMap<>();
+
+  /** The facts of each writer whose write has had no result, so that it may be repeated. */
+  private final IdentityHashMap<Reply<?>, Queue<Runnable>> writes = new IdentityHashMap<>();
 
   private final ShardsSim world;
   private final SimShardNode node;
@@ -27,17 +41,22 @@ final class SimStore implements StoreClient {
 
   @Override
   public void commit(Change change, Reply<Change.Result> reply) {
+    Queue<Runnable> facts =
+        writes.computeIfAbsent(reply, _ -> requireNonNull(journals.get(change.name())).take());
     // The memory store would answer a late check with a request for the row, which nobody reads.
     boolean mayRestore = world.plan.isInMemory() && change.kind() == Change.Kind.CONFIRM;
     long lateNanos = node.nowNanos() + Duration.ofMillis(10).toNanos();
     submit(
         store ->
-            mayRestore && node.nowNanos() > lateNanos ? Change.Result.FENCED : apply(store, change),
+            mayRestore && node.nowNanos() > lateNanos
+                ? Change.Result.FENCED
+                : apply(store, change, facts),
         reply,
         false);
   }
 
-  private Change.Result apply(WorkerStore store, Change change) throws StoreException {
+  private Change.Result apply(WorkerStore store, Change change, Queue<Runnable> facts)
+      throws StoreException {
     var row = List.of(new WorkerStore.Load(change.ownership(), change.name(), false));
     Row before = store.load(row).getFirst();
     Change.Result result = store.commit(List.of(change)).getFirst();
@@ -47,7 +66,10 @@ final class SimStore implements StoreClient {
             "%s: %s %s on %d: %s"
                 .formatted(node, change.kind(), change.name(), change.base(), result));
     if (!world.plan.isInMemory() && !after.state().equals(before.state())) {
-      world.ledger.onRow(change.name(), after.state().map(SimWorker::entriesOf));
+      Iterables.consumingIterable(facts).forEach(Runnable::run);
+      if (world.bank == null) {
+        world.ledger.onRow(change.name(), after.state().map(SimWorker::entriesOf));
+      }
     }
     return result;
   }
@@ -79,6 +101,7 @@ final class SimStore implements StoreClient {
             fail(reply, answer, true);
           } else {
             T result = node.query(query);
+            writes.remove(reply);
             int millis = world.flakiness > 0 && world.random.nextInt(8) == 0 ? 1_200 : 2;
             Runnable arrival = () -> answer.accept(() -> reply.onResult(result));
             world.simulation.after(node.answerDelay, () -> world.later(millis, arrival));

@@ -12,13 +12,19 @@ import java.time.Duration;
 import java.util.List;
 
 /** The user's code: appends entries to its state, and replies with all of them. */
-record SimWorker() implements Worker<String, SimEnvelope> {
+record SimWorker(SimProcess process) implements Worker<String, SimEnvelope> {
   private static final List<WorkerType<String, SimEnvelope, String>> TYPES =
       List.of(
           WorkerType.of(
-                  ShardsSim.DECLARED, SimWorker.class, String.class, (_, _) -> new SimWorker())
+                  ShardsSim.DECLARED,
+                  SimWorker.class,
+                  String.class,
+                  (it, _) -> new SimWorker(it.provided(SimProcess.class)))
               .withMerge(SimWorker::union),
-          WorkerType.perId(ShardsSim.PER_ID, SimWorker.class, _ -> new SimWorker())
+          WorkerType.perId(
+                  ShardsSim.PER_ID,
+                  SimWorker.class,
+                  it -> new SimWorker(it.provided(SimProcess.class)))
               .withMerge(SimWorker::union));
   private static final List<WorkerType<String, SimEnvelope, String>> PERIODIC =
       TYPES.stream()
@@ -52,7 +58,7 @@ record SimWorker() implements Worker<String, SimEnvelope> {
   @Override
   public Next<String> handle(SimEnvelope envelope, String entries) {
     String next = envelope.entry == SimEnvelope.READ ? entries : entries + envelope.entry;
-    envelope.output.execute(() -> envelope.reply(next));
+    process.output(() -> envelope.reply(next));
     return Next.proceed(next);
   }
 }

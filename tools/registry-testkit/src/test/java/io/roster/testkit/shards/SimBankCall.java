@@ -1,9 +1,11 @@
-package io.roster.testkit.mail;
+package io.roster.testkit.shards;
 
-import static io.roster.testkit.mail.BankAudit.expect;
+import static io.roster.testkit.shards.BankAudit.expect;
 
 import io.roster.core.identity.Alias;
 import io.roster.net.internal.mail.OnceCall;
+import io.roster.testkit.shards.SimAccount.Order;
+import io.roster.testkit.shards.SimAccount.Outcome;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class SimBankCall {
 
   enum Kind {
+    DEPOSIT,
     PAY,
     /** A timer pays, and then replies. */
     PAY_LATER,
@@ -22,18 +25,12 @@ final class SimBankCall {
     CLOSE
   }
 
-  /** What the user wants. Two calls with a key may carry the same. */
-  record Order(Kind kind, int from, int to, long amount, String key) {}
-
-  /** The reply. {@code call} is the one whose handler has run. */
-  record Outcome(int call, boolean isApplied) {}
-
   private static final long PATIENT_MILLIS = 600_000;
 
   final int number;
   final Order order;
   private final MailSim world;
-  private final int node;
+  private final int client;
   private final NavigableSet<Long> pending;
   private final List<Long> open;
   private final long floor;
@@ -41,6 +38,7 @@ final class SimBankCall {
   private final long deadlineMillis;
   private @Nullable Alias address;
   private boolean mayHaveRun;
+  private int losses;
   private boolean isOver;
   private @Nullable Object answer;
 
@@ -48,14 +46,14 @@ final class SimBankCall {
     this.world = world;
     this.number = number;
     this.order = order;
-    node = world.random.nextInt(MailSim.NODES);
-    pending = world.pending.computeIfAbsent(List.of(node, order.from), _ -> new TreeSet<>());
+    client = world.random.nextInt(MailSim.CLIENTS);
+    pending = world.pending.computeIfAbsent(List.of(client, order.from()), _ -> new TreeSet<>());
     open = pending.stream().limit(2).toList();
     Long next = open.isEmpty() ? null : pending.higher(open.getLast());
     floor = next == null ? number : next;
     pending.add((long) number);
     timeoutMillis = world.oneIn(5) ? 1_000 : PATIENT_MILLIS;
-    deadlineMillis = world.clockMillis(node) + timeoutMillis;
+    deadlineMillis = world.clockMillis(client) + timeoutMillis;
   }
 
   void start() {
@@ -71,17 +69,17 @@ final class SimBankCall {
     address = alias;
     var call =
         new OnceCall(
-            node,
+            client,
             number,
             floor,
             open,
             deadlineMillis,
             mayHaveRun,
-            order.key,
-            this,
+            order.key(),
+            order,
             world.replyTo(alias));
     // The transport repeats nothing, and a first attempt relies on that.
-    world.transmit(mayHaveRun, () -> world.deliver(order.from, call), () -> world.lose(alias));
+    world.send(MailSim.ACCOUNTS.get(order.from()), call, alias, mayHaveRun);
     if (world.has(MailSim.Fault.LOSS)) {
       world.after(world.random.nextInt(300), () -> world.lose(alias));
     }
@@ -89,7 +87,8 @@ final class SimBankCall {
 
   private void onLost() {
     mayHaveRun = true;
-    world.after(world.random.nextInt(200), this::attempt);
+    losses++;
+    world.after(world.random.nextInt(200 * losses), this::attempt);
   }
 
   private void onAnswer(Object reply) {
@@ -115,14 +114,14 @@ final class SimBankCall {
     switch (answer) {
       case null -> expect(timeoutMillis < PATIENT_MILLIS, "an answer for a patient caller", this);
       case Outcome outcome -> {
-        expect(audit.isApplied(outcome.call) == outcome.isApplied, "a true reply", this);
-        expect(outcome.call == number || !isApplied, "no effect after a replay by key", this);
+        expect(audit.isApplied(outcome.call()) == outcome.isApplied(), "a true reply", this);
+        expect(outcome.call() == number || !isApplied, "no effect after a replay by key", this);
       }
       case OnceCall.Failed failed when !failed.hasRun() ->
           expect(!isApplied, "no effect of a refused call", this);
-      case OnceCall.Failed failed when failed.detail().equals(SimAccount.THROWN) ->
+      case OnceCall.Failed failed when failed.detail().contains(SimAccount.THROWN) ->
           expect(!isApplied, "no effect of a call whose handler has thrown", this);
-      default -> expect(order.kind == Kind.PAY_LATER, "no missing reply unless it is owed", this);
+      default -> expect(order.kind() == Kind.PAY_LATER, "no missing reply unless it is owed", this);
     }
   }
 

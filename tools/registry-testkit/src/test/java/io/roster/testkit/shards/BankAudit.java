@@ -1,4 +1,4 @@
-package io.roster.testkit.mail;
+package io.roster.testkit.shards;
 
 import io.roster.node.fleet.internal.mail.Mail;
 import java.util.ArrayDeque;
