@@ -1,5 +1,6 @@
 package io.roster.testkit.compatibility;
 
+import com.google.common.collect.Streams;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,13 +17,27 @@ record Build(String label, Path root) {
     return new Build("new", Path.of("../..").toAbsolutePath().normalize());
   }
 
-  static Build released() {
-    var root = System.getProperty("roster.released");
-    if (root == null) {
+  /** Oldest first. */
+  static List<Build> releases() {
+    var roots = System.getProperty("roster.released");
+    if (roots == null) {
       throw new IllegalStateException(
           "expected the property roster.released, got: nothing. Run bash .ci/compatibility.");
     }
-    return new Build("old", Path.of(root));
+    return Streams.mapWithIndex(
+            Stream.of(roots.split(File.pathSeparator)),
+            (root, index) -> new Build("release" + (index + 1), Path.of(root)))
+        .toList();
+  }
+
+  /** It stores workers only in memory, and in another form. */
+  static Build firstRelease() {
+    return releases().getFirst();
+  }
+
+  /** The later releases, which have databases, exports and exactly-once calls. */
+  static List<Build> releasesWithStores() {
+    return releases().stream().skip(1).toList();
   }
 
   /** The artifacts that the BOM manages. */

@@ -22,8 +22,8 @@ class DataDirectoryIT {
   @Timeout(value = 15, unit = MINUTES)
   void new_nodes_find_members_keys_incarnation_and_workers_in_old_directories() throws Exception {
     try (var lab = new Lab("data")) {
-      var a = lab.node(Build.released(), "a");
-      var b = lab.node(Build.released(), "b", "a");
+      var a = lab.node(Build.firstRelease(), "a");
+      var b = lab.node(Build.firstRelease(), "b", "a");
       long incarnation = a.awaitReady().get("incarnation").getAsLong();
       b.awaitReady();
       a.admin().awaitRows("/nodes", others -> others.size() == 1);

@@ -8,11 +8,13 @@ import io.roster.testkit.cluster.ChildProcesses;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.NodePorts;
 import io.roster.testkit.cluster.ReadyLine;
+import io.roster.testkit.compatibility.bank.Account;
 import io.roster.testkit.compatibility.program.AdminPort;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,23 +22,20 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * Runs nodes and the classes of the package {@code program} in JVMs on the jars of either build.
- * The program is always compiled against the released jars.
+ * Runs nodes and the classes of the packages {@code program} and {@code bank} in JVMs on the jars
+ * of any build. Each package is compiled against the oldest release that has its API.
  */
 final class Lab implements AutoCloseable {
 
   /** Only ends a wait that would never end. No test depends on how long a step takes. */
-  static final Duration DEADLINE = Duration.ofMinutes(3);
-
-  private static final Path PROGRAM =
-      Path.of("src/test/java", AdminPort.class.getPackageName().split("\\."));
+  static final Duration DEADLINE = Duration.ofMinutes(6);
 
   /** On a busy machine, the defaults could take a slow node for a failed one. */
   private static final String PATIENT_OPTIONS =
       "roster { cluster.preset = lan, stop.drain = 80s, stop.rest = 80s }";
 
   private final Path folder;
-  private final Path program;
+  private final List<String> programs = new ArrayList<>();
   private final Path options;
   private final ChildProcesses children = ChildProcesses.open();
   private final NodePorts ports = new NodePorts();
@@ -59,11 +58,28 @@ final class Lab implements AutoCloseable {
     var parent = Files.createDirectories(Path.of("target/compatibility").toAbsolutePath());
     folder = Files.createTempDirectory(parent, name + "-");
     options = Files.writeString(folder.resolve("node.conf"), PATIENT_OPTIONS);
-    try (var files = Files.list(PROGRAM)) {
+    compilePackageOf(AdminPort.class, Build.firstRelease());
+  }
+
+  /** Its nodes run {@link Account}s. */
+  static Lab withBank(String name) throws IOException {
+    var lab = new Lab(name);
+    lab.compilePackageOf(Account.class, Build.releasesWithStores().getFirst());
+    return lab;
+  }
+
+  private void compilePackageOf(Class<?> member, Build release) throws IOException {
+    var source = Path.of("src/test/java", member.getPackageName().split("\\."));
+    try (var files = Files.list(source)) {
       var sources = files.filter(file -> !file.endsWith("package-info.java")).toList();
-      program =
-          Jars.compile(sources, withAwaitility(Build.released()), folder.resolve("program.jar"));
+      var jar = folder.resolve(source.getFileName() + ".jar");
+      programs.add(Jars.compile(sources, withPrograms(release), jar).toString());
     }
+  }
+
+  /** Applies to the nodes that start afterwards. */
+  void setOption(String key, String value) throws IOException {
+    Files.writeString(options, "%n%s = \"%s\"".formatted(key, value), StandardOpenOption.APPEND);
   }
 
   static ConditionFactory patiently(String what) {
@@ -83,7 +99,7 @@ final class Lab implements AutoCloseable {
                 "--port=" + ports.of(name),
                 "--config=" + options,
                 "--data-dir=" + dataDirectory(name),
-                "--module=" + program));
+                "--module=" + programs.getLast()));
     for (var seed : seeds) {
       arguments.add("--seeds=" + gossipAddress(seed));
     }
@@ -92,10 +108,8 @@ final class Lab implements AutoCloseable {
   }
 
   Jvm run(Build build, Class<?> main, List<String> arguments) throws IOException {
-    var classPath = withAwaitility(build);
-    classPath.add(program.toString());
     var command = Stream.concat(Stream.of(main.getName()), arguments.stream()).toList();
-    return start(build, main.getSimpleName(), classPath, command);
+    return start(build, main.getSimpleName(), withPrograms(build), command);
   }
 
   String gossipAddress(String node) {
@@ -142,11 +156,12 @@ final class Lab implements AutoCloseable {
     return new Jvm(children.start(builder), out, log);
   }
 
-  private static List<String> withAwaitility(Build build) throws IOException {
+  private List<String> withPrograms(Build build) throws IOException {
     var classPath = new ArrayList<>(build.classPath());
     Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
         .filter(entry -> entry.matches(".*/(awaitility|hamcrest)-[^/]*\\.jar"))
         .forEach(classPath::add);
+    classPath.addAll(programs);
     return classPath;
   }
 }

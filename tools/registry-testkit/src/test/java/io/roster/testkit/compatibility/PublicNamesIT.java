@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
+import io.roster.testkit.compatibility.bank.StoreSurvey;
 import io.roster.testkit.compatibility.program.JsonKeys;
 import io.roster.testkit.compatibility.program.NameSurvey;
 import java.io.IOException;
@@ -11,7 +12,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -31,8 +32,14 @@ class PublicNamesIT {
   /** Deleting a line of the list therefore cannot hide a break. */
   @Test
   @Order(1)
-  void the_recorded_names_are_those_of_the_release() throws Exception {
-    var released = survey(Build.released());
+  void the_recorded_names_are_those_of_the_releases() throws Exception {
+    var released = survey(Build.firstRelease());
+    for (var release : Build.releasesWithStores()) {
+      // Which further keys the page gets depends on the traffic of the last seconds.
+      surveyWithStores(release).stream()
+          .filter(name -> !name.startsWith("json GET /picture "))
+          .forEach(released::add);
+    }
     if (System.getProperty("names.update") != null) {
       Files.write(RECORDED, released);
     }
@@ -45,12 +52,21 @@ class PublicNamesIT {
   void every_recorded_name_still_exists() throws Exception {
     var missing = new TreeSet<>(Files.readAllLines(RECORDED));
 
-    missing.removeAll(survey(Build.current()));
+    missing.removeAll(surveyWithStores(Build.current()));
 
     assertThat(missing).as("names that were removed or renamed").isEmpty();
   }
 
-  private static SortedSet<String> survey(Build build) throws IOException, InterruptedException {
+  private static NavigableSet<String> surveyWithStores(Build build)
+      throws IOException, InterruptedException {
+    var names = survey(build);
+    try (var lab = Lab.withBank("store-names")) {
+      names.addAll(lab.run(build, StoreSurvey.class, List.of()).awaitSuccess());
+    }
+    return names;
+  }
+
+  private static NavigableSet<String> survey(Build build) throws IOException, InterruptedException {
     try (var lab = new Lab("names")) {
       var node = lab.node(build, "b");
       node.awaitReady();

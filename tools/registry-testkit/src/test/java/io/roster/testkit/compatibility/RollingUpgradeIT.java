@@ -52,21 +52,21 @@ class RollingUpgradeIT {
   void every_acknowledged_write_survives_the_replacement_of_all_nodes() throws Exception {
     try (var lab = new Lab("upgrade")) {
       for (var name : NODES) {
-        start(lab, Build.released(), name);
+        start(lab, Build.firstRelease(), name);
       }
       awaitHealthy();
       for (var worker : List.of("till-1", "till-2", "till-3", "till-4", STOPPED)) {
         node("a").admin().declare(worker);
       }
       node("a").admin().json(add(LOST), "{\"number\":1}");
-      var writer = client(lab, Build.released(), "write", NODES, WORKERS);
+      var writer = client(lab, Build.firstRelease(), "write", NODES, WORKERS);
       awaitIdleWorkers(writer);
       var conflicts = damageRecords();
 
       replace(lab, "a", writer);
       assertThat(node("a").admin().json("GET /kept-states", "")).isEqualTo(conflicts);
       useFleetThrough(node("a").admin());
-      var lateWriter = client(lab, Build.released(), "write", List.of("a"), LATE);
+      var lateWriter = client(lab, Build.firstRelease(), "write", List.of("a"), LATE);
       awaitWrites(lateWriter, LATE);
       replace(lab, "b", writer);
       assertThat(node("a").admin().awaitRows("/workers", _ -> true).toString())
@@ -97,7 +97,7 @@ class RollingUpgradeIT {
   @Timeout(value = 15, unit = MINUTES)
   void after_a_crash_of_the_last_old_node_an_operator_ends_the_upgrade() throws Exception {
     try (var lab = new Lab("crash")) {
-      var old = lab.node(Build.released(), "a");
+      var old = lab.node(Build.firstRelease(), "a");
       old.awaitReady();
       old.admin().declare("till-1");
       var upgraded = lab.node(Build.current(), "b", "a");
@@ -114,10 +114,10 @@ class RollingUpgradeIT {
               () -> admin.send(brief, "{\"number\":8}").body(),
               body -> body.contains("the old nodes [a] have failed"));
       admin.json("POST /finish-upgrade", "");
-      var stored = client(lab, Build.released(), "read", List.of("b"), List.of("till-1"));
+      var stored = client(lab, Build.firstRelease(), "read", List.of("b"), List.of("till-1"));
       assertThat(stored.awaitSuccess()).containsExactly("stored till-1 7");
 
-      var refused = lab.node(Build.released(), "a", "b").jvm();
+      var refused = lab.node(Build.firstRelease(), "a", "b").jvm();
       assertThat(refused.process().waitFor(Lab.DEADLINE)).isTrue();
       assertThat(refused.log()).content().contains("expected a newer version of Roster");
       admin.json(add("till-1"), "{\"number\":9}");
@@ -172,7 +172,7 @@ class RollingUpgradeIT {
         acknowledged.size(), numbers(lines, "unknown").size());
 
     var all = Stream.concat(WORKERS.stream(), LATE.stream()).toList();
-    for (var build : List.of(Build.released(), Build.current())) {
+    for (var build : List.of(Build.firstRelease(), Build.current())) {
       var stored = numbers(client(lab, build, "read", NODES, all).awaitSuccess(), "stored");
       for (var worker : all) {
         assertThat(acknowledged.get(worker))

@@ -1,5 +1,5 @@
 /**
- * Compares this checkout with the released commit. {@code bash .ci/compatibility} builds both and
+ * Compares this checkout with the released commits. {@code bash .ci/compatibility} builds them and
  * runs the integration tests.
  */
 @NullMarked

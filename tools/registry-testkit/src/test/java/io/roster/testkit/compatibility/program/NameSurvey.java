@@ -84,7 +84,7 @@ public final class NameSurvey {
     routeTable();
     fillLists();
     queries();
-    metrics();
+    names.addAll(metrics(admin));
     keys();
     actions();
     rowsAfterSplit();
@@ -204,7 +204,8 @@ public final class NameSurvey {
     return tables.keySet().containsAll(List.of("nodes", "workers", "points", "events"));
   }
 
-  private void metrics() throws IOException, InterruptedException {
+  public static Set<String> metrics(AdminPort admin) throws IOException, InterruptedException {
+    var names = new TreeSet<String>();
     for (var sample : SAMPLE.matcher(admin.send("GET /metrics", "").body()).results().toList()) {
       var name = sample.group(1);
       if (!name.startsWith("roster_")) {
@@ -217,6 +218,7 @@ public final class NameSurvey {
         names.add("metric " + name + "{" + shown + "}");
       }
     }
+    return names;
   }
 
   private void actions() throws IOException, InterruptedException {
@@ -288,7 +290,7 @@ public final class NameSurvey {
   }
 
   /** Repeats a command until it succeeds, and returns its last line. */
-  private static JsonElement run(String line) {
+  public static JsonElement run(String line) {
     record Result(int code, String output) {}
     var result =
         await(line)
