@@ -177,6 +177,19 @@ class ExportIT {
   }
 
   @Test
+  void a_state_of_almost_64_mib_is_stored_exported_and_imported() throws Exception {
+    RosterNode from = start(NodeOptions.loopback("from"));
+    int length = append(from, "large", "x".repeat(63 << 20)).orElseThrow();
+    assertThat(append(from, "large", "x".repeat(2 << 20)).toString()).contains("withStateBytesMax");
+    assertThat(roster(from, "export", file("f")).code()).isZero();
+    stopNodes();
+
+    RosterNode to = start(sqlite("to"));
+    assertThat(roster(to, "import", "--json", file("f")).count("created")).isEqualTo(1);
+    assertThat(append(to, "large", "x").orElseThrow()).isEqualTo(length + 1);
+  }
+
+  @Test
   @Requires(Requirement.POSTGRES)
   void timers_labels_and_deleted_workers_move_between_all_stores() throws Exception {
     var rows = List.of(parked("a", 3, false), parked("b", 2, true), parked("c", 1, false));

@@ -14,6 +14,7 @@ import com.google.gson.JsonParser;
 import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.testkit.operations.Desk.Forward;
 import io.roster.testkit.operations.Desk.Plan;
 import io.roster.testkit.operations.Desk.Write;
@@ -68,6 +69,18 @@ class InspectionIT {
           .isEqualTo("roster: no such worker: " + name + "\nexit 1");
     }
     assertThat(a.exists(desk, "nobody")).isFalse();
+  }
+
+  @Test
+  void doctor_lists_the_first_warning_of_a_type_and_topic() throws Exception {
+    var a = start(NodeOptions.loopback("a"), desk);
+
+    TypeWarnings.of(a.system()).warnOnce("desk", "ink", () -> "it is low");
+    TypeWarnings.of(a.system()).warnOnce("desk", "ink", () -> "it is dry");
+
+    assertThat(run(a, "doctor"))
+        .containsPattern("desk: ink +warn +warning: worker type desk: it is low")
+        .doesNotContain("it is dry");
   }
 
   @Test
