@@ -236,9 +236,9 @@ public final class WorkerType<S, M, A> implements RosterModule {
    * when that is stored. It has no effect with the default durability.
    *
    * <p>A handler that throws is then not undone: what it has sent has left, and what it has changed
-   * in place stays. A state that cannot be stored fails no message: it is logged, and the store
-   * keeps the last one. While the cluster is frozen or its store is full, handlers are still
-   * undone.
+   * in place stays. A killed process loses its changes since the last write. A state that cannot be
+   * stored fails no message: it is logged, and the store keeps the last one. While the cluster is
+   * frozen or its store is full, handlers are still undone.
    */
   public WorkerType<S, M, A> withoutRollback() {
     return with(next -> next.rollsBack = false);

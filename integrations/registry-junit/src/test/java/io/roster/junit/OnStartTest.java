@@ -113,6 +113,19 @@ class OnStartTest {
   }
 
   @Test
+  void a_running_id_that_moves_just_before_its_expiry_starts_again() {
+    var type = words.perId.withExpiry(Duration.ofSeconds(2));
+    try (var cluster = TestCluster.start(2, type)) {
+      words.write(cluster.worker(type, "1"), "old");
+      words.onStart = (_, _) -> starts.incrementAndGet();
+
+      cluster.leave(cluster.nodeOf(type, "1"));
+
+      assertThat(starts).hasValue(1);
+    }
+  }
+
+  @Test
   void a_call_just_before_the_expiry_starts_the_id_with_its_state() {
     var type = words.perId.withExpiry(Duration.ofHours(10)).withExactlyOnce();
     try (var cluster = TestCluster.start(1, type)) {

@@ -81,6 +81,11 @@ public record ActivationPorts(
     /** {@code successor} is present if the name should stay until that process takes it. */
     default void onUnnamed(Activation worker, Pid process, Optional<Pid> successor) {}
 
+    /** Whether a process of any node has the worker's name, as one that has just moved does. */
+    default boolean isNamed(Activation worker) {
+      return false;
+    }
+
     default void onStarted(Activation worker, boolean isNew) {}
 
     default void onRestarted(Activation worker, ExitReason reason) {}

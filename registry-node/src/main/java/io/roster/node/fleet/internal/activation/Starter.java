@@ -148,7 +148,8 @@ final class Starter<S> {
         && !mail.mailbox.mail().hasMessages()
         && mail.isDueSoon()
         && !loop.activation.isDeclared()
-        && !loop.activation.hasWake();
+        && !loop.activation.hasWake()
+        && !(loop.activation.hasMoved() && loop.ports.listener().isNamed(loop.activation));
   }
 
   /** Mail creates an id only once it has been admitted, because it may be a late copy. */

@@ -41,6 +41,11 @@ public final class ActivationReports implements ActivationPorts.Listener {
   }
 
   @Override
+  public boolean isNamed(Activation worker) {
+    return names.table.whereis(worker.name()).isPresent();
+  }
+
+  @Override
   public void onStarted(Activation worker, boolean isNew) {
     running.onStarted(worker, !isNew);
     if (isNew) {
