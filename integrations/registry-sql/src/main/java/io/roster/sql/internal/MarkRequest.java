@@ -35,7 +35,7 @@ enum MarkRequest {
       , old AS (DELETE FROM roster_counts WHERE ctid = ANY (ARRAY(
         SELECT c.ctid FROM given g, roster_counts c WHERE cluster = ~g.id AND type <> '' ORDER BY ids DESC OFFSET 1000)))
       INSERT INTO roster_counts (cluster, type, stripe, ids) SELECT ~id, writer, now >> 21, now FROM given
-      WHERE {complete} RETURNING ids
+      WHERE {complete} RETURNING ids, set_config('synchronous_commit', 'local', true)
       """,
       """
       DELETE FROM roster_counts WHERE cluster = ~?1 AND type IN (

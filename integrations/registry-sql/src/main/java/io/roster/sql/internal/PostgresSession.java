@@ -55,8 +55,6 @@ record PostgresSession(
   @Override
   public Optional<Long> query(MarkRequest request, MarkRequest.Mark mark) throws SQLException {
     String sql = request.postgresStatement();
-    // While a standby is away, repeats of the other writes queue behind a row lock.
-    sql = request == MarkRequest.CREATE ? transactions.awaitingStandby(sql) : sql;
     return run(sql, row -> row.getLong(1), mark.parameters()).stream().findAny();
   }
 

@@ -37,8 +37,12 @@ final class WriteMarks {
   }
 
   private static final class MissingMark extends SQLException {
-    MissingMark() {
-      super("it has gone back to an earlier state, or is being restored", "55000");
+    MissingMark(MarkRequest.Mark mark) {
+      super(
+          mark.acknowledged() == 0
+              ? "it has failed over since this node started, or is being restored"
+              : "it has gone back to an earlier state, or is being restored",
+          "55000");
     }
   }
 
@@ -55,40 +59,44 @@ final class WriteMarks {
     this.cluster = cluster;
   }
 
-  /** Takes the database as it is, with a new mark. */
+  /**
+   * Takes the database as it is, with a new mark. That is not acknowledged before it advances, so
+   * that a node can start while a synchronous standby is away.
+   */
   void begin() throws StoreException {
     var next = new Writer();
-    setMark(MarkRequest.CREATE, next);
+    call(WRITE, setMark(MarkRequest.CREATE, next));
     writer = next;
   }
 
-  /** Advances the mark. If it is missing, fences all shards and begins again. */
+  /** Advances the mark. If an acknowledged one is missing, fences all shards and begins again. */
   synchronized void verify() throws StoreException {
     Writer own = writer;
     try {
-      setMark(MarkRequest.ADVANCE, own);
+      write(own, setMark(MarkRequest.ADVANCE, own));
     } catch (StoreException e) {
       if (!(e.getCause() instanceof MissingMark)) {
         throw e;
       }
-      call(
-          WRITE,
-          session -> {
-            session.allow(FENCE_BYTES);
-            return ask(session, MarkRequest.FENCE, own);
-          });
+      if (own.acknowledged.get() > 0) {
+        call(
+            WRITE,
+            session -> {
+              session.allow(FENCE_BYTES);
+              return ask(session, MarkRequest.FENCE, own);
+            });
+      }
       begin();
+      write(writer, setMark(MarkRequest.ADVANCE, writer));
     }
   }
 
-  private void setMark(MarkRequest request, Writer own) throws StoreException {
-    write(
-        own,
-        session -> {
-          long value = ask(session, request, own);
-          check(session, markOf(own));
-          return new Marked<>(true, value);
-        });
+  private Work<Marked<Boolean>> setMark(MarkRequest request, Writer own) {
+    return session -> {
+      long value = ask(session, request, own);
+      check(session, markOf(own));
+      return new Marked<>(true, value);
+    };
   }
 
   /** When a node last fenced all shards. */
@@ -125,7 +133,9 @@ final class WriteMarks {
           if (isInDoubt) {
             check(session, markOf(own));
           }
-          return session.commit(markOf(own), changes).orElseThrow(MissingMark::new);
+          return session
+              .commit(markOf(own), changes)
+              .orElseThrow(() -> new MissingMark(markOf(own)));
         });
   }
 
@@ -156,13 +166,13 @@ final class WriteMarks {
   }
 
   private void check(Session session, MarkRequest.Mark mark) throws SQLException {
-    long fenced = session.query(MarkRequest.CHECK, mark).orElseThrow(MissingMark::new);
+    long fenced = session.query(MarkRequest.CHECK, mark).orElseThrow(() -> new MissingMark(mark));
     fencedMicros.accumulateAndGet(fenced, Math::max);
     isInDoubt = false;
   }
 
   private long ask(Session session, MarkRequest request, Writer own) throws SQLException {
-    return session.query(request, markOf(own)).orElseThrow(MissingMark::new);
+    return session.query(request, markOf(own)).orElseThrow(() -> new MissingMark(markOf(own)));
   }
 
   private MarkRequest.Mark markOf(Writer own) {

@@ -57,6 +57,19 @@ class GoneBackIT extends PostgresFixture {
   }
 
   @Test
+  void a_node_starts_while_the_standby_is_away_and_the_failover_is_no_loss() throws Exception {
+    LocalPostgres standby = startStandby();
+    server.replicateSynchronouslyTo(standby);
+    store.verify();
+    var _ = standby.stall();
+    store = connect(options);
+
+    failOverTo(standby);
+
+    assertContinuesAt(1);
+  }
+
+  @Test
   void a_crash_of_the_server_is_no_loss() {
     server.restart();
 
@@ -67,6 +80,7 @@ class GoneBackIT extends PostgresFixture {
   void nothing_is_used_during_a_logical_restore_and_one_node_fences_after_it() throws Exception {
     server.run("pg_dump", "--format=custom", "--file=dump");
     Database younger = connect(options);
+    younger.verify();
     assertThat(write(store, 1, "lost")).isEqualTo(COMMITTED);
 
     for (String step : List.of("--section=pre-data", "--section=data")) {
