@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.PendingReply;
+import io.roster.core.server.ReplyTo;
 import io.roster.core.server.ServerRef;
 import io.roster.worker.Durability;
 import java.util.List;
@@ -153,6 +154,30 @@ class PlannedMoveTest {
       gate.open();
 
       assertThat(call.await(Scripted.TIMEOUT).orElseThrow()).containsExactly("before");
+    }
+  }
+
+  @Test
+  void a_terminate_that_throws_fails_no_call_that_moves() throws Exception {
+    var reply = new CompletableFuture<ReplyTo<List<String>>>();
+    try (var cluster = TestCluster.start(2, words.perId)) {
+      var source = cluster.node(start(cluster));
+      words.onTerminate =
+          (_, _) -> {
+            throw new IllegalStateException("cannot close");
+          };
+      var call =
+          source
+              .worker(words.perId, "1")
+              .<List<String>>callAsync(
+                  to -> words.ask(to, turn -> reply.complete(turn.reply())), Scripted.TIMEOUT);
+      cluster.settle();
+
+      var _ = source.fleet().drain();
+      cluster.settle();
+      reply.get().reply(List.of("late"));
+
+      assertThat(call.get().orElseThrow()).containsExactly("late");
     }
   }
 }

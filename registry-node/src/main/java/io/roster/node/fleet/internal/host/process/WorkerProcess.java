@@ -288,6 +288,12 @@ public final class WorkerProcess
     self.sendThrough(loop.maySendAtExit() ? Runnable::run : _ -> {});
     try (var _ = MDC.putCloseable(MDC_KEY, name().value())) {
       loop.terminate(reason);
+    } catch (Throwable thrown) {
+      if (!loop.isMoving()) {
+        throw thrown;
+      }
+      // Only reported: callers follow their forwarded messages if the reason stays Moved.
+      var _ = hosted.reasonFor(thrown);
     } finally {
       StartChildren begun = children;
       if (begun != null && loop.isMoving()) {
