@@ -344,12 +344,13 @@ public final class WorkerType<S, M, A> implements RosterModule {
   }
 
   /**
-   * Sets how many unconfirmed {@linkplain WorkerContext#send sends} make the outbox full. A message
-   * that would send more is then undone, and its caller gets {@code NotSent}, or <i>may have
-   * run</i> if the handler had made a call before that send. Default: 1,000.
+   * Sets how many unconfirmed {@linkplain WorkerContext#send sends} to one receiver make the outbox
+   * full for it. A message that would send more is then undone, and its caller gets {@code
+   * NotSent}, or <i>may have run</i> if the handler had made a call before that send. Default:
+   * 1,000.
    *
-   * <p>A reliable send to such a worker is refused only at ten times the limit, and then repeated.
-   * Three or more workers that are so far behind and send in a circle can block each other.
+   * <p>The handler of a reliable send is limited only by the 32 MiB of all stored messages, so
+   * workers that send in a circle do not block each other.
    */
   public WorkerType<S, M, A> withOutboxMax(int outboxMax) {
     checkArgument(

@@ -14,6 +14,7 @@ import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.host.limit.ImportHolds;
 import io.roster.node.fleet.internal.query.ExportAccess;
+import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.metrics.NodeScans;
@@ -91,11 +92,22 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
         .standIn()
         .status()
         .ifPresent(it -> checks.add(new NodeView.Check("upgrade", it.isServing(), it.detail())));
+    oldDatabase().ifPresent(_ -> checks.add(SchemaUpgrade.REMINDER));
     return checks;
+  }
+
+  private Optional<Database> oldDatabase() {
+    return parts.fleet().database().filter(Database::awaitsUpgrade);
   }
 
   private Object finishUpgrade() {
     try {
+      Optional<Database> database = oldDatabase();
+      if (database.isPresent()) {
+        new SchemaUpgrade(database.get(), parts.membership().members()).finish();
+        return Map.of("finishing", true, "migrated", true);
+      }
+
       parts.fleet().standIn().finish();
       return Map.of("finishing", true);
     } catch (IllegalStateException e) {

@@ -168,12 +168,18 @@ final class AdminCommands {
   @Command(
       name = "finish-upgrade",
       description = {
-        "Lets the new nodes take over the workers, after an old node has failed instead of leaving.",
+        "Migrates the database, which locks out the nodes of earlier versions for good.",
+        "Without one, lets the new nodes take over the workers, after an old node has failed instead of leaving.",
         "The failed nodes must be stopped for good. Exits with 1 if an old node is up."
       })
   static int finishUpgrade(@Mixin AdminConsole admin) {
     return admin.post(
-        "/finish-upgrade", "", _ -> "the new nodes take over; 'doctor' shows the progress");
+        "/finish-upgrade",
+        "",
+        reply ->
+            reply.getAsJsonObject().has("migrated")
+                ? "the database is migrated; nodes of earlier versions cannot use it"
+                : "the new nodes take over; 'doctor' shows the progress");
   }
 
   @Command(

@@ -67,6 +67,15 @@ interface Backend extends AutoCloseable {
     List<Integer> insert(ClusterKey cluster, List<Imported> workers, int shardsPerType)
         throws SQLException;
 
+    /** Runs a query that is the same in both dialects. A synchronous standby has what it sees. */
+    <T> List<T> select(String sql, Reader<T> reader, Object... parameters) throws SQLException;
+
+    /** See {@link Schemas#requireUsable}. */
+    int schema() throws SQLException;
+
+    /** Gives the tables {@link Schemas#VERSION}, unless they have it. */
+    void finishUpgrade() throws SQLException;
+
     /** Those of the shards for whose locks a request would probably wait in vain. */
     default Set<ShardId> stuck(long cluster, List<ShardId> shards) throws SQLException {
       return Set.of();

@@ -49,7 +49,10 @@ final class Commits {
 
   List<Change.Result> apply(List<Change> changes) throws StoreException {
     try {
-      for (List<Change> part : split(changes, change -> change.state().size())) {
+      for (List<Change> part :
+          split(
+              changes,
+              it -> it.state().size() > STATE_BYTES_MAX ? it.state().size() : it.bytes())) {
         send(part);
       }
       return results;

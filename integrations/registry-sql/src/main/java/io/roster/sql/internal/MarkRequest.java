@@ -95,6 +95,11 @@ enum MarkRequest {
           {advance} FROM done g WHERE {present} RETURNING problems, ids
           """);
 
+  /** Does nothing if a restore has brought back a function that knows no patches. */
+  static final String POSTGRES_COMMIT_PATCHES =
+      POSTGRES_COMMIT.replace(
+          "WHERE EXISTS", "WHERE EXISTS (SELECT FROM roster_schema WHERE version = 3) AND EXISTS");
+
   private final String postgres;
   private final ImmutableList<String> sqlite;
 
@@ -122,7 +127,8 @@ enum MarkRequest {
             .replace(
                 "{complete}",
                 """
-                (SELECT count(*) = 5 FROM pg_index WHERE indisprimary AND indrelid IN ('roster_shards'::regclass,
+                (SELECT count(*) = 5 + num_nonnulls(to_regclass('roster_patches')) FROM pg_index
+                WHERE indisprimary AND indrelid IN (to_regclass('roster_patches'), 'roster_shards'::regclass,
                   'roster_workers'::regclass, 'roster_labels'::regclass, 'roster_counts'::regclass, 'roster_kept'::regclass))
                 """);
   }

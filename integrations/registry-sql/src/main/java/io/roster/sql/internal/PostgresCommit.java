@@ -34,6 +34,8 @@ final class PostgresCommit {
   private static final int STORE = 3;
   private static final int ERASE = 4;
   private static final int DELETE = 5;
+  private static final int WHOLE_BESIDE = 6;
+  private static final int PATCH = 7;
 
   private final List<Change> changes;
   private final List<Change> writes;
@@ -59,7 +61,7 @@ final class PostgresCommit {
   long bytes() {
     long bytes = 0;
     for (Change write : writes) {
-      bytes += write.state().size();
+      bytes += write.bytes();
     }
     return bytes;
   }
@@ -99,13 +101,13 @@ final class PostgresCommit {
       kind[i] = kindOf(write, index.labels());
       name[i] = write.name().value();
       base[i] = write.base();
-      state[i] = write.state().toByteArray();
+      state[i] = RowPatches.inRow(write).concat(RowPatches.beside(write)).toByteArray();
       due[i] = index.dueMillis();
       labels[i] = index.labelsText();
       indexed = due[i] == 0 && labels[i] == null ? indexed : i + 1;
       if (kind[i] == INSERT) {
         inserts[ownership[i] - 1]++;
-      } else if (kind[i] == STORE) {
+      } else if (write.kind() == Change.Kind.PUT) {
         mergedBy.addAll(Collections.nCopies(write.merged().size(), i + 1));
         merged.addAll(write.merged());
       }
@@ -132,6 +134,9 @@ final class PostgresCommit {
   }
 
   private static int kindOf(Change write, List<String> labels) {
+    if (write.patch().isPresent()) {
+      return write.isWhole() ? WHOLE_BESIDE : PATCH;
+    }
     return switch (write.kind()) {
       case PUT ->
           !write.merged().isEmpty() || relabels(write, labels)

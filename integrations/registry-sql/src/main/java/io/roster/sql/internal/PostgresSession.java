@@ -23,6 +23,8 @@ record PostgresSession(
   /** The slowest transfer that succeeds: 4 MB a second. */
   private static final int BYTES_PER_MILLI = 4_000;
 
+  private static final int UPGRADE_MILLIS = 15_000;
+
   @Override
   public <T> List<T> query(SqlRequest request, Backend.Reader<T> reader, Object... parameters)
       throws SQLException {
@@ -68,7 +70,14 @@ record PostgresSession(
     Object[] parameters =
         ObjectArrays.concat(mark.parameters(), commit.parameters(mark.cluster()), Object.class);
     // It advances the mark, so even a repeat that changes nothing waits for a synchronous standby.
-    return run(MarkRequest.POSTGRES_COMMIT, reader, parameters).stream().findAny();
+    return run(
+            changes.stream().anyMatch(it -> it.patch().isPresent())
+                ? MarkRequest.POSTGRES_COMMIT_PATCHES
+                : MarkRequest.POSTGRES_COMMIT,
+            reader,
+            parameters)
+        .stream()
+        .findAny();
   }
 
   @Override
@@ -77,6 +86,24 @@ record PostgresSession(
     allow(workers.stream().mapToLong(Imported::bytes).sum());
     Object[] parameters = PostgresInsert.parameters(cluster, workers, shardsPerType);
     return run(transactions.awaitingStandby(PostgresInsert.SQL), row -> row.getInt(1), parameters);
+  }
+
+  @Override
+  public <T> List<T> select(String sql, Backend.Reader<T> reader, Object... parameters)
+      throws SQLException {
+    return run(transactions.awaitingStandby(sql), reader, parameters);
+  }
+
+  @Override
+  public int schema() throws SQLException {
+    return Schemas.requireUsable(
+        Schemas.POSTGRES_VERSIONS, sql -> run(sql, row -> row.getInt(1)).getFirst());
+  }
+
+  @Override
+  public void finishUpgrade() throws SQLException {
+    watch.addMillis(UPGRADE_MILLIS);
+    PostgresSetup.upgrade(connection, true);
   }
 
   @Override

@@ -42,6 +42,8 @@ final class PostgresSetup {
       """
       SELECT p || ' on ' || t FROM unnest('{%s}'::text[]) t, unnest('{SELECT,INSERT,UPDATE,DELETE}'::text[]) p
       WHERE NOT has_table_privilege(t, p)
+      UNION ALL SELECT p || ' on roster_patches' FROM unnest('{SELECT,INSERT,DELETE}'::text[]) p
+      WHERE NOT has_table_privilege(to_regclass('roster_patches'), p)
       UNION ALL SELECT 'USAGE on roster_serials' WHERE NOT has_sequence_privilege('roster_serials', 'USAGE')
       UNION ALL SELECT 'EXECUTE on ' || f FROM unnest('{%s}'::text[]) f
       WHERE NOT has_function_privilege(f::regproc::oid, 'EXECUTE')
@@ -59,6 +61,9 @@ final class PostgresSetup {
         END IF;
         GRANT SELECT ON roster_schema TO %1$s;
         GRANT SELECT, INSERT, UPDATE, DELETE ON %2$s TO %1$s;
+        IF to_regclass('roster_patches') IS NOT NULL THEN
+          GRANT SELECT, INSERT, DELETE ON roster_patches TO %1$s;
+        END IF;
         GRANT USAGE ON SEQUENCE roster_serials TO %1$s;
         GRANT EXECUTE ON FUNCTION %3$s TO %1$s;
         """
@@ -77,10 +82,13 @@ final class PostgresSetup {
       if (!unfit.isEmpty()) {
         throw new SQLException(unfit.getFirst());
       }
-      if (version(connection) < Schemas.VERSION) {
-        upgrade(connection);
+      if (version(connection) < Schemas.VERSION_AT_START) {
+        upgrade(connection, false);
       }
-      Schemas.refuseNewer(version(connection));
+      var _ =
+          Schemas.requireUsable(
+              Schemas.POSTGRES_VERSIONS,
+              sql -> Integer.parseInt(texts(connection, sql).getFirst()));
       List<String> missing = texts(connection, MISSING_PRIVILEGES);
       if (!missing.isEmpty()) {
         throw new SQLException(
@@ -106,17 +114,19 @@ final class PostgresSetup {
     }
     return isReadable.isEmpty()
         ? 0
-        : Integer.parseInt(
-            texts(connection, "SELECT coalesce(max(version), 0) FROM roster_schema").getFirst());
+        : Integer.parseInt(texts(connection, Schemas.READ_VERSION).getFirst());
   }
 
-  private static void upgrade(Connection connection) throws SQLException {
+  static void upgrade(Connection connection, boolean finishes) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.setEscapeProcessing(false);
-      statement.execute(PostgresTransactions.BEGIN + Schemas.postgres("") + "COMMIT");
+      statement.execute(PostgresTransactions.BEGIN + Schemas.postgres("", finishes) + "COMMIT");
     } catch (SQLException e) {
       PostgresTransactions.rollBack(connection);
-      throw new SQLException("cannot create Roster's tables: " + Failures.describe(e) + ADVICE);
+      throw new SQLException(
+          "cannot create Roster's tables: "
+              + Failures.describe(e)
+              + (finishes ? ADVICE.replace("store sql", "store sql --finish-upgrade") : ADVICE));
     }
   }
 

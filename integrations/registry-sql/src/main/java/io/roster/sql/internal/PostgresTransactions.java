@@ -31,7 +31,7 @@ final class PostgresTransactions {
       """
       SELECT current_setting('transaction_read_only')::bool,
         set_config('client_min_messages', 'warning', true), set_config('lock_timeout', '{millis}', true),
-        set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true);\
+        set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true), set_config('roster.schema', '{schema}', true);\
       """;
 
   /*
@@ -53,7 +53,9 @@ final class PostgresTransactions {
   PostgresTransactions(TimeLimits limits) {
     before =
         BEGIN
-            + PREPARE.replace("{millis}", Long.toString(limits.borrow(Access.WRITE).toMillis()))
+            + PREPARE
+                .replace("{schema}", Integer.toString(Schemas.VERSION))
+                .replace("{millis}", Long.toString(limits.borrow(Access.WRITE).toMillis()))
             + MARK;
   }
 

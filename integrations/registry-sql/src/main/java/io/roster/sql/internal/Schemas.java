@@ -13,7 +13,31 @@ import java.util.stream.IntStream;
 final class Schemas {
 
   /** A change to a table or function needs a new version, and a step to it in each dialect. */
-  static final int VERSION = 2;
+  static final int VERSION = 3;
+
+  /** A node upgrades existing tables only so far by itself, because earlier nodes may use them. */
+  static final int VERSION_AT_START = 2;
+
+  static final String READ_VERSION = "SELECT coalesce(max(version), 0) FROM roster_schema";
+
+  /** The versions, each with the oldest one whose nodes can use it. */
+  static final String POSTGRES_VERSIONS = "roster_schema";
+
+  static final String SQLITE_VERSIONS =
+      "roster_schema LEFT JOIN roster_schema_oldest USING (version)";
+
+  private static final String ADMIT =
+      """
+      IF EXISTS (SELECT FROM roster_schema v
+          WHERE coalesce(v.oldest, v.version) > coalesce(nullif(current_setting('roster.schema', true), '')::int4, 2)) THEN
+          RAISE 'a newer Roster has upgraded this database' USING ERRCODE = '55000';
+        END IF;\
+      """;
+
+  /** Runs a query that returns one number. */
+  interface NumberQuery {
+    int run(String sql) throws SQLException;
+  }
 
   private static final String FUNCTION_SETTINGS =
       """
@@ -25,14 +49,19 @@ final class Schemas {
   private Schemas() {}
 
   /** {@code user} is that of the nodes, or empty if a node runs the script. */
-  static String postgres(String user) {
-    return besideTables(script("postgresql.sql").replace(" {settings}", FUNCTION_SETTINGS), user);
+  static String postgres(String user, boolean finishesUpgrade) {
+    return besideTables(
+        script("postgresql.sql")
+            .replace(" {settings}", FUNCTION_SETTINGS)
+            .replace("{admit}", ADMIT)
+            .replace("{finish}", Boolean.toString(finishesUpgrade)),
+        user);
   }
 
   /** A block that runs statements of PL/pgSQL in the schema of Roster's tables. */
   static String besideTables(String statements, String user) {
     return """
-      DO $roster$ DECLARE _user text := '%s'; _path text := current_setting('search_path'); BEGIN
+      DO $roster$ DECLARE _user text := '%s'; _path text := current_setting('search_path'); _target int4; BEGIN
       -- Use the schema that has Roster's tables, also if it is that of the nodes' user, or else the first of the search path.
       PERFORM set_config('search_path', replace(_path, '"$user"', quote_ident(_user) || ', "$user"'), true);
       PERFORM set_config('search_path',
@@ -44,8 +73,8 @@ final class Schemas {
   }
 
   /** The steps that follow {@code version}, which is 0 for a database without tables. */
-  static String sqliteAfter(int version) {
-    return IntStream.rangeClosed(version + 1, VERSION)
+  static String sqliteAfter(int version, int target) {
+    return IntStream.rangeClosed(version + 1, target)
         .mapToObj(step -> script("sqlite-" + step + ".sql"))
         .collect(Collectors.joining("\n"));
   }
@@ -58,11 +87,16 @@ final class Schemas {
     }
   }
 
-  static void refuseNewer(int version) throws SQLException {
-    if (version > VERSION) {
+  /** Returns the version of the tables. Throws if this node is too old for them. */
+  static int requireUsable(String versions, NumberQuery query) throws SQLException {
+    int version = query.run(READ_VERSION);
+    if (version > VERSION
+        && query.run("SELECT max(coalesce(oldest, version)) FROM " + versions) > VERSION) {
       throw new SQLException(
           "expected schema version %d or older, got: %d; a newer Roster has upgraded this database"
-              .formatted(VERSION, version));
+              .formatted(VERSION, version),
+          "55000");
     }
+    return version;
   }
 }

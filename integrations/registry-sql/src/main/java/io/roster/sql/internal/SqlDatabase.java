@@ -59,6 +59,7 @@ final class SqlDatabase implements Database {
   private final ClusterKey cluster;
   private final int shardsPerType;
   private final WriteMarks marks;
+  private volatile int schema;
 
   private SqlDatabase(Backend backend, ClusterKey cluster, int shardsPerType) {
     this.backend = backend;
@@ -83,6 +84,7 @@ final class SqlDatabase implements Database {
               () -> {
                 SqlDatabase found = backend.call(WRITE, join).getFirst();
                 found.marks.begin();
+                found.readSchema();
                 return found;
               });
     } catch (InterruptedException _) {
@@ -116,6 +118,27 @@ final class SqlDatabase implements Database {
   @Override
   public void verify() throws StoreException {
     marks.verify();
+    readSchema();
+  }
+
+  private synchronized void readSchema() throws StoreException {
+    schema = backend.call(WRITE, Session::schema);
+  }
+
+  @Override
+  public boolean awaitsUpgrade() {
+    return schema < Schemas.VERSION;
+  }
+
+  @Override
+  public void finishUpgrade() throws StoreException {
+    backend.call(
+        WRITE,
+        session -> {
+          session.finishUpgrade();
+          return true;
+        });
+    readSchema();
   }
 
   @Override
@@ -248,8 +271,9 @@ final class SqlDatabase implements Database {
           for (int i = 0; i < loads.size() && bytes < LARGE_BYTES_MAX; i++) {
             Found next = found.get(i);
             rows.add(complete(session, loads.get(i), next));
-            if (next.bytes() > BATCHED_ROW_BYTES_MAX) {
-              bytes += Math.max(next.bytes(), LARGE_BYTES_MAX / LARGE_ROWS_MAX);
+            if (next.bytes() > BATCHED_ROW_BYTES_MAX || RowPatches.isMark(next.row().state())) {
+              int size = rows.getLast().state().map(ByteString::size).orElse(0);
+              bytes += Math.max(Math.max(next.bytes(), size), LARGE_BYTES_MAX / LARGE_ROWS_MAX);
             }
           }
           return rows;
@@ -290,21 +314,36 @@ final class SqlDatabase implements Database {
       session.allow(found.bytes());
       row = find(session, List.of(load), Integer.MAX_VALUE).getFirst().row();
     }
+    row = patched(session, load, row);
     if (!found.hasKept()) {
       return row;
     }
     var kept = keptOf(session, load.name(), it -> it.type().equals(load.ownership().type()));
     if (kept.isEmpty()) {
       // They may have been merged since, and then the row has changed too.
-      return find(session, List.of(load), Integer.MAX_VALUE).getFirst().row();
+      return patched(
+          session, load, find(session, List.of(load), Integer.MAX_VALUE).getFirst().row());
     }
-    return new Row(row.version(), row.state(), row.args(), kept);
+    return new Row(row.version(), row.state(), row.args(), kept, row.wastedBytes());
+  }
+
+  /** Another node may have finished the upgrade a moment ago. */
+  private Row patched(Session session, Load load, Row row) throws SQLException {
+    return RowPatches.isMark(row.state())
+            && (schema >= RowPatches.SCHEMA || session.schema() >= RowPatches.SCHEMA)
+        ? RowPatches.read(
+            session, cluster.typeKey(load.ownership().type()), load.name().value(), row.args())
+        : row;
   }
 
   @Override
   public List<Change.Result> commit(List<Change> changes) throws StoreException {
     if (changes.stream().anyMatch(change -> change.kind() != Change.Kind.CONFIRM)) {
-      return new Commits(backend, marks).apply(changes);
+      return new Commits(backend, marks)
+          .apply(
+              schema >= RowPatches.SCHEMA
+                  ? changes
+                  : changes.stream().map(it -> it.with(Optional.empty())).toList());
     }
     // A read needs no lock and no log record.
     Stream<ShardId> shards = changes.stream().map(it -> it.ownership().shard());

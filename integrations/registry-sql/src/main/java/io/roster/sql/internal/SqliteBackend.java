@@ -109,9 +109,10 @@ final class SqliteBackend implements Backend {
       }
       statement.execute("BEGIN IMMEDIATE");
       int version = version(statement);
-      Schemas.refuseNewer(version);
-      if (version < Schemas.VERSION) {
-        statement.executeUpdate(Schemas.sqliteAfter(version));
+      if (version < Schemas.VERSION_AT_START) {
+        statement.executeUpdate(
+            Schemas.sqliteAfter(
+                version, version == 0 ? Schemas.VERSION : Schemas.VERSION_AT_START));
       }
       statement.execute("COMMIT");
     }
@@ -123,9 +124,10 @@ final class SqliteBackend implements Backend {
     }
     // A database can be marked as version 1 and have the layout of version 2 already.
     statement.executeUpdate(
-        "INSERT OR IGNORE INTO roster_schema SELECT 2 FROM sqlite_schema"
+        "INSERT OR IGNORE INTO roster_schema (version) SELECT 2 FROM sqlite_schema"
             + " WHERE name = 'roster_labels'");
-    return Integer.parseInt(text(statement, "SELECT ifnull(max(version), 0) FROM roster_schema"));
+    return Schemas.requireUsable(
+        Schemas.SQLITE_VERSIONS, sql -> Integer.parseInt(text(statement, sql)));
   }
 
   private static String text(Statement statement, String query) throws SQLException {
@@ -188,6 +190,7 @@ final class SqliteBackend implements Backend {
     boolean isCommitted = false;
     try {
       session.update(begin);
+      var _ = session.schema();
       T result = work.run(session);
       session.update("COMMIT");
       isCommitted = true;

@@ -28,11 +28,16 @@ final class SqliteCommit {
   private static final String ROW = " WHERE type_key = ?1 AND name = ?2";
   private static final String DELETE_KEPT = "DELETE FROM roster_kept" + ROW + " AND cluster = ?3";
 
+  private static final String HAS_PATCHES =
+      "(length(state) = 4 AND state IN (x'00726f77', x'0064656c'))";
+
   /** It writes to no index, so it applies only if the due time and the labels stay. */
   private static final String UPDATE =
       "UPDATE roster_workers SET version = ?3 + 1, state = ?4, deleted = ?5"
           + ROW
-          + " AND version = ?3 AND typeof(state) = 'blob' AND due IS nullif(?6, 0) AND labels IS ?7";
+          + " AND version = ?3 AND typeof(state) = 'blob' AND due IS nullif(?6, 0) AND labels IS ?7"
+          + " AND NOT "
+          + HAS_PATCHES;
 
   private static final String UPSERT =
       """
@@ -54,7 +59,8 @@ final class SqliteCommit {
       long version,
       long generation,
       boolean hasState,
-      @Nullable String labels) {
+      @Nullable String labels,
+      boolean hasPatches) {
     boolean isAbsentOr(long base) {
       return version == 0 || version == base;
     }
@@ -151,18 +157,39 @@ final class SqliteCommit {
   private Change.Result put(long type, Change change) throws SQLException {
     String name = change.name().value();
     var index = IndexColumns.of(change);
-    if (change.base() == 0 || !update(type, change, index)) {
+    if (change.base() == 0 || change.patch().isPresent() || !update(type, change, index)) {
       Stored before = find(type, name);
       if (before.version() != change.base()) {
         return repeated(before, change);
       }
-      store(before, change.base() + 1, change.state(), index);
+      storePatches(before, change);
+      store(before, change.base() + 1, RowPatches.inRow(change), index);
       count(change, before.hasState() ? 0 : 1);
     }
     for (String id : change.merged()) {
       session.update(DELETE_KEPT + " AND id = ?4", type, name, cluster.id(), id);
     }
     return COMMITTED;
+  }
+
+  private void storePatches(Stored row, Change change) throws SQLException {
+    if (change.isWhole() && row.hasPatches() && session.hasPatches()) {
+      session.update("DELETE FROM roster_patches" + ROW, row.type(), row.name());
+    } else if (!change.isWhole() && !row.hasPatches()) {
+      session.update(
+          "INSERT INTO roster_patches SELECT type_key, version, name, state FROM roster_workers"
+              + ROW,
+          row.type(),
+          row.name());
+    }
+    if (change.patch().isPresent()) {
+      session.update(
+          "INSERT INTO roster_patches VALUES (?1, ?2, ?3, ?4)",
+          row.type(),
+          change.base() + 1,
+          row.name(),
+          RowPatches.beside(change).toByteArray());
+    }
   }
 
   private boolean update(long type, Change put, IndexColumns index) throws SQLException {
@@ -217,6 +244,7 @@ final class SqliteCommit {
     if (!before.isAbsentOr(change.base())) {
       return repeated(before, change);
     }
+    storePatches(before, change);
     session.update(
         "REPLACE INTO roster_workers (type_key, name, version, generation) VALUES (?1, ?2, ?3, 0)",
         type,
@@ -257,7 +285,10 @@ final class SqliteCommit {
   private Stored find(long type, String name) throws SQLException {
     List<Stored> rows =
         session.query(
-            "SELECT version, generation, typeof(state) = 'blob', labels FROM roster_workers" + ROW,
+            "SELECT version, generation, typeof(state) = 'blob', labels, "
+                + HAS_PATCHES
+                + " FROM roster_workers"
+                + ROW,
             row ->
                 new Stored(
                     type,
@@ -265,10 +296,11 @@ final class SqliteCommit {
                     row.getLong(1),
                     row.getLong(2),
                     row.getBoolean(3),
-                    row.getString(4)),
+                    row.getString(4),
+                    row.getBoolean(5)),
             type,
             name);
-    return rows.isEmpty() ? new Stored(type, name, 0, 0, false, null) : rows.getFirst();
+    return rows.isEmpty() ? new Stored(type, name, 0, 0, false, null, false) : rows.getFirst();
   }
 
   private long generation() throws SQLException {

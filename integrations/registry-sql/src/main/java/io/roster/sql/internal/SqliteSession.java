@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,6 +20,9 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
 
   private final Connection connection;
   private final Map<String, PreparedStatement> statements = new HashMap<>();
+
+  /** The version that the statements were prepared for. */
+  private int schema;
 
   SqliteSession(Connection connection) {
     this.connection = connection;
@@ -86,6 +90,48 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
     return new SqliteCommit(this, cluster).insert(workers);
   }
 
+  @Override
+  public <T> List<T> select(String sql, Backend.Reader<T> reader, Object... parameters)
+      throws SQLException {
+    return query(sql, reader, parameters);
+  }
+
+  /** Each transaction begins with this, because another node may have finished an upgrade. */
+  @Override
+  public int schema() throws SQLException {
+    int found =
+        Schemas.requireUsable(
+            Schemas.SQLITE_VERSIONS, sql -> query(sql, row -> row.getInt(1)).getFirst());
+    if (found != schema) {
+      schema = found;
+      for (PreparedStatement statement : statements.values()) {
+        statement.close();
+      }
+      statements.clear();
+    }
+    return found;
+  }
+
+  boolean hasPatches() {
+    return schema >= RowPatches.SCHEMA;
+  }
+
+  @Override
+  public void finishUpgrade() throws SQLException {
+    if (schema < Schemas.VERSION) {
+      try (Statement statement = connection.createStatement()) {
+        statement.executeUpdate(Schemas.sqliteAfter(schema, Schemas.VERSION));
+      }
+    }
+  }
+
+  /** The statements use the names of version 2. See {@code sqlite-3.sql}. */
+  private String renamed(String sql) {
+    return hasPatches()
+        ? sql.replaceAll("\\bpart\\b", "shard").replaceAll("\\bbeats\\b", "heartbeats")
+        : sql;
+  }
+
   /** Only the wait for the lock has a time limit. */
   @Override
   public void allow(long bytes) {}
@@ -102,7 +148,7 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
   private PreparedStatement bind(String sql, @Nullable Object[] parameters) throws SQLException {
     PreparedStatement statement = statements.get(sql);
     if (statement == null) {
-      statement = connection.prepareStatement(sql);
+      statement = connection.prepareStatement(renamed(sql));
       statements.put(sql, statement);
     }
     int count = statement.getParameterMetaData().getParameterCount();

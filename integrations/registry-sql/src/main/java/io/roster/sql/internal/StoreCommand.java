@@ -63,6 +63,12 @@ public final class StoreCommand implements RosterCommand {
         description = "Who gets the grants. Default: ROSTER_STORE_USER, the URL's user, or roster.")
     private String user = System.getenv().getOrDefault("ROSTER_STORE_USER", "");
 
+    @Option(
+        names = "--finish-upgrade",
+        description =
+            "Also does what 'roster finish-upgrade' does to existing tables: it locks out the nodes of earlier versions.")
+    private boolean finishesUpgrade;
+
     @Override
     public Integer call() {
       StoreUrl store = StoreUrl.parse(url.isEmpty() ? StoreUrl.POSTGRES + "roster" : url);
@@ -73,8 +79,16 @@ public final class StoreCommand implements RosterCommand {
       String sql =
           switch (chosen) {
             case "postgresql", "postgres" ->
-                Schemas.postgres(grantee(store)) + "\n" + PostgresSetup.grants(grantee(store));
-            case "sqlite" -> Schemas.sqliteAfter(0);
+                Schemas.postgres(grantee(store), finishesUpgrade)
+                    + "\n"
+                    + PostgresSetup.grants(grantee(store));
+            case "sqlite" -> {
+              if (finishesUpgrade) {
+                throw CommandFailure.usage(
+                    "expected postgresql with --finish-upgrade, got: sqlite; run 'roster finish-upgrade'");
+              }
+              yield Schemas.sqliteAfter(0, Schemas.VERSION);
+            }
             default ->
                 throw CommandFailure.usage(
                     "expected the dialect postgresql or sqlite, got: " + StoreUrl.hideIn(chosen));

@@ -2,6 +2,8 @@
 PERFORM set_config('lock_timeout', '10s', true);
 PERFORM pg_advisory_xact_lock(x'726f73746572'::int8);
 CREATE TABLE IF NOT EXISTS roster_schema (version int4 PRIMARY KEY);
+-- Version 3 locks earlier nodes out, so existing tables get it only at the end of an upgrade.
+_target := CASE WHEN {finish} OR NOT EXISTS (SELECT FROM roster_schema) THEN 3 ELSE 2 END;
 IF NOT EXISTS (SELECT FROM roster_schema WHERE version >= 1) THEN
 
 -- A node is written as name#incarnation. The side lists the nodes that may open shards, separated by commas.
@@ -97,6 +99,31 @@ CREATE TABLE IF NOT EXISTS roster_labels (
   PRIMARY KEY (label, cluster, name, type_key)
 );
 
+END IF;
+
+IF NOT EXISTS (SELECT FROM roster_schema WHERE version >= _target) THEN
+
+-- The oldest version whose nodes can use the tables; null for the row's own. A node states its version in the setting
+-- roster.schema. Running nodes read this table, so the wait for its lock is short.
+PERFORM set_config('lock_timeout', '1s', true);
+ALTER TABLE roster_schema ADD IF NOT EXISTS oldest int4;
+
+-- If a worker's state is only its mark of four bytes, its row is here: whole at the lowest version, and then one patch for
+-- each write.
+CREATE TABLE IF NOT EXISTS roster_patches (
+  type_key int8,
+  version  int8,
+  name     text COLLATE "C",
+  bytes    bytea NOT NULL,
+  PRIMARY KEY (type_key, name, version)
+);
+ALTER TABLE roster_patches ALTER bytes SET STORAGE EXTERNAL;
+-- Whoever writes workers needs it from this commit on.
+EXECUTE (SELECT concat_ws(',', 'GRANT SELECT, INSERT, DELETE ON roster_patches TO CURRENT_USER',
+    string_agg(CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, ','))
+  FROM pg_class, aclexplode(coalesce(relacl, acldefault('r', relowner)))
+  WHERE oid = 'roster_workers'::regclass AND privilege_type = 'INSERT');
+
 -- Each request is one call of a function, sent with its commit, so a paused node holds no lock. The functions' settings
 -- bound lock waits and keep the plans on the primary keys, whatever the statistics say, without any session state.
 -- Lock order: the cluster, shards in the order of the arrays (which nodes sort), counts by type.
@@ -117,6 +144,7 @@ $$;
 CREATE OR REPLACE FUNCTION roster_headers(_cluster int8, _name text[], _part int4[])
 RETURNS TABLE (name text, part int4, type text, generation int8, epoch int8, owner text)
 LANGUAGE plpgsql {settings} AS $$ BEGIN
+  {admit}
   RETURN QUERY SELECT h.* FROM (SELECT unnest(_name) AS name, unnest(_part) AS part) k, LATERAL (
     SELECT s.name, s.part, s.type, s.generation, s.epoch, s.owner FROM roster_shards s
     WHERE s.cluster = _cluster AND s.part = k.part AND s.name = k.name LIMIT 1) h;
@@ -124,19 +152,22 @@ END $$;
 
 CREATE OR REPLACE FUNCTION roster_declare(
   _cluster int8, _name text[], _part int4[], _type text[], _type_key int8[], _generation int8[], _epoch int8[], _args bytea[])
-RETURNS void LANGUAGE sql {settings} AS $$
+RETURNS void LANGUAGE plpgsql {settings} AS $$ BEGIN
+  {admit}
   INSERT INTO roster_shards (cluster, name, part, type, type_key, generation, epoch, args)
-  SELECT _cluster, * FROM unnest(_name, _part, _type, _type_key, _generation, _epoch, _args) ON CONFLICT DO NOTHING
-$$;
+  SELECT _cluster, * FROM unnest(_name, _part, _type, _type_key, _generation, _epoch, _args) ON CONFLICT DO NOTHING;
+END $$;
 
 CREATE OR REPLACE FUNCTION roster_remove(_cluster int8, _name text[], _generation int8[])
 RETURNS void LANGUAGE plpgsql {settings} AS $$ DECLARE k record; _key int8; _labels text[]; BEGIN
+  {admit}
   FOR k IN SELECT unnest(_name) AS name, unnest(_generation) AS generation LOOP
     DELETE FROM roster_shards WHERE cluster = _cluster AND part = -1 AND name = k.name AND generation = k.generation
     RETURNING type_key INTO _key;
     CONTINUE WHEN NOT FOUND;
     DELETE FROM roster_workers WHERE type_key = _key AND name = k.name RETURNING labels::text[] INTO _labels;
     DELETE FROM roster_labels WHERE label = ANY (_labels) AND cluster = _cluster AND name = k.name AND type_key = _key;
+    DELETE FROM roster_patches WHERE type_key = _key AND name = k.name;
     DELETE FROM roster_kept WHERE cluster = _cluster AND name = k.name AND type_key = _key;
   END LOOP;
 END $$;
@@ -146,6 +177,7 @@ CREATE OR REPLACE FUNCTION roster_open(
   _cluster int8, _name text[], _part int4[], _type text[], _type_key int8[], _generation int8[], _epoch int8[],
   _owner text[], _over int8[])
 RETURNS void LANGUAGE plpgsql {settings} AS $$ DECLARE k record; _side text[]; BEGIN
+  {admit}
   SELECT string_to_array(side, ',') INTO _side FROM roster_clusters WHERE id = _cluster FOR SHARE;
   FOR k IN SELECT * FROM unnest(_name, _part, _type, _type_key, _generation, _epoch, _owner, _over)
       AS u (name, part, type, type_key, generation, epoch, owner, expected) WHERE u.owner = ANY (_side) LOOP
@@ -170,6 +202,7 @@ END $$;
 CREATE OR REPLACE FUNCTION roster_load(_cluster int8, _type_key int8[], _name text[], _part int4[], _with_kept int4[], _bytes_max int4[])
 RETURNS TABLE (version int8, bytes int4, state bytea, args bytea, has_kept bool)
 LANGUAGE plpgsql {settings} AS $$ BEGIN
+  {admit}
   RETURN QUERY SELECT w.version, b.bytes,
     CASE WHEN b.bytes <= k.bytes_max THEN w.state END,
     CASE WHEN b.bytes <= k.bytes_max THEN s.args END,
@@ -185,6 +218,7 @@ END $$;
 
 -- Takes the distinct leases, the changes, and the kept states that changes have merged.
 -- Kinds: 1 updates a state, 2 inserts one without labels, 3 stores one and deletes merged states, 4 erases, 5 deletes.
+-- 6 and 7 are like 3, but the state is a mark and what goes to roster_patches: for 6 a whole row, for 7 a patch.
 -- Only the loop writes labels. It also takes an update whose labels differ from the stored ones.
 -- The arrays of due times and labels end after their last value.
 -- Returns -n if lease n no longer holds, and n if change n conflicts.
@@ -202,9 +236,12 @@ DECLARE
   _version int8;
   _had_state bool;
   _had_labels text;
+  _had_patches bool;
+  _marks constant bytea[] := ARRAY[decode('00726f77', 'hex'), decode('0064656c', 'hex')];
   _problems int4[] := '{}';
   c record;
 BEGIN
+  {admit}
   SELECT array_agg((
     SELECT true FROM roster_shards s WHERE s.cluster = _cluster AND s.part = k.part AND s.name = k.name
       AND s.generation = k.generation AND s.epoch = k.epoch AND s.owner = k.owner FOR NO KEY UPDATE) IS NOT NULL)
@@ -218,7 +255,7 @@ BEGIN
     FROM (SELECT unnest(_lease) AS lease, unnest(_kind) AS kind, unnest(_name) AS name,
             unnest(_base) AS base, unnest(_state) AS state, unnest(_due) AS due, unnest(_labels) AS labels) k,
     LATERAL (SELECT r.ctid FROM roster_workers r WHERE r.type_key = _type_key[k.lease] AND r.name = k.name
-               AND r.version = k.base AND r.state IS NOT NULL AND r.labels IS NOT DISTINCT FROM k.labels OFFSET 0) f
+               AND r.version = k.base AND r.state <> ALL (_marks) AND r.labels IS NOT DISTINCT FROM k.labels OFFSET 0) f
     WHERE k.kind = 1 AND _held[k.lease] AND w.ctid = f.ctid;
     GET DIAGNOSTICS _done = ROW_COUNT;
   END IF;
@@ -246,7 +283,7 @@ BEGIN
         FROM unnest(_lease, _kind, _name, _base, _state, _due, _labels)
           WITH ORDINALITY AS k (lease, kind, name, base, state, due, labels, n)
         WHERE _held[k.lease] AND (k.kind > 2 OR _done < _rows) LOOP
-      SELECT version, state IS NOT NULL, labels INTO _version, _had_state, _had_labels
+      SELECT version, state IS NOT NULL, labels, state = ANY (_marks) INTO _version, _had_state, _had_labels, _had_patches
       FROM roster_workers WHERE type_key = c.type_key AND name = c.name;
       IF c.kind = 5 AND (_version IS NULL OR _version = c.base OR _part[c.lease] < 0) THEN
         DELETE FROM roster_workers WHERE type_key = c.type_key AND name = c.name;
@@ -254,6 +291,17 @@ BEGIN
           DELETE FROM roster_shards WHERE cluster = _cluster AND part = -1 AND name = _shard[c.lease];
         END IF;
       ELSIF coalesce(_version, 0) = c.base OR (c.kind = 4 AND _version IS NULL) THEN
+        IF c.kind > 5 THEN
+          IF c.kind = 6 OR NOT _had_patches THEN
+            DELETE FROM roster_patches WHERE type_key = c.type_key AND name = c.name;
+            INSERT INTO roster_patches SELECT type_key, version, name, state FROM roster_workers
+            WHERE c.kind = 7 AND type_key = c.type_key AND name = c.name;
+          END IF;
+          INSERT INTO roster_patches VALUES (c.type_key, c.base + 1, c.name, substr(c.state, 5));
+          c.state := substr(c.state, 1, 4);
+          c.kind := 3;
+          _had_patches := false;
+        END IF;
         INSERT INTO roster_workers AS w (type_key, name, version, generation, state, due, labels)
         VALUES (c.type_key, c.name, c.base + 1, nextval('roster_serials'), CASE WHEN c.kind < 4 THEN c.state END,
           nullif(c.due, 0), c.labels)
@@ -265,6 +313,9 @@ BEGIN
           _problems := _problems || c.n::int4;
         END IF;
         CONTINUE;
+      END IF;
+      IF _had_patches THEN
+        DELETE FROM roster_patches WHERE type_key = c.type_key AND name = c.name;
       END IF;
       _added[c.lease] := _added[c.lease] + (c.kind < 4)::int4 - (_had_state IS TRUE)::int4;
       IF _had_labels IS NOT NULL AND _had_labels IS DISTINCT FROM c.labels THEN
@@ -358,6 +409,7 @@ RETURNS TABLE (node text, host text, port int4, reaches text, beats int8, side_v
 LANGUAGE plpgsql {settings} AS $$
 #variable_conflict use_column
 BEGIN
+  {admit}
   -- A heartbeat need not be durable, so it does not wait for the disk.
   SET LOCAL synchronous_commit = off;
   INSERT INTO roster_nodes (cluster, node, host, port, reaches, beats, seen) VALUES ($1, $2, $3, $4, $5, $6, now())
@@ -384,5 +436,5 @@ LANGUAGE sql {settings} AS $$
   SELECT host, port FROM roster_nodes WHERE cluster = $1 ORDER BY seen DESC LIMIT 16
 $$;
 
-INSERT INTO roster_schema VALUES (2);
+INSERT INTO roster_schema VALUES (2, 2), (_target, _target) ON CONFLICT DO NOTHING;
 END IF;

@@ -15,6 +15,10 @@ import io.roster.node.cli.Main;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.RowBytes;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StateChange;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.internal.Databases;
@@ -30,6 +34,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
@@ -87,9 +92,7 @@ abstract class SqlStoreContract extends StoreContract {
 
   @Test
   void a_database_with_schema_1_opens_with_all_its_data() throws Exception {
-    String url = emptyDatabase();
-    String dump = "schema-1-" + Splitter.on(':').splitToList(url).get(1) + ".sql";
-    execute(url, Resources.toString(Resources.getResource(SqlStoreContract.class, dump), UTF_8));
+    String url = databaseOfSchema1();
 
     store = closeLater(Databases.open(options().withCluster("shop").withStore(url)).orElseThrow());
     ownership = Iterables.getOnlyElement(store.headers());
@@ -108,7 +111,7 @@ abstract class SqlStoreContract extends StoreContract {
 
   @Test
   void a_database_that_is_marked_as_schema_1_and_has_the_later_layout_opens() throws Exception {
-    String url = emptyDatabase();
+    String url = databaseOfSchema1();
     NodeOptions options = options().withStore(url);
     Databases.open(options).orElseThrow().close();
     execute(url, "DELETE FROM roster_schema WHERE version = 2");
@@ -119,13 +122,139 @@ abstract class SqlStoreContract extends StoreContract {
   }
 
   @Test
-  void a_newer_schema_is_refused() throws Exception {
+  void a_newer_schema_is_refused_unless_it_admits_this_version() throws Exception {
     String url = emptyDatabase();
     Databases.open(options().withStore(url)).orElseThrow().close();
 
+    execute(
+        url,
+        url.startsWith("jdbc:sqlite")
+            ? "INSERT INTO roster_schema VALUES (98); INSERT INTO roster_schema_oldest VALUES (98, 3)"
+            : "INSERT INTO roster_schema VALUES (98, 3)");
+    store = closeLater(Databases.open(options().withStore(url)).orElseThrow());
+    assertThat(load("x").state()).isEmpty();
+
     execute(url, "INSERT INTO roster_schema VALUES (99)");
+    assertThat(failureOf(() -> load("x"))).hasMessageContaining("a newer Roster");
 
     assertRefused(options().withStore(url), "got: 99; a newer Roster");
+  }
+
+  private String databaseOfSchema1() throws Exception {
+    String url = emptyDatabase();
+    String dump = "schema-1-" + Splitter.on(':').splitToList(url).get(1) + ".sql";
+    execute(url, Resources.toString(Resources.getResource(SqlStoreContract.class, dump), UTF_8));
+    return url;
+  }
+
+  @Test
+  void an_existing_database_gets_patches_once_any_node_has_finished_the_upgrade() throws Exception {
+    assertThat(store.awaitsUpgrade()).isFalse();
+    String url = databaseOfSchema1();
+    NodeOptions options = options().withCluster("shop").withStore(url);
+    store = closeLater(Databases.open(options).orElseThrow());
+    ownership = Iterables.getOnlyElement(store.headers());
+    assertThat(commit(patch("z", 0, version(0), version(1)))).containsExactly(COMMITTED);
+    assertThat(commit(patch("z", 1, version(1), version(2)))).containsExactly(COMMITTED);
+    assertThat(number(url, "SELECT length(state) FROM roster_workers WHERE name = 'z'"))
+        .isEqualTo(version(2).size());
+    assertThat(number(url, Schemas.READ_VERSION)).isEqualTo(2);
+
+    Database other = closeLater(Databases.open(options).orElseThrow());
+    other.finishUpgrade();
+    other.finishUpgrade();
+
+    assertThat(other.commit(List.of(patch("z", 2, version(2), version(3)))))
+        .containsExactly(COMMITTED);
+    assertThat(patches(url, "z")).isEqualTo(2);
+    assertThat(load("z").state()).contains(version(3));
+    assertThat(load("y")).isEqualTo(row(2, "two"));
+    assertThat(store.awaitsUpgrade()).isTrue();
+    store.verify();
+    assertThat(store.awaitsUpgrade()).isFalse();
+  }
+
+  @Test
+  void a_patch_applies_once_and_only_to_its_version() throws Exception {
+    for (int base = 0; base < 3; base++) {
+      Change next = patch(cluster, base, version(base), version(base + 1));
+      assertThat(commit(next)).containsExactly(COMMITTED);
+      assertThat(commit(next.repeated())).containsExactly(COMMITTED);
+    }
+    assertThat(commit(patch(cluster, 1, version(1), version(7))))
+        .containsExactly(Change.Result.CONFLICT);
+    var _ = open(ownership, B);
+    assertThat(commit(patch(cluster, 3, version(3), version(7))))
+        .containsExactly(Change.Result.FENCED);
+
+    assertThat(patches(url(), cluster)).isEqualTo(3);
+    assertThat(load(cluster).state()).contains(version(3));
+    assertThat(load(cluster).version()).isEqualTo(3);
+    assertThat(load(cluster).wastedBytes()).isPositive();
+    assertThat(store.labelled("label3", "", 9)).containsExactly(name(cluster));
+    assertThat(store.due(CARTS, WorkerStore.Due.START, 9, 9))
+        .containsExactly(new WorkerStore.Due(3, cluster));
+    assertThat(store.exists("cart", name(cluster))).isTrue();
+    assertThat(store.counts()).isEqualTo(Map.of("cart", 1L));
+  }
+
+  @Test
+  void a_whole_write_and_each_kind_of_deletion_remove_the_patches() throws Exception {
+    assertPatchesAfter(patch("whole", 2, version(0), version(3)), 1);
+    assertPatchesAfter(put(ownership, "small", 2, indexed(2, "label2")), 0);
+    assertPatchesAfter(change(ownership, "erased", Change.Kind.ERASE, 2), 0);
+    assertPatchesAfter(change(ownership, "deleted", Change.Kind.DELETE, 2), 0);
+
+    var declared = new Header(ShardId.declared(name("stopped")), "job", 1, 1, Optional.empty());
+    store.declare(List.of(new WorkerStore.Declaration(declared, ByteString.EMPTY)));
+    ownership = open(declared, A);
+    assertPatchesAfter(patch("stopped", 2, version(2), version(3)), 3);
+    store.remove(List.of(ownership));
+    assertThat(patches(url(), "stopped")).isZero();
+  }
+
+  @Test
+  void a_row_that_lacks_a_patch_counts_as_damaged() throws Exception {
+    assertPatchesAfter(patch("gap", 2, version(2), version(3)), 3);
+
+    execute(url(), "DELETE FROM roster_patches WHERE name = 'gap' AND version = 3");
+
+    assertThat(load("gap").state()).contains(RowBytes.markOf(version(3)));
+  }
+
+  private void assertPatchesAfter(Change third, int count) throws Exception {
+    String name = third.name().value();
+    for (Change next :
+        List.of(
+            patch(name, 0, version(0), version(1)),
+            patch(name, 1, version(1), version(2)),
+            third)) {
+      assertThat(commit(next)).containsExactly(COMMITTED);
+    }
+    assertThat(load(name).state().orElse(ByteString.EMPTY)).isEqualTo(third.state());
+    assertThat(patches(url(), name)).isEqualTo(count);
+  }
+
+  private static ByteString version(int number) {
+    return number == 0
+        ? ByteString.EMPTY
+        : indexed(number, "label" + number).concat(ByteString.copyFrom(new byte[20_000]));
+  }
+
+  private Change patch(String name, long base, ByteString before, ByteString after) {
+    return put(ownership, name, base, after).with(Optional.of(StateChange.between(before, after)));
+  }
+
+  private static int patches(String url, String name) throws SQLException {
+    return number(url, "SELECT count(*) FROM roster_patches WHERE name = '" + name + "'");
+  }
+
+  static int number(String url, String query) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url);
+        var row = connection.createStatement().executeQuery(query)) {
+      row.next();
+      return row.getInt(1);
+    }
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.query.WorkerInspector;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.fleet.internal.store.Database;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.Workers;
 import java.time.Duration;
@@ -60,6 +61,8 @@ public interface NodeFleet extends Fleet {
 
   /** Whether this node runs workers. */
   Standing standing();
+
+  Optional<Database> database();
 
   /** Empty without a database. */
   Optional<StoreStatus> storeStatus();

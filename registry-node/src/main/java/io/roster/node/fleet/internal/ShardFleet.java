@@ -43,6 +43,7 @@ import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.internal.text.Words;
 import io.roster.node.names.GlobalNames;
@@ -406,6 +407,11 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public WorkerInspector inspector() {
     return inspector;
+  }
+
+  @Override
+  public Optional<Database> database() {
+    return parts.store.store() instanceof Database it ? Optional.of(it) : Optional.empty();
   }
 
   @Override

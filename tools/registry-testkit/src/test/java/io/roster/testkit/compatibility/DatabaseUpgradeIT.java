@@ -1,6 +1,7 @@
 package io.roster.testkit.compatibility;
 
 import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.testkit.compatibility.bank.BankClient;
 import io.roster.testkit.postgres.LocalPostgres;
@@ -44,6 +45,9 @@ class DatabaseUpgradeIT {
       awaitRounds(client);
 
       replace(lab, Build.current(), List.of("a"), client);
+      assertThat(node("a").admin().json("GET /doctor", "").toString())
+          .contains("roster finish-upgrade");
+      assertThat(node("a").admin().send("POST /finish-upgrade", "").body()).contains("got: [b]");
       replace(lab, release, List.of("b"), client);
       replace(lab, Build.current(), List.of("b"), client);
       replace(lab, release, NODES, client);

@@ -47,6 +47,52 @@ class StoredDataIT {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("releases")
+  void finishing_the_upgrade_of_sqlite_keeps_all_and_locks_the_release_out(Build release)
+      throws Exception {
+    try (var lab = Lab.withBank("sqlite-finish")) {
+      finishUpgrade(lab, release, SQLITE, "column");
+
+      assertKeys(lab, release, 240, "jdbc:sqlite:back.db", "import", "grow");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  @Requires(Requirement.POSTGRES)
+  void finishing_the_upgrade_of_postgresql_keeps_all_and_locks_the_release_out(Build release)
+      throws Exception {
+    try (var server = LocalPostgres.start();
+        var lab = Lab.withBank("postgresql-finish")) {
+      finishUpgrade(lab, release, server.url(), "a newer Roster");
+
+      server.await("SELECT count(*) > 0 FROM roster_patches");
+    }
+  }
+
+  /** The old node is of another cluster, so the command does not know of it. */
+  private static void finishUpgrade(Lab lab, Build release, String url, String refusal)
+      throws Exception {
+    assertKeys(lab, release, 60, url, "write", "grow");
+    lab.setOption("roster.store", url);
+    lab.setOption("roster.cluster.name", "other");
+    Lab.Node old = lab.node(release, "old");
+    old.awaitReady();
+
+    assertKeys(lab, Build.current(), 180, url, "grow", "finish-upgrade", "grow", "export");
+
+    old.admin().awaitJson("GET /doctor", "", it -> it.toString().contains(refusal));
+    old.jvm().process().destroyForcibly();
+    assertWhole(lab, url, "read");
+  }
+
+  private static void assertKeys(Lab lab, Build build, int count, String... arguments)
+      throws Exception {
+    assertThat(lab.run(build, BankNode.class, List.of(arguments)).awaitSuccess())
+        .endsWith("keys: bulk -" + count);
+  }
+
   private static void assertWhole(Lab lab, String... arguments) throws Exception {
     assertThat(lab.run(Build.current(), BankNode.class, List.of(arguments)).awaitSuccess())
         .containsExactly(

@@ -2,7 +2,6 @@ package io.roster.node.fleet.internal.activation;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.protobuf.ByteString;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
@@ -111,6 +110,13 @@ public final class Activation {
   /** When it last handled a message. */
   public long usedNanos() {
     return loop.usedNanos;
+  }
+
+  /** Its latest row, if that has unconfirmed sends and the worker runs. */
+  public Optional<Snapshot> rowWithSends() {
+    synchronized (shard) {
+      return life == Life.GONE ? Optional.empty() : writer.rowWithSends();
+    }
   }
 
   /** Passivates a worker with an id, unless it has messages. */
@@ -396,6 +402,13 @@ public final class Activation {
     }
   }
 
+  /** The process has decoded the loaded row, so the first write can be a patch. */
+  void onDecoded(RowSnapshot loaded) {
+    synchronized (shard) {
+      writer.onDecoded(loaded);
+    }
+  }
+
   /** The process has taken {@code count} steps, and has this row. */
   void onStep(long count, Snapshot latest) {
     synchronized (shard) {
@@ -557,7 +570,7 @@ public final class Activation {
   }
 
   /** What stays of the row when the worker is deleted; empty if the row goes. */
-  Optional<ByteString> remainsOf(Snapshot last) {
+  Optional<Snapshot> remainsOf(Snapshot last) {
     return stop != null && stop.kind() == ShardEnvelope.Kind.PURGE
         ? Optional.empty()
         : loop.row.remainsOf(last);

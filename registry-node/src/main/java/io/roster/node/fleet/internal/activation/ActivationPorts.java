@@ -10,10 +10,12 @@ import io.roster.net.internal.mail.MailMessage;
 import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.mail.Addressee;
+import io.roster.node.fleet.internal.mail.SendWindows;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.worker.WorkerType;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -60,6 +62,11 @@ public record ActivationPorts(
         Addressee to,
         Function<ReplyTo<MailMessage.Answer>, ? extends MailMessage> build,
         Consumer<MailMessage.Answer> done);
+
+    /** See {@link SendWindows#mayPost}. */
+    default boolean mayPost(Addressee to, long weight, BooleanSupplier wake) {
+      return true;
+    }
 
     void cast(Addressee to, MailMessage message);
 

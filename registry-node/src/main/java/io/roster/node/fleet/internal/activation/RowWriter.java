@@ -9,6 +9,7 @@ import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
+import io.roster.node.fleet.internal.store.StateChange;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
 import java.util.List;
@@ -50,6 +51,9 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
   private Write write = Write.UNREAD;
   private Demand demand = Demand.NONE;
   private long version;
+
+  /** The waste of the patches since the last whole write. It stays below the size of the row. */
+  private long wastedBytes;
 
   /** The row after the last step; null before the start. */
   private @Nullable Snapshot latest;
@@ -119,6 +123,12 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
         : Optional.of(latest.bytes());
   }
 
+  Optional<Snapshot> rowWithSends() {
+    return latest instanceof RowSnapshot row && !row.mail.outbox().entries().isEmpty()
+        ? Optional.of(row)
+        : Optional.empty();
+  }
+
   long latestHash() {
     return hash(latest);
   }
@@ -140,6 +150,11 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
     version = Math.max(0, row.version());
     stored = row.state().map(Stored::new).orElse(null);
     hasRow = stored != null;
+    wastedBytes = row.wastedBytes();
+  }
+
+  void onDecoded(RowSnapshot loaded) {
+    stored = loaded;
   }
 
   void onKept(List<Kept> states) {
@@ -175,36 +190,64 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
       return;
     }
     demand = Demand.NONE;
-    if (stored != null && stored != row && stored.bytes().equals(row.bytes())) {
+    Optional<StateChange> patch = patchTo(row);
+    if (stored != null
+        && stored != row
+        && (patch.isPresent()
+            ? patch.get().equals(StateChange.NONE)
+            : stored.bytes().equals(row.bytes()))) {
       stored = row;
     }
     if (stored != row || !merged.isEmpty()) {
-      send(Change.Kind.PUT, row, false);
+      send(Change.Kind.PUT, row, patch, false);
     } else if (isAwaited) {
-      send(Change.Kind.CONFIRM, row, false);
+      send(Change.Kind.CONFIRM, row, Optional.empty(), false);
     }
   }
 
   /** Begins the write that deletes the worker. */
   void delete() {
-    Optional<ByteString> remains =
+    Optional<Snapshot> remains =
         Optional.ofNullable(latest == null ? stored : latest).flatMap(worker::remainsOf);
     if (remains.isPresent()) {
       merged = kept;
-      send(Change.Kind.PUT, new Stored(remains.get()), true);
+      send(Change.Kind.PUT, remains.get(), patchTo(remains.get()), true);
     } else {
       boolean erases = worker.shard.hasUncertainWrite(worker.name()) && !worker.isDeclared();
-      send(erases ? Change.Kind.ERASE : Change.Kind.DELETE, NOTHING, true);
+      send(erases ? Change.Kind.ERASE : Change.Kind.DELETE, NOTHING, Optional.empty(), true);
     }
   }
 
-  private void send(Change.Kind kind, Snapshot row, boolean deletes) {
+  private Optional<StateChange> patchTo(Snapshot row) {
+    return row != stored && row instanceof RowSnapshot next && stored instanceof RowSnapshot last
+        ? next.patchFrom(last)
+        : Optional.empty();
+  }
+
+  /** For a row with much mail: the patch, or one that replaces all once too much is wasted. */
+  private Optional<StateChange> limitWaste(Snapshot row, Optional<StateChange> patch) {
+    if (patch.isPresent() && wastedBytes + patch.get().wastedBytes() < row.bytes().size()) {
+      wastedBytes += patch.get().wastedBytes();
+      return patch;
+    }
+    wastedBytes = 0;
+    if (!(row instanceof RowSnapshot large && large.hasMuchMail())) {
+      return Optional.empty();
+    }
+    patch.ifPresent(_ -> large.compact());
+    int removed = hasRow && stored != null ? stored.bytes().size() : 0;
+    return Optional.of(new StateChange(List.of(new StateChange.Range(0, removed, row.bytes()))));
+  }
+
+  private void send(Change.Kind kind, Snapshot row, Optional<StateChange> patch, boolean deletes) {
     boolean isPut = kind == Change.Kind.PUT;
+    Optional<StateChange> sent = isPut ? limitWaste(row, patch) : Optional.empty();
     ByteString bytes = isPut ? row.bytes() : ByteString.EMPTY;
     var before = Optional.ofNullable(hasRow ? stored : null).map(Snapshot::bytes);
     List<String> ids = isPut ? merged : List.of();
     var change =
-        new Change(worker.ownership(), worker.name(), kind, version, bytes, ids, before, false);
+        new Change(
+            worker.ownership(), worker.name(), kind, version, bytes, ids, before, false, sent);
     write = write.sent(new Write.Attempt(change, row, steps, deletes));
     merged = List.of();
     worker.shard.store().commit(change, this);

@@ -381,7 +381,7 @@ public final class WorkerLoop<S> {
     }
     WorkerMail mail = row.mailIfAny();
     if (mail != null) {
-      mail.cancelAlarm();
+      mail.onExit();
     }
     starter.onExit(reason);
     if (!isMoving()) {

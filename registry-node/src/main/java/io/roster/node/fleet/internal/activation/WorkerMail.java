@@ -56,6 +56,7 @@ final class WorkerMail implements DurableMailbox.Host {
   }
 
   final DurableMailbox mailbox = new DurableMailbox(this);
+  private final Callbacks callbacks = new Callbacks();
   private final WorkerLoop<?> worker;
 
   private volatile Timers.@Nullable Scheduled alarm;
@@ -258,7 +259,12 @@ final class WorkerMail implements DurableMailbox.Host {
   }
 
   /** Thread-safe. */
-  void cancelAlarm() {
+  void onExit() {
+    cancelAlarm();
+    callbacks.close();
+  }
+
+  private void cancelAlarm() {
     Timers.Scheduled set = alarm;
     if (set != null) {
       var _ = set.cancel();
@@ -295,6 +301,11 @@ final class WorkerMail implements DurableMailbox.Host {
   }
 
   @Override
+  public long elapsedMillis() {
+    return worker.ports.clocks().protocolTicker().nowNanos() / 1_000_000;
+  }
+
+  @Override
   public long random() {
     return worker.ports.carrier().random();
   }
@@ -328,9 +339,26 @@ final class WorkerMail implements DurableMailbox.Host {
   }
 
   @Override
+  public boolean mayPost(Addressee to, long weight, Runnable onTurn) {
+    Callbacks.Key<Boolean> key = callbacks.add(_ -> worker.send(onTurn));
+    boolean hasRoom = worker.ports.carrier().mayPost(to, weight, () -> key.run(true));
+    if (hasRoom) {
+      var _ = key.take();
+    }
+    return hasRoom;
+  }
+
+  @Override
   public void post(Addressee to, Function<ReplyTo<Answer>, Post> build, Consumer<Answer> done) {
     worker.output.execute(
-        () -> worker.ports.carrier().call(to, build, it -> worker.send(() -> done.accept(it))));
+        () ->
+            worker
+                .ports
+                .carrier()
+                .call(
+                    to,
+                    build,
+                    callbacks.<Answer>add(it -> worker.send(() -> done.accept(it)))::run));
   }
 
   @Override
@@ -342,7 +370,8 @@ final class WorkerMail implements DurableMailbox.Host {
   public void later(long millis, boolean isUsers, Runnable task) {
     Timers timers =
         isUsers ? worker.ports.clocks().timers() : worker.ports.clocks().protocolTimers();
-    var _ = timers.after(Duration.ofMillis(millis), () -> worker.send(task));
+    Callbacks.Key<Boolean> key = callbacks.add(_ -> worker.send(task));
+    var _ = timers.after(Duration.ofMillis(millis), () -> key.run(true));
   }
 
   @Override

@@ -79,6 +79,9 @@ final class WorkerRow<S> {
     Optional<StateSnapshot> state = StateSnapshot.of(row);
     asLoaded = state.orElse(null);
     current = compose(asLoaded).storedAs(bytes);
+    if (current.hasMuchMail()) {
+      worker.activation.onDecoded(current);
+    }
     return state;
   }
 
@@ -259,7 +262,7 @@ final class WorkerRow<S> {
    * What stays of a row whose worker is deleted. A declared worker stays only for its messages,
    * because callers would start it again and again. Thread-safe.
    */
-  Optional<ByteString> remainsOf(Snapshot last) {
+  Optional<Snapshot> remainsOf(Snapshot last) {
     try {
       Mail all =
           last instanceof RowSnapshot known
@@ -267,7 +270,7 @@ final class WorkerRow<S> {
               : Mail.decode(RowBytes.decode(last.bytes()).mail());
       return all.remains(worker.ports.clocks().wall().millis())
           .filter(rest -> !worker.activation.isDeclared() || rest.hasMessages())
-          .map(RowSnapshot::remainsOf);
+          .map(rest -> new RowSnapshot(worker.type, ByteString.EMPTY, null, List.of(), rest));
     } catch (IllegalArgumentException _) {
       return Optional.empty(); // a damaged row can be deleted
     }

@@ -1,7 +1,11 @@
 package io.roster.node.fleet.internal.mail;
 
+import static java.util.Comparator.comparing;
+
 import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.mail.IndexedList.Index;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -30,6 +34,12 @@ public record DeadLetter(
 
   /** The start of a timer's {@code source}. */
   static final String TIMER = "timer ";
+
+  static final Index<DeadLetter> BY_ID = new Index<>(comparing(DeadLetter::id));
+  static final Index<DeadLetter> RETRIED = new Index<>(DeadLetter::isRetried, (_, _) -> 0);
+  static final IndexedList.Kind<DeadLetter> LETTERS =
+      new IndexedList.Kind<>(
+          it -> it.reason.length() + it.message.bytes(), List.of(BY_ID, RETRIED));
 
   /** The time for which its timer was set, which is part of {@link StoredTimer#messageId}. */
   Optional<Instant> dueTime() {

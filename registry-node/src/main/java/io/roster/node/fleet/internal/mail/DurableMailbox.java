@@ -43,6 +43,11 @@ public final class DurableMailbox {
 
     long nowMillis();
 
+    /** A clock that is never set. */
+    default long elapsedMillis() {
+      return nowMillis();
+    }
+
     long random();
 
     /** Empty if the reply has no codec. */
@@ -57,6 +62,14 @@ public final class DurableMailbox {
     void answer(Alias to, @Nullable Object reply);
 
     void replay(Alias to, Packed reply);
+
+    /**
+     * Whether posts of this {@linkplain SendWindows#weigh weight} may leave now. Otherwise {@code
+     * onTurn} runs when they may, like a task of {@link #later}.
+     */
+    default boolean mayPost(Addressee to, long weight, Runnable onTurn) {
+      return true;
+    }
 
     /** Makes a call. {@code done} runs once, like a task of {@link #later}. */
     void post(Addressee to, Function<ReplyTo<Answer>, Post> build, Consumer<Answer> done);
@@ -81,12 +94,6 @@ public final class DurableMailbox {
   private static final long BYTES_MAX = 32 << 20;
   private static final int REASON_CHARS_MAX = 1_000;
 
-  /** Calls are refused first, so that workers with full outboxes still take each other's sends. */
-  private static final int OUTBOX_FACTOR_FOR_POSTS = 10;
-
-  /** How long timers wait after one was refused. */
-  private static final long REFUSED_MILLIS = 1_000;
-
   private static final OnceCall.Failed NO_REPLY =
       new OnceCall.Failed(
           true, "the call ran, but its reply has no codec, or the worker ended before it replied");
@@ -108,6 +115,7 @@ public final class DurableMailbox {
 
     final List<StoredOutbox.Entry> sends = new ArrayList<>(0);
     final List<Reply> replies = new ArrayList<>(1);
+    int sendsWithRoom;
     boolean hasGrown;
 
     Step(Mail mail, @Nullable Object subject) {
@@ -120,7 +128,7 @@ public final class DurableMailbox {
   private Mail mail = Mail.NONE;
   private @Nullable Step step;
   private @Nullable OutboxRelay relay;
-  private long pausedUntilMillis;
+  private @Nullable TimerTurns turns;
 
   /** Whether the outbox has messages that the relay has not seen. */
   private boolean hasNewSends;
@@ -130,7 +138,7 @@ public final class DurableMailbox {
   }
 
   public void load(Mail stored) {
-    mail = stored;
+    mail = stored.indexed();
     hasNewSends = !stored.outbox().entries().isEmpty();
   }
 
@@ -200,20 +208,27 @@ public final class DurableMailbox {
     if (due == 0 || host.nowMillis() < due) {
       return Optional.empty();
     }
-    DeadLetter letter = mail.retriedLetter().orElse(null);
-    if (letter != null) {
-      var _ = begin(mail.withDead(Mail.replace(mail.dead(), letter, Optional.empty())), letter);
+    StoredTimer timer = turns().take(mail).orElse(null);
+    if (timer == null) {
+      DeadLetter letter = mail.retriedLetter().orElseThrow();
+      var _ = begin(mail.replacing(letter, Optional.empty()), letter);
       return Optional.of(letter.message());
     }
-    StoredTimer timer = mail.firstTimer().orElseThrow();
-    var _ = begin(mail.withTimers(Mail.replace(mail.timers(), timer, timer.nextTick())), timer);
+    Optional<StoredTimer> next = turns().nextTick(timer, host.nowMillis(), host.elapsedMillis());
+    var _ = begin(mail.replacing(timer, next), timer);
     return Optional.of(timer.message());
   }
 
   /** When {@link #takeDue} has a message; zero for never. */
   public long handlerMillis() {
-    long due = mail.handlerMillis();
-    return due == 0 ? 0 : Math.max(due, pausedUntilMillis);
+    return turns == null ? mail.handlerMillis() : turns.nextMillis(mail);
+  }
+
+  private TimerTurns turns() {
+    if (turns == null) {
+      turns = new TimerTurns();
+    }
+    return turns;
   }
 
   // In a handler
@@ -259,8 +274,9 @@ public final class DurableMailbox {
   }
 
   public Optional<StoredTimer> timer(String key) {
-    List<StoredTimer> timers = (step == null ? mail : step.draft).timers();
-    return timers.stream().filter(timer -> timer.key().equals(key)).findFirst();
+    return (step == null ? mail : step.draft)
+        .timerEntries()
+        .find(StoredTimer.BY_KEY, it -> it.key().compareTo(key));
   }
 
   /** Sets a timer. One that repeats skips the time that the timer with this key has handled. */
@@ -275,9 +291,9 @@ public final class DurableMailbox {
     var timer = new StoredTimer(key, host.random(), due, periodMillis, message, 0, 0, handled);
     if (known == null) {
       Step current = step();
-      List<StoredTimer> timers = current.draft.timers();
+      IndexedList<StoredTimer> timers = current.draft.timerEntries();
       checkState(timers.size() < TIMERS_MAX, "expected at most %s durable timers", TIMERS_MAX);
-      current.draft = current.draft.withTimers(Mail.append(timers, List.of(timer)));
+      current.draft = current.draft.withTimers(timers.plus(timer));
       current.hasGrown |= timers.size() >= mail.timers().size();
     } else if (isSame(known, timer)) {
       setMessage(known, message);
@@ -306,7 +322,7 @@ public final class DurableMailbox {
 
   private void replace(StoredTimer known, Optional<StoredTimer> next) {
     Step current = step();
-    current.draft = current.draft.withTimers(Mail.replace(current.draft.timers(), known, next));
+    current.draft = current.draft.replacing(known, next);
   }
 
   /** A start that sets its timer again must not reset the failures, or change the message's id. */
@@ -320,6 +336,7 @@ public final class DurableMailbox {
     StoredTimer known = timer(key).orElse(null);
     if (known != null) {
       replace(known, Optional.empty());
+      turns().forget(key);
     }
     return known != null;
   }
@@ -327,7 +344,7 @@ public final class DurableMailbox {
   /** The handler replies to a call, which need not be the current one. */
   public void onReply(Alias to, @Nullable Object value) {
     if ((subject() instanceof OnceCall call && call.replyTo().alias().equals(to))
-        || mail.calls().askedAt(to).isPresent()) {
+        || !mail.calls().askedAt(to).isEmpty()) {
       step().replies.add(new Reply(to, value));
     }
   }
@@ -387,12 +404,10 @@ public final class DurableMailbox {
   }
 
   private void record(Step current, Reply reply) {
-    for (RememberedCalls.Call known : current.draft.calls().calls()) {
-      if (known.isAskedAt(reply.to)) {
-        var replied = known.replied(host.pack(reply.value));
-        current.draft = current.draft.with(current.draft.calls().replacing(known, replied));
-        known.waiting().stream().skip(1).forEach(repeat -> host.answer(repeat, reply.value));
-      }
+    for (RememberedCalls.Call known : current.draft.calls().askedAt(reply.to)) {
+      var replied = known.replied(host.pack(reply.value));
+      current.draft = current.draft.with(current.draft.calls().replacing(known, replied));
+      known.waiting().stream().skip(1).forEach(repeat -> host.answer(repeat, reply.value));
     }
   }
 
@@ -401,12 +416,12 @@ public final class DurableMailbox {
     boolean isNew = relay == null && outbox.entries().isEmpty();
     // The clock keeps a number above those that the other side of a split has used.
     long number = Math.max(isNew ? 0 : outbox.lastNumber(), host.nowMillis() * 1_000);
-    var all = new ArrayList<>(outbox.entries());
+    var all = StoredOutbox.ENTRIES.of(outbox.entries());
     for (StoredOutbox.Entry send : sends) {
-      all.add(new StoredOutbox.Entry(++number, send.to(), send.millis(), send.message()));
+      all = all.plus(new StoredOutbox.Entry(++number, send.to(), send.millis(), send.message()));
     }
     long origin = isNew ? host.random() : outbox.origin();
-    return new StoredOutbox(origin, number, outbox.stampMillis(), List.copyOf(all));
+    return new StoredOutbox(origin, number, outbox.stampMillis(), all);
   }
 
   /** Whether the running handler has made a reliable send. */
@@ -414,20 +429,28 @@ public final class DurableMailbox {
     return step != null && !step.sends.isEmpty();
   }
 
-  /** Why the outbox has no room for the sends of this step. */
+  /**
+   * Why the outbox has no room for the sends of this step. It always has room for the handler of a
+   * reliable send, because workers in a circle would wait for each other.
+   */
   public Optional<String> fullOutbox() {
     Step current = step;
-    if (current == null || current.sends.isEmpty()) {
+    if (current == null || current.subject instanceof Post) {
       return Optional.empty();
     }
-    int max =
-        host.traits().outboxMax() * (current.subject instanceof Post ? OUTBOX_FACTOR_FOR_POSTS : 1);
-    int waiting = mail.outbox().entries().size();
-    // Sends to the sender do not count: it may be refusing them for the same reason.
-    String sender = current.subject instanceof Post post ? post.sender() : "";
-    return waiting >= max && relay().unconfirmed(mail.outbox(), sender) >= max
-        ? Optional.of("its outbox is full: %d sends are not confirmed".formatted(waiting))
-        : Optional.empty();
+    boolean isTimer = current.subject instanceof StoredTimer;
+    for (; current.sendsWithRoom < current.sends.size(); current.sendsWithRoom++) {
+      Addressee to = current.sends.get(current.sendsWithRoom).to();
+      int waiting = mail.outbox().to(to, relay == null ? 0 : relay.confirmed(to)).size();
+      if (waiting >= host.traits().outboxMax() || (isTimer && turns().fullReceivers.contains(to))) {
+        if (isTimer) {
+          turns().fullReceivers.add(to);
+        }
+        return Optional.of(
+            "its outbox is full: %d sends are not confirmed by %s".formatted(waiting, to.worker()));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Why the prepared changes would make the row too large. */
@@ -480,7 +503,7 @@ public final class DurableMailbox {
       case null -> {
         return false;
       }
-      default -> pausedUntilMillis = host.nowMillis() + REFUSED_MILLIS;
+      case Object due -> turns().onRefused(mail, due, host.nowMillis());
     }
     return true;
   }
@@ -499,9 +522,7 @@ public final class DurableMailbox {
       case Post post -> fail(post, reason, now);
       case StoredTimer timer -> fail(timer, reason, now);
       case DeadLetter letter ->
-          mail =
-              mail.withDead(
-                  Mail.replace(mail.dead(), letter, Optional.of(letter.failed(reason, now))));
+          mail = mail.replacing(letter, Optional.of(letter.failed(reason, now)));
       case null, default -> {
         return false;
       }
@@ -550,7 +571,7 @@ public final class DurableMailbox {
         addDeadLetter(letter)
             ? timer.nextTick()
             : Optional.of(timer.failed(now + host.traits().retries().delayMillis(attempts)));
-    mail = mail.withTimers(Mail.replace(mail.timers(), timer, next));
+    mail = mail.replacing(timer, next);
   }
 
   /** Keeps the letter if its attempts are used up and there is room. */
@@ -560,7 +581,7 @@ public final class DurableMailbox {
         || mail.bytes() > BYTES_MAX) {
       return false;
     }
-    mail = mail.withDead(Mail.append(mail.dead(), List.of(letter)));
+    mail = mail.withDead(mail.letters().plus(letter));
     host.onDeadLetter(letter);
     return true;
   }
@@ -576,18 +597,15 @@ public final class DurableMailbox {
 
   public void onDecision(Decision decision) {
     DeadLetter letter =
-        mail.dead().stream()
-            .filter(it -> it.id().equals(decision.letter()))
-            .findFirst()
+        mail.letters()
+            .find(DeadLetter.BY_ID, it -> it.id().compareTo(decision.letter()))
             .orElse(null);
     host.answer(decision.replyTo().alias(), letter == null ? Answer.MISSING : Answer.DONE);
     if (letter == null) {
       return;
     }
     boolean runsHere = decision.isRetry() && letter.to().isEmpty();
-    mail =
-        mail.withDead(
-            Mail.replace(mail.dead(), letter, Optional.of(letter.retried()).filter(_ -> runsHere)));
+    mail = mail.replacing(letter, Optional.of(letter.retried()).filter(_ -> runsHere));
     if (decision.isRetry() && letter.to().isPresent()) {
       var entry = new StoredOutbox.Entry(0, letter.to().get(), host.nowMillis(), letter.message());
       mail = mail.with(numbered(mail.outbox(), List.of(entry)));

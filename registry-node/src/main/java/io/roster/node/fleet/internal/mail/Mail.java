@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.mail;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
 import io.roster.core.server.ReplyTo;
@@ -7,8 +8,6 @@ import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.TypeCodec;
 import io.roster.net.internal.codec.LocalCodec;
-import io.roster.net.internal.mail.Packed;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +15,8 @@ import java.util.UUID;
 
 /**
  * All that a worker stores beside its state. It is encoded like a message, so this record and its
- * parts are a stored format: append only.
+ * parts are a stored format: append only. {@link MailPatch} has to know each component of this
+ * record and of the three that contain lists.
  *
  * @param usedMillis no message has come later; zero unless its type has an expiry
  * @param expiresMillis zero for never
@@ -31,7 +31,8 @@ public record Mail(
     long expiresMillis) {
 
   public static final Mail NONE =
-      new Mail(RememberedCalls.NONE, Receipts.NONE, StoredOutbox.NONE, List.of(), List.of(), 0, 0);
+      new Mail(RememberedCalls.NONE, Receipts.NONE, StoredOutbox.NONE, List.of(), List.of(), 0, 0)
+          .indexed();
 
   /** How far the clocks of nodes and clients may differ. */
   public static final long SKEW_MILLIS = 60_000;
@@ -42,12 +43,9 @@ public record Mail(
   /** How early an idle worker is started. That is enough for some ten thousand of them. */
   public static final long AHEAD_MILLIS = 3_000;
 
-  private static final MessageTypes TYPES = MessageTypes.standard();
+  static final MessageTypes TYPES = MessageTypes.standard();
   private static final TypeCodec CODEC = TYPES.codecOf(Mail.class);
   private static final LocalCodec<?> LOCAL = TYPES.unwrap(LocalCodec.class);
-
-  /** What an entry takes besides its message. */
-  private static final int ENTRY_BYTES = 50;
 
   /** Throws {@link IllegalArgumentException} if the bytes are damaged. */
   public static Mail decode(ByteString bytes) {
@@ -65,10 +63,35 @@ public record Mail(
   @SuppressWarnings("ReferenceEquality") // most workers have this instance
   public ByteString encode() {
     try {
-      return this == NONE ? ByteString.EMPTY : CODEC.encode(this);
+      return this == NONE ? ByteString.EMPTY : CODEC.encode(plain());
     } catch (CodecException e) {
       throw new IllegalStateException("invariant: all parts of mail were checked", e);
     }
+  }
+
+  /** With {@link IndexedList} as its lists. Otherwise each search has to sort one. */
+  Mail indexed() {
+    return new Mail(
+        new RememberedCalls(
+            RememberedCalls.CALLS.of(calls.calls()), RememberedCalls.MARKS.of(calls.marks())),
+        new Receipts(Receipts.ORIGINS.of(receipts.origins()), receipts.boundMillis()),
+        outbox.with(StoredOutbox.ENTRIES.of(outbox.entries())),
+        timerEntries(),
+        letters(),
+        usedMillis,
+        expiresMillis);
+  }
+
+  /** The codec would record any other class of a list. */
+  private Mail plain() {
+    return new Mail(
+        new RememberedCalls(List.copyOf(calls.calls()), List.copyOf(calls.marks())),
+        new Receipts(List.copyOf(receipts.origins()), receipts.boundMillis()),
+        outbox.with(List.copyOf(outbox.entries())),
+        List.copyOf(timers),
+        List.copyOf(dead),
+        usedMillis,
+        expiresMillis);
   }
 
   Mail with(RememberedCalls next) {
@@ -95,43 +118,30 @@ public record Mail(
     return new Mail(calls, receipts, outbox, timers, dead, used, expires);
   }
 
-  static <T> List<T> append(List<T> items, List<T> more) {
-    var all = new ArrayList<T>(items.size() + more.size());
-    all.addAll(items);
-    all.addAll(more);
-    return List.copyOf(all);
+  IndexedList<StoredTimer> timerEntries() {
+    return StoredTimer.TIMERS.of(timers);
   }
 
-  /** Replaces or removes this very instance. */
-  @SuppressWarnings("ReferenceEquality")
-  static <T> List<T> replace(List<T> items, T known, Optional<T> next) {
-    var all = new ArrayList<T>(items.size());
-    for (T item : items) {
-      if (item != known) {
-        all.add(item);
-      } else {
-        next.ifPresent(all::add);
-      }
-    }
-    return List.copyOf(all);
+  IndexedList<DeadLetter> letters() {
+    return DeadLetter.LETTERS.of(dead);
+  }
+
+  Mail replacing(StoredTimer known, Optional<StoredTimer> next) {
+    return withTimers(timerEntries().replacing(known, next));
+  }
+
+  Mail replacing(DeadLetter known, Optional<DeadLetter> next) {
+    return withDead(letters().replacing(known, next));
   }
 
   /** An estimate of its encoded size. */
   public long bytes() {
-    long bytes = (long) ENTRY_BYTES * (calls.marks().size() + receipts.origins().size());
-    for (var call : calls.calls()) {
-      bytes += ENTRY_BYTES + call.key().length() + call.reply().map(Packed::bytes).orElse(0);
-    }
-    for (var entry : outbox.entries()) {
-      bytes += ENTRY_BYTES + entry.to().worker().length() + entry.message().bytes();
-    }
-    for (StoredTimer timer : timers) {
-      bytes += ENTRY_BYTES + timer.key().length() + timer.message().bytes();
-    }
-    for (DeadLetter letter : dead) {
-      bytes += ENTRY_BYTES + letter.reason().length() + letter.message().bytes();
-    }
-    return bytes;
+    return RememberedCalls.CALLS.of(calls.calls()).bytes
+        + RememberedCalls.MARKS.of(calls.marks()).bytes
+        + Receipts.ORIGINS.of(receipts.origins()).bytes
+        + StoredOutbox.ENTRIES.of(outbox.entries()).bytes
+        + timerEntries().bytes
+        + letters().bytes;
   }
 
   /** Whether a message would be lost with the row. */
@@ -141,17 +151,11 @@ public record Mail(
 
   /** The timer that fires next. */
   Optional<StoredTimer> firstTimer() {
-    StoredTimer first = null;
-    for (StoredTimer timer : timers) {
-      first = first == null || timer.nextMillis() < first.nextMillis() ? timer : first;
-    }
-    return Optional.ofNullable(first);
+    return timers.isEmpty() ? Optional.empty() : timerEntries().find(StoredTimer.BY_TIME, _ -> 0);
   }
 
   Optional<DeadLetter> retriedLetter() {
-    return dead.isEmpty()
-        ? Optional.empty()
-        : dead.stream().filter(DeadLetter::isRetried).findFirst();
+    return dead.isEmpty() ? Optional.empty() : letters().find(DeadLetter.RETRIED, _ -> 0);
   }
 
   /** When a handler has to run next; zero for never. */
@@ -178,7 +182,7 @@ public record Mail(
 
   /** What outlasts the deletion of the state. Empty if the row may go. */
   public Optional<Mail> remains(long nowMillis) {
-    Mail rest = new Mail(calls.withoutWaiting(), receipts, outbox, List.of(), dead, 0, 0);
+    Mail rest = new Mail(calls.withoutWaiting(), receipts, outbox, NONE.timers, dead, 0, 0);
     return Optional.of(rest).filter(it -> it.hasMessages() || nowMillis < it.endMillis(true));
   }
 
@@ -188,14 +192,17 @@ public record Mail(
    */
   Mail merge(Mail other, String self, long nowMillis) {
     var allTimers = new LinkedHashMap<String, StoredTimer>();
-    append(timers, other.timers).forEach(timer -> allTimers.putIfAbsent(timer.key(), timer));
+    Iterables.concat(timers, other.timers)
+        .forEach(timer -> allTimers.putIfAbsent(timer.key(), timer));
     var letters = new LinkedHashMap<UUID, DeadLetter>();
-    append(dead, other.dead).forEach(letter -> letters.putIfAbsent(letter.id(), letter));
+    Iterables.concat(dead, other.dead).forEach(letter -> letters.putIfAbsent(letter.id(), letter));
     String reason = "sent on the other side of a split; it may have been handled";
     for (var entry : other.outbox.entries()) {
       letters.putIfAbsent(
           other.outbox.idOf(entry), other.outbox.toLetter(entry, self, reason, 1, nowMillis));
     }
-    return withTimers(List.copyOf(allTimers.values())).withDead(List.copyOf(letters.values()));
+    return withTimers(List.copyOf(allTimers.values()))
+        .withDead(List.copyOf(letters.values()))
+        .indexed();
   }
 }

@@ -5,10 +5,12 @@ import io.roster.net.internal.mail.MailMessage.Post;
 import io.roster.net.internal.mail.MailMessage.Release;
 import io.roster.worker.internal.Traits;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,11 +18,15 @@ import org.jspecify.annotations.Nullable;
  * worker's process, so the next one sends everything again.
  *
  * <p>Each receiver has a line with a window of attempts. After a failure, the line waits for the
- * other answers and a delay, and continues with its first unconfirmed message.
+ * other answers and a delay, and continues with its first unconfirmed message. A round visits only
+ * the lines that have news.
  */
 final class OutboxRelay {
 
   private static final int WINDOW = 64;
+
+  /** A line sends about so much in one round, and then lets other senders go first. */
+  private static final long TURN_WEIGHT = 256 << 10;
 
   /** A confirmation waits so long for a write that removes its message. */
   private static final long TIDY_MILLIS = 200;
@@ -35,7 +41,16 @@ final class OutboxRelay {
   /** A receiver could have forgotten an older message. */
   private static final long AGE_MILLIS_MAX = Receipts.KEEP_MILLIS - Duration.ofDays(1).toMillis();
 
+  /** A line's place among the senders to its receiver. */
+  private enum Turn {
+    NONE,
+    AWAITED,
+    GRANTED
+  }
+
   private static final class Line {
+    final Addressee to;
+    Turn turn = Turn.NONE;
     long confirmed;
     long sent;
     int inFlight;
@@ -57,15 +72,18 @@ final class OutboxRelay {
     /** Whether its messages become dead letters. */
     boolean isAbandoned;
 
-    /** During a round: the last unconfirmed number. */
-    long previous;
-
-    /** During a round: the last number that it has removed. */
-    long removed;
+    Line(Addressee to) {
+      this.to = to;
+    }
   }
 
   private final DurableMailbox.Host host;
-  private final Map<Addressee, Line> lines = new LinkedHashMap<>();
+  private final Map<Addressee, Line> lines = new HashMap<>();
+  private Set<Line> changed = new LinkedHashSet<>();
+
+  /** All messages up to this number have a line. */
+  private long seen;
+
   private boolean isDue;
   private boolean isTidySet;
 
@@ -81,38 +99,58 @@ final class OutboxRelay {
   /** Removes what is confirmed and sends what is new. All output waits for the returned mail. */
   Mail round(Mail mail, long nowMillis) {
     isDue = false;
-    StoredOutbox outbox = mail.outbox();
-    if (outbox.entries().isEmpty()) {
+    List<StoredOutbox.Entry> all = mail.outbox().entries();
+    int known = all.size();
+    while (known > 0 && all.get(known - 1).number() > seen) {
+      known--;
+    }
+    for (StoredOutbox.Entry entry : all.subList(known, all.size())) {
+      changed.add(lines.computeIfAbsent(entry.to(), Line::new));
+      seen = entry.number();
+    }
+    if (changed.isEmpty()) {
       return mail;
     }
-    long stamp = Math.max(outbox.stampMillis(), nowMillis);
-    for (Line line : lines.values()) {
-      stamp = Math.max(stamp, nowMillis + line.leadMillis);
-    }
-    var rest = new ArrayList<StoredOutbox.Entry>(outbox.entries().size());
-    var dead = new ArrayList<DeadLetter>(0);
-    boolean hasSent = false;
-    for (StoredOutbox.Entry entry : outbox.entries()) {
-      Line line = lines.computeIfAbsent(entry.to(), _ -> new Line());
-      Optional<String> hopeless = whyHopeless(line, entry, nowMillis);
-      if (entry.number() <= line.confirmed) {
-        line.removed = entry.number();
-      } else if (hopeless.isPresent() && mail.dead().size() + dead.size() < DeadLetter.COUNT_MAX) {
-        dead.add(outbox.toLetter(entry, host.name(), hopeless.get(), line.failures, nowMillis));
-        host.onDeadLetter(dead.getLast());
-      } else {
-        rest.add(entry);
-        hasSent |= offer(line, outbox.origin(), entry, stamp);
-        line.previous = entry.number();
+    Set<Line> visited = changed;
+    changed = new LinkedHashSet<>(); // clearing takes as long as the set has ever been
+    Mail next = mail;
+    for (Line line : visited) {
+      if (line.equals(lines.get(line.to))) {
+        next = visit(line, next, nowMillis);
       }
     }
-    long stored = hasSent ? stamp : outbox.stampMillis();
-    lines.entrySet().removeIf(it -> endRound(it.getKey(), it.getValue(), outbox.origin(), stored));
-    if (!hasSent && rest.size() == outbox.entries().size()) {
-      return mail;
+    return next;
+  }
+
+  private Mail visit(Line line, Mail mail, long nowMillis) {
+    Mail next = mail;
+    long removed = 0;
+    for (StoredOutbox.Entry entry : mail.outbox().to(line.to, 0)) {
+      Optional<String> hopeless = whyHopeless(line, entry, nowMillis);
+      if (entry.number() <= line.confirmed) {
+        removed = entry.number();
+      } else if (hopeless.isPresent() && next.dead().size() < DeadLetter.COUNT_MAX) {
+        DeadLetter letter =
+            mail.outbox().toLetter(entry, host.name(), hopeless.get(), line.failures, nowMillis);
+        next = next.withDead(next.letters().plus(letter));
+        host.onDeadLetter(letter);
+      } else {
+        break;
+      }
+      next = next.with(next.outbox().without(entry));
     }
-    Mail next = mail.with(outbox.with(rest, stored));
-    return dead.isEmpty() ? next : next.withDead(Mail.append(mail.dead(), dead));
+    line.isAbandoned = false;
+    StoredOutbox outbox = next.outbox();
+    long stamp = Math.max(outbox.stampMillis(), nowMillis + line.leadMillis);
+    if (outbox.to(line.to, 0).isEmpty()) {
+      lines.remove(line.to);
+    } else if (offer(line, outbox, stamp)) {
+      next = next.with(outbox.stamped(stamp));
+    }
+    if (removed > 0) {
+      host.release(line.to, new Release(outbox.origin(), removed, next.outbox().stampMillis()));
+    }
+    return next;
   }
 
   private static Optional<String> whyHopeless(Line line, StoredOutbox.Entry entry, long nowMillis) {
@@ -124,45 +162,60 @@ final class OutboxRelay {
         : Optional.empty();
   }
 
-  private boolean offer(Line line, long origin, StoredOutbox.Entry entry, long stamp) {
-    if (entry.number() <= line.sent) {
+  /** Returns whether it has sent anything. */
+  private boolean offer(Line line, StoredOutbox outbox, long stamp) {
+    List<StoredOutbox.Entry> all = outbox.to(line.to, 0);
+    int start = all.size() - outbox.to(line.to, line.sent).size();
+    int room = line.failure != null || line.turn == Turn.AWAITED ? 0 : WINDOW - line.inFlight;
+    int end = start;
+    long weight = 0;
+    while (end < Math.min(all.size(), start + room) && weight < TURN_WEIGHT) {
+      weight += SendWindows.weigh(all.get(end++).message());
+    }
+    line.hasMore = end < all.size();
+    if (end == start) {
       return false;
     }
-    line.hasMore = line.failure != null || line.inFlight >= WINDOW;
-    if (line.hasMore) {
+    if (line.turn == Turn.NONE && !host.mayPost(line.to, weight, () -> onTurn(line))) {
+      line.turn = Turn.AWAITED;
       return false;
     }
+    line.turn = Turn.NONE;
+    for (int i = start; i < end; i++) {
+      post(line, outbox.origin(), all.get(i), i == 0 ? 0 : all.get(i - 1).number(), stamp);
+    }
+    return true;
+  }
+
+  private void onTurn(Line line) {
+    line.turn = Turn.GRANTED;
+    changed.add(line);
+    isDue = true;
+  }
+
+  private void post(Line line, long origin, StoredOutbox.Entry entry, long previous, long stamp) {
     line.sent = entry.number();
     line.inFlight++;
-    long previous = line.previous;
     String sender = host.name();
     long sentMillis = host.nowMillis();
     host.post(
         entry.to(),
         reply -> new Post(reply, origin, entry.number(), previous, stamp, sender, entry.message()),
         answer -> onAnswer(entry, line, answer, sentMillis));
-    return true;
-  }
-
-  /** Returns whether the line is done. */
-  private boolean endRound(Addressee to, Line line, long origin, long stamp) {
-    if (line.removed > 0) {
-      host.release(to, new Release(origin, line.removed, stamp));
-    }
-    boolean isDone = line.previous == 0;
-    line.previous = 0;
-    line.removed = 0;
-    line.isAbandoned = false;
-    return isDone;
   }
 
   private void onAnswer(StoredOutbox.Entry entry, Line line, Answer answer, long sentMillis) {
     line.inFlight--;
+    changed.add(line);
     if (answer.kind() == Answer.Kind.DONE) {
       line.confirmed = Math.max(line.confirmed, entry.number());
       line.failures = 0;
       line.misses = 0;
-      isDue |= line.hasMore && line.inFlight <= WINDOW / 2 && line.failure == null;
+      isDue |=
+          line.hasMore
+              && line.inFlight <= WINDOW / 2
+              && line.failure == null
+              && line.turn != Turn.AWAITED;
       tidySoon();
     } else if (line.failure == null || line.failure.kind() == Answer.Kind.BUSY) {
       line.failure = answer;
@@ -184,7 +237,7 @@ final class OutboxRelay {
           false,
           () -> {
             isTidySet = false;
-            isDue |= lines.values().stream().anyMatch(line -> line.confirmed > 0);
+            isDue |= !changed.isEmpty();
           });
     }
   }
@@ -194,6 +247,7 @@ final class OutboxRelay {
         () -> {
           line.failure = null;
           line.sent = line.confirmed;
+          changed.add(line);
           isDue = true;
         };
     line.failures++;
@@ -214,14 +268,9 @@ final class OutboxRelay {
     }
   }
 
-  /** How many messages of the outbox are not confirmed, without those to one worker. */
-  int unconfirmed(StoredOutbox outbox, String except) {
-    int count = 0;
-    for (StoredOutbox.Entry entry : outbox.entries()) {
-      Line line = lines.get(entry.to());
-      boolean isOpen = line == null || entry.number() > line.confirmed;
-      count += isOpen && !entry.to().worker().equals(except) ? 1 : 0;
-    }
-    return count;
+  /** The last number that a receiver has confirmed, if the outbox may still have it. */
+  long confirmed(Addressee to) {
+    Line line = lines.get(to);
+    return line == null ? 0 : line.confirmed;
   }
 }

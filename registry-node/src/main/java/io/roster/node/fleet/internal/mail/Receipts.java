@@ -1,10 +1,12 @@
 package io.roster.node.fleet.internal.mail;
 
+import static java.util.Comparator.comparingLong;
+
 import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.net.internal.mail.MailMessage.Post;
 import io.roster.net.internal.mail.MailMessage.Release;
+import io.roster.node.fleet.internal.mail.IndexedList.Index;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +20,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record Receipts(List<Receipt> origins, long boundMillis) {
 
-  static final Receipts NONE = new Receipts(List.of(), 0);
+  private static final Index<Receipt> BY_ORIGIN = new Index<>(comparingLong(Receipt::origin));
+  private static final Index<Receipt> BY_TIME = new Index<>(comparingLong(Receipt::untilMillis));
+  private static final Index<Receipt> BY_STAMP = new Index<>(comparingLong(Receipt::stampMillis));
+  static final IndexedList.Kind<Receipt> ORIGINS =
+      new IndexedList.Kind<>(_ -> 0, List.of(BY_ORIGIN, BY_TIME, BY_STAMP));
+
+  static final Receipts NONE = new Receipts(ORIGINS.of(List.of()), 0);
 
   /** How long a receipt lasts whose release was lost. A sender gives up before that. */
   static final long KEEP_MILLIS = Duration.ofDays(366).toMillis();
@@ -39,12 +47,7 @@ public record Receipts(List<Receipt> origins, long boundMillis) {
       long origin, long last, long untilMillis, long stampMillis, int failures, long retryMillis) {}
 
   private @Nullable Receipt find(long origin) {
-    for (Receipt receipt : origins) {
-      if (receipt.origin == origin) {
-        return receipt;
-      }
-    }
-    return null;
+    return ORIGINS.of(origins).find(BY_ORIGIN, it -> Long.compare(it.origin, origin)).orElse(null);
   }
 
   /** The answer to a post that must not run now. */
@@ -67,10 +70,12 @@ public record Receipts(List<Receipt> origins, long boundMillis) {
         : Optional.empty();
   }
 
-  private long lasting(long nowMillis) {
-    return origins.size() < COUNT_MAX
-        ? origins.size()
-        : origins.stream().filter(it -> nowMillis < it.untilMillis).count();
+  private int lasting(long nowMillis) {
+    return origins.size() - expired(ORIGINS.of(origins), nowMillis).size();
+  }
+
+  private static List<Receipt> expired(IndexedList<Receipt> all, long nowMillis) {
+    return all.range(BY_TIME, it -> it.untilMillis <= nowMillis ? 0 : 1);
   }
 
   int failures(Post post) {
@@ -102,29 +107,23 @@ public record Receipts(List<Receipt> origins, long boundMillis) {
   }
 
   private Receipts with(Receipt changed, long nowMillis) {
-    var next = new ArrayList<Receipt>(origins.size() + 1);
+    IndexedList<Receipt> next =
+        ORIGINS.of(origins).put(Optional.ofNullable(find(changed.origin)), changed);
+    List<Receipt> expired = expired(next, nowMillis);
     long bound = boundMillis;
-    for (Receipt known : origins) {
-      if (known.origin == changed.origin) {
-        continue;
-      }
-      if (nowMillis < known.untilMillis) {
-        next.add(known);
-      } else {
-        bound = Math.max(bound, known.stampMillis);
-      }
+    for (Receipt known : expired) {
+      bound = Math.max(bound, known.stampMillis);
     }
-    next.add(changed);
-    return new Receipts(List.copyOf(next), bound);
+    return new Receipts(next.minus(expired), bound);
   }
 
   /** When the last of it may be forgotten; zero if there is nothing. */
   long untilMillis() {
-    long until = 0;
-    for (Receipt receipt : origins) {
-      long stamp = Math.max(boundMillis, receipt.stampMillis);
-      until = Math.max(until, Math.max(receipt.untilMillis, stamp + 2 * Mail.SKEW_MILLIS));
+    if (origins.isEmpty()) {
+      return 0;
     }
-    return until;
+    IndexedList<Receipt> all = ORIGINS.of(origins);
+    long stamp = Math.max(boundMillis, all.by(BY_STAMP).getLast().stampMillis);
+    return Math.max(all.by(BY_TIME).getLast().untilMillis, stamp + 2 * Mail.SKEW_MILLIS);
   }
 }

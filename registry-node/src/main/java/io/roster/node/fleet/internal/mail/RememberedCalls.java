@@ -1,8 +1,12 @@
 package io.roster.node.fleet.internal.mail;
 
+import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingLong;
+
 import io.roster.core.identity.Alias;
 import io.roster.net.internal.mail.OnceCall;
 import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.mail.IndexedList.Index;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,14 +18,38 @@ import java.util.Optional;
  */
 public record RememberedCalls(List<Call> calls, List<Mark> marks) {
 
-  static final RememberedCalls NONE = new RememberedCalls(List.of(), List.of());
-  static final int COUNT_MAX = 100_000;
+  private static final Index<Call> BY_END =
+      new Index<>(
+          comparingLong(Call::endMillis)
+              .thenComparingLong(Call::caller)
+              .thenComparingLong(Call::number));
+  private static final Index<Call> OPEN =
+      new Index<>(
+          it -> it.untilMillis != 0, comparingLong(Call::caller).thenComparingLong(Call::number));
+  private static final Index<Call> BY_KEY =
+      new Index<>(
+          it -> it.keyMillis != 0, comparing(Call::key).thenComparingLong(it -> -it.keyMillis));
+  private static final Index<Call> WAITING =
+      new Index<>(it -> !it.waiting.isEmpty(), comparingLong(it -> it.waiting.getFirst().id()));
+  static final IndexedList.Kind<Call> CALLS =
+      new IndexedList.Kind<>(
+          it -> it.key.length() + it.reply.map(Packed::bytes).orElse(0),
+          List.of(BY_END, OPEN, BY_KEY, WAITING));
+
+  private static final Index<Mark> BY_CALLER = new Index<>(comparingLong(Mark::caller));
+  private static final Index<Mark> BY_TIME = new Index<>(comparingLong(Mark::untilMillis));
+  static final IndexedList.Kind<Mark> MARKS =
+      new IndexedList.Kind<>(_ -> 0, List.of(BY_CALLER, BY_TIME));
+
+  static final RememberedCalls NONE = new RememberedCalls(CALLS.of(List.of()), MARKS.of(List.of()));
+  static final int COUNT_MAX = 125_000;
 
   private static final int WAITING_MAX = 64;
 
   /**
    * An applied call.
    *
+   * @param untilMillis zero once a mark stands for it, and it stays only for its key
    * @param keyMillis until when the key counts; zero without a key
    * @param waiting until the worker replies: the address that it has, and then those of repeats
    * @param reply absent while it waits, if the reply has no codec, and if the worker has ended
@@ -36,6 +64,14 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
       List<Alias> waiting,
       Optional<Packed> reply,
       long request) {
+
+    long endMillis() {
+      return Math.max(untilMillis, keyMillis);
+    }
+
+    Call closed() {
+      return new Call(caller, number, 0, key, keyMillis, waiting, reply, request);
+    }
 
     boolean hasOtherRequest(long fingerprint) {
       return request != 0 && fingerprint != 0 && request != fingerprint;
@@ -76,6 +112,11 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
       return otherCaller == caller && number < floor && !open.contains(number);
     }
 
+    /** Zero for its caller's calls below the floor. */
+    private int locate(Call call) {
+      return call.caller == caller && call.number >= floor ? 1 : Long.compare(call.caller, caller);
+    }
+
     /** What is over by either mark. */
     Mark join(Mark other) {
       Mark high = other.floor > floor ? other : this;
@@ -92,25 +133,29 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
 
   /** The call itself, or else one with its key. */
   Optional<Call> find(OnceCall call, long nowMillis) {
-    Call sameKey = null;
-    for (Call known : calls) {
-      if (known.isOf(call)) {
-        return Optional.of(known);
-      }
-      if (nowMillis < known.keyMillis && known.key.equals(call.key())) {
-        sameKey = known;
-      }
-    }
-    return Optional.ofNullable(sameKey);
+    IndexedList<Call> all = CALLS.of(calls);
+    return all.find(
+            OPEN,
+            it ->
+                it.caller == call.caller()
+                    ? Long.compare(it.number, call.number())
+                    : Long.compare(it.caller, call.caller()))
+        .or(
+            () ->
+                all.find(BY_KEY, it -> it.key.compareTo(call.key()))
+                    .filter(it -> nowMillis < it.keyMillis));
   }
 
-  Optional<Call> askedAt(Alias address) {
-    for (Call known : calls) {
-      if (known.isAskedAt(address)) {
-        return Optional.of(known);
-      }
-    }
-    return Optional.empty();
+  List<Call> askedAt(Alias address) {
+    List<Call> found =
+        CALLS
+            .of(calls)
+            .range(WAITING, it -> Long.compare(it.waiting.getFirst().id(), address.id()));
+    return found.isEmpty() ? found : found.stream().filter(it -> it.isAskedAt(address)).toList();
+  }
+
+  private Optional<Mark> markOf(OnceCall call) {
+    return MARKS.of(marks).find(BY_CALLER, it -> Long.compare(it.caller, call.caller()));
   }
 
   /** Why a call that is not remembered must not run. */
@@ -123,12 +168,9 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
               .formatted(
                   Instant.ofEpochMilli(call.deadlineMillis()), Instant.ofEpochMilli(nowMillis)));
     }
-    for (Mark mark : marks) {
-      if (mark.covers(call.caller(), call.number())) {
-        return Optional.of("its caller no longer waits");
-      }
-    }
-    return Optional.empty();
+    return markOf(call)
+        .filter(mark -> mark.covers(call.caller(), call.number()))
+        .map(_ -> "its caller no longer waits");
   }
 
   /** Adds a call that waits for its reply, and forgets those that are over. */
@@ -157,25 +199,20 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
   private RememberedCalls add(
       OnceCall call, Key key, List<Alias> waiting, Optional<Packed> reply, long nowMillis) {
     long until = forgetMillis(call);
-    var mark = new Mark(call.caller(), call.floor(), List.copyOf(call.open()), until);
-    var nextMarks = new ArrayList<Mark>(marks.size() + 1);
-    for (Mark known : marks) {
-      if (known.caller == call.caller()) {
-        mark = mark.join(known);
-      } else if (nowMillis < known.untilMillis) {
-        nextMarks.add(known);
-      }
-    }
-    nextMarks.add(mark);
-    var next = new ArrayList<Call>(calls.size() + 1);
-    for (Call known : calls) {
-      if (nowMillis < known.keyMillis
-          || (nowMillis < known.untilMillis && !mark.covers(known.caller, known.number))) {
-        next.add(known);
+    var own = new Mark(call.caller(), call.floor(), List.copyOf(call.open()), until);
+    Optional<Mark> earlier = markOf(call);
+    Mark mark = earlier.map(own::join).orElse(own);
+    IndexedList<Call> next = CALLS.of(calls);
+    for (Call known : next.range(OPEN, mark::locate)) {
+      if (mark.covers(known.caller, known.number)) {
+        next =
+            next.replacing(
+                known,
+                nowMillis < known.keyMillis ? Optional.of(known.closed()) : Optional.empty());
       }
     }
     String text = key.untilMillis == 0 ? "" : call.key();
-    next.add(
+    var added =
         new Call(
             call.caller(),
             call.number(),
@@ -184,34 +221,37 @@ public record RememberedCalls(List<Call> calls, List<Mark> marks) {
             key.untilMillis,
             waiting,
             reply,
-            key.request));
-    return new RememberedCalls(List.copyOf(next), List.copyOf(nextMarks));
+            key.request);
+    var rest =
+        new RememberedCalls(next, MARKS.of(marks).put(earlier, mark)).withoutExpired(nowMillis);
+    return new RememberedCalls(CALLS.of(rest.calls).plus(added), rest.marks);
   }
 
   RememberedCalls withoutExpired(long nowMillis) {
+    IndexedList<Call> allCalls = CALLS.of(calls);
+    IndexedList<Mark> allMarks = MARKS.of(marks);
     return new RememberedCalls(
-        calls.stream().filter(it -> nowMillis < Math.max(it.untilMillis, it.keyMillis)).toList(),
-        marks.stream().filter(it -> nowMillis < it.untilMillis).toList());
+        allCalls.minus(allCalls.range(BY_END, it -> it.endMillis() <= nowMillis ? 0 : 1)),
+        allMarks.minus(allMarks.range(BY_TIME, it -> it.untilMillis <= nowMillis ? 0 : 1)));
   }
 
   /** For a deleted worker: the next one with its id knows nothing of the replies that it owed. */
   RememberedCalls withoutWaiting() {
-    return new RememberedCalls(calls.stream().map(it -> it.replied(it.reply)).toList(), marks);
+    RememberedCalls rest = this;
+    for (Call known : CALLS.of(calls).by(WAITING)) {
+      rest = rest.replacing(known, known.replied(known.reply));
+    }
+    return rest;
   }
 
   RememberedCalls replacing(Call known, Call next) {
-    return new RememberedCalls(Mail.replace(calls, known, Optional.of(next)), marks);
+    return new RememberedCalls(CALLS.of(calls).replacing(known, Optional.of(next)), marks);
   }
 
   /** When the last of it may be forgotten; zero if there is nothing. */
   long untilMillis() {
-    long until = 0;
-    for (Call call : calls) {
-      until = Math.max(until, call.keyMillis);
-    }
-    for (Mark mark : marks) {
-      until = Math.max(until, mark.untilMillis);
-    }
-    return until;
+    return Math.max(
+        calls.isEmpty() ? 0 : CALLS.of(calls).by(BY_END).getLast().endMillis(),
+        marks.isEmpty() ? 0 : MARKS.of(marks).by(BY_TIME).getLast().untilMillis);
   }
 }

@@ -1,6 +1,10 @@
 package io.roster.node.fleet.internal.mail;
 
+import static java.util.Comparator.comparing;
+
 import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.mail.IndexedList.Index;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -14,7 +18,15 @@ import java.util.UUID;
  */
 public record StoredOutbox(long origin, long lastNumber, long stampMillis, List<Entry> entries) {
 
-  static final StoredOutbox NONE = new StoredOutbox(0, 0, 0, List.of());
+  private static final Comparator<Addressee> RECEIVERS =
+      comparing(Addressee::worker).thenComparing(Addressee::declaredType);
+  private static final Index<Entry> BY_RECEIVER =
+      new Index<>(comparing(Entry::to, RECEIVERS).thenComparingLong(Entry::number));
+  static final IndexedList.Kind<Entry> ENTRIES =
+      new IndexedList.Kind<>(
+          it -> it.to.worker().length() + it.message.bytes(), List.of(BY_RECEIVER));
+
+  static final StoredOutbox NONE = new StoredOutbox(0, 0, 0, ENTRIES.of(List.of()));
 
   /** One message. {@code millis} is when it was sent first. */
   public record Entry(long number, Addressee to, long millis, Packed message) {}
@@ -23,8 +35,28 @@ public record StoredOutbox(long origin, long lastNumber, long stampMillis, List<
     return new UUID(origin, entry.number);
   }
 
-  StoredOutbox with(List<Entry> rest, long stamp) {
-    return new StoredOutbox(origin, lastNumber, stamp, List.copyOf(rest));
+  /** The messages to one receiver that follow a number. */
+  List<Entry> to(Addressee receiver, long after) {
+    return ENTRIES
+        .of(entries)
+        .range(
+            BY_RECEIVER,
+            it -> {
+              int side = RECEIVERS.compare(it.to, receiver);
+              return side == 0 && it.number <= after ? -1 : side;
+            });
+  }
+
+  StoredOutbox with(List<Entry> next) {
+    return new StoredOutbox(origin, lastNumber, stampMillis, next);
+  }
+
+  StoredOutbox without(Entry entry) {
+    return with(ENTRIES.of(entries).minus(List.of(entry)));
+  }
+
+  StoredOutbox stamped(long stamp) {
+    return new StoredOutbox(origin, lastNumber, stamp, entries);
   }
 
   /** The entry as a dead letter of its sender. */

@@ -1,6 +1,11 @@
 package io.roster.node.fleet.internal.mail;
 
+import static java.util.Comparator.comparing;
+import static java.util.Comparator.comparingLong;
+
 import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.mail.IndexedList.Index;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -10,7 +15,7 @@ import java.util.UUID;
  * @param id random
  * @param periodMillis zero unless it repeats
  * @param failures of the current tick
- * @param retryMillis the time of the next attempt after a failure
+ * @param retryMillis the time of the next attempt after a failure, or after it has yielded
  * @param handledMillis the due time of the last tick that was handled; negative if there is none,
  *     and zero if a node that does not know this component has written the timer
  */
@@ -25,6 +30,11 @@ public record StoredTimer(
     long handledMillis) {
 
   static final long NONE_HANDLED = -1;
+
+  static final Index<StoredTimer> BY_KEY = new Index<>(comparing(StoredTimer::key));
+  static final Index<StoredTimer> BY_TIME = new Index<>(comparingLong(StoredTimer::nextMillis));
+  static final IndexedList.Kind<StoredTimer> TIMERS =
+      new IndexedList.Kind<>(it -> it.key.length() + it.message.bytes(), List.of(BY_KEY, BY_TIME));
 
   long nextMillis() {
     return Math.max(1, Math.max(dueMillis, retryMillis));
@@ -45,6 +55,12 @@ public record StoredTimer(
   StoredTimer failed(long nextAttemptMillis) {
     return new StoredTimer(
         key, id, dueMillis, periodMillis, message, failures + 1, nextAttemptMillis, handledMillis);
+  }
+
+  /** Lets the timers that are due by now go first. */
+  StoredTimer yielding(long nowMillis) {
+    return new StoredTimer(
+        key, id, dueMillis, periodMillis, message, failures, nowMillis, handledMillis);
   }
 
   StoredTimer with(Packed next) {

@@ -97,13 +97,14 @@ final class Facts {
   }
 
   /** Null if the ranges of {@code value} do not fit. */
-  static @Nullable ByteString patched(@Nullable ByteString before, MemoryValue value) {
+  static @Nullable StateChange changeOf(ByteString before, MemoryValue value) {
     try {
       var ranges =
           Lists.transform(
               value.getRangesList(),
               it -> new StateChange.Range(it.getOffset(), it.getRemoved(), it.getInserted()));
-      return before == null ? null : new StateChange(ranges).applyTo(before);
+      var change = new StateChange(ranges);
+      return change.fits(before) ? change : null;
     } catch (IllegalArgumentException _) {
       return null;
     }

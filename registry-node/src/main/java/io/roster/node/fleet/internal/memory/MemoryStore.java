@@ -241,7 +241,12 @@ public final class MemoryStore implements WorkerStore {
       if (before.size() < RANGES_BYTES_MIN) {
         value.setState(change.state());
       } else {
-        Facts.setRanges(value, StateChange.between(before, change.state()));
+        Facts.setRanges(
+            value,
+            change
+                .patch()
+                .filter(_ -> !change.isWhole())
+                .orElseGet(() -> StateChange.between(before, change.state())));
       }
     }
     command.setValue(value).setAgain(change.isRepeat()).addAllMerged(change.merged());

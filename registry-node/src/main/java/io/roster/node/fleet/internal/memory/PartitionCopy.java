@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowIndex;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StateChange;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryDeclaration;
 import io.roster.proto.memory.wire.MemoryFact;
@@ -46,6 +47,12 @@ public final class PartitionCopy {
 
   /** The collector gives a larger array whole regions of at least 1 MiB. */
   private static final int LARGE_BYTES = 500_000;
+
+  /** A patched row is copied once it wastes an eighth of its size. */
+  private static final int WASTE_DIVISOR = 8;
+
+  /** A smaller row is always copied. */
+  private static final int SHARED_BYTES_MIN = 16 << 10;
 
   /** Forgetting a writer or a repeat can cause a needless conflict, but loses nothing. */
   private static final int REMEMBERED_MAX = 4_096;
@@ -94,6 +101,9 @@ public final class PartitionCopy {
 
   /** The hashes of writes that this copy contains, and that another may have as its own. */
   final SequencedSet<Long> repeats = new LinkedHashSet<>();
+
+  /** For the rows that share bytes with their earlier versions: about how much heap that wastes. */
+  private final Map<String, Long> wasted = new HashMap<>();
 
   private final LongSupplier writers;
   private long writer;
@@ -240,14 +250,21 @@ public final class PartitionCopy {
       return;
     }
     ByteString state = value.hasState() ? value.getState() : null;
+    long waste = 0;
     if (value.getRangesCount() > 0) {
       Entry base = rows.get(key);
       boolean follows =
           base != null && base.seq == value.getBaseSeq() && base.version + 1 == value.getVersion();
-      state = base != null && follows ? Facts.patched(base.state, value) : null;
-      if (state == null) {
+      ByteString before = base != null && follows ? base.state : null;
+      StateChange change = before == null ? null : Facts.changeOf(before, value);
+      if (before == null || change == null) {
         return; // this copy has missed a backup, and is about to be replaced
       }
+      waste = wasted.getOrDefault(key, 0L) + change.wastedBytes();
+      if (before.size() < SHARED_BYTES_MIN || waste > before.size() / WASTE_DIVISOR) {
+        waste = 0;
+      }
+      state = waste == 0 ? change.applyTo(before) : change.spliceInto(before);
     }
     var row =
         new Entry(
@@ -258,6 +275,9 @@ public final class PartitionCopy {
             value.getSeq(),
             state);
     account(key, rows.put(key, row), row);
+    if (waste > 0) {
+      wasted.put(key, waste);
+    }
   }
 
   private void delete(MemoryValue value) {
@@ -287,6 +307,7 @@ public final class PartitionCopy {
   }
 
   private void account(String key, @Nullable Entry before, @Nullable Entry after) {
+    wasted.remove(key);
     ByteString old = before == null ? null : before.state;
     ByteString next = after == null ? null : after.state;
     bytes.addAndGet(

@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param merged the ids of kept states that are deleted with a {@code PUT}
  * @param before the state of version {@code base}, which a store may use to send less
  * @param isRepeat whether an earlier attempt may have applied
+ * @param patch turns {@code before} into {@code state}. Present if the row has much mail, so that
+ *     later changes are likely to be small
  */
 public record Change(
     Header ownership,
@@ -23,7 +25,20 @@ public record Change(
     ByteString state,
     List<String> merged,
     Optional<ByteString> before,
-    boolean isRepeat) {
+    boolean isRepeat,
+    Optional<StateChange> patch) {
+
+  public Change(
+      Header ownership,
+      ProcessName name,
+      Kind kind,
+      long base,
+      ByteString state,
+      List<String> merged,
+      Optional<ByteString> before,
+      boolean isRepeat) {
+    this(ownership, name, kind, base, state, merged, before, isRepeat, Optional.empty());
+  }
 
   public Change(
       Header ownership,
@@ -36,7 +51,21 @@ public record Change(
   }
 
   public Change repeated() {
-    return new Change(ownership, name, kind, base, state, merged, before, true);
+    return new Change(ownership, name, kind, base, state, merged, before, true, patch);
+  }
+
+  public Change with(Optional<StateChange> next) {
+    return new Change(ownership, name, kind, base, state, merged, before, isRepeat, next);
+  }
+
+  /** How many bytes of the state are new to a store that takes patches. */
+  public int bytes() {
+    return patch.isEmpty() ? state.size() : (int) patch.get().insertedBytes();
+  }
+
+  /** Whether it needs nothing of the earlier state. */
+  public boolean isWhole() {
+    return bytes() == state.size();
   }
 
   /** What happens to the row. */

@@ -34,6 +34,14 @@ public interface Database extends WorkerStore, AutoCloseable {
     return Optional.empty();
   }
 
+  /** Whether it keeps a schema for earlier versions, as of {@link #verify}. Does not block. */
+  default boolean awaitsUpgrade() {
+    return false;
+  }
+
+  /** Gives it the current schema, which locks out the nodes of earlier versions in all clusters. */
+  default void finishUpgrade() throws StoreException {}
+
   /** The nodes that use it. */
   NodeTable nodes();
 

@@ -11,8 +11,15 @@ import java.util.Optional;
  * @param state absent if the worker is new; it may have no bytes
  * @param args those of a declared worker; otherwise empty
  * @param kept oldest first; empty unless they were asked for
+ * @param wastedBytes the {@linkplain StateChange#wastedBytes waste} of the patches that the store
+ *     keeps until the next whole write
  */
-public record Row(long version, Optional<ByteString> state, ByteString args, List<Kept> kept) {
+public record Row(
+    long version, Optional<ByteString> state, ByteString args, List<Kept> kept, long wastedBytes) {
+
+  public Row(long version, Optional<ByteString> state, ByteString args, List<Kept> kept) {
+    this(version, state, args, kept, 0);
+  }
 
   /** The store cannot tell whether the worker has had a state. */
   public static Row lost(ByteString args) {

@@ -110,6 +110,15 @@ public record RowBytes(
     return new RowBytes(dueMillis, List.copyOf(labels), version, layout, mail, state);
   }
 
+  /** Only for a row that has mail, and was encoded or decoded here. */
+  public static int startOfState(ByteString row) {
+    try {
+      return endOfHeader(row);
+    } catch (IOException e) {
+      throw new UncheckedIOException("invariant: the row is whole", e);
+    }
+  }
+
   private static int endOfHeader(ByteString row) throws IOException {
     long length = 0;
     for (int i = 0; i < LENGTH_BYTES_MAX && MARK_BYTES + i < row.size(); i++) {
@@ -126,27 +135,41 @@ public record RowBytes(
     throw new IOException("its header exceeds it");
   }
 
+  /** The mark alone, which is no valid row. */
+  public static ByteString markOf(ByteString row) {
+    return isDeleted(row) ? DELETED : LIVING;
+  }
+
   public ByteString encode() {
+    return encodeHeader(mail.size()).concat(state.orElse(ByteString.EMPTY));
+  }
+
+  /**
+   * All before the state, for mail of this size. What {@link #mail} lacks of that has to follow.
+   */
+  public ByteString encodeHeader(int mailBytes) {
     int length = dueMillis == 0 ? 0 : CodedOutputStream.computeUInt64Size(DUE, dueMillis);
     for (String label : labels) {
       length += CodedOutputStream.computeStringSize(LABEL, label);
     }
     length += version == 1 ? 0 : CodedOutputStream.computeUInt32Size(VERSION, version);
     length += layout.isEmpty() ? 0 : CodedOutputStream.computeBytesSize(LAYOUT, layout);
-    length += mail.isEmpty() ? 0 : CodedOutputStream.computeBytesSize(MAIL, mail);
-    var bytes = new byte[MARK_BYTES + CodedOutputStream.computeUInt32SizeNoTag(length) + length];
+    length += mailBytes == 0 ? 0 : CodedOutputStream.computeUInt32Size(MAIL, mailBytes) + mailBytes;
+    int missing = mailBytes - mail.size();
+    var bytes =
+        new byte[MARK_BYTES + CodedOutputStream.computeUInt32SizeNoTag(length) + length - missing];
     try {
       CodedOutputStream out = CodedOutputStream.newInstance(bytes);
       out.writeRawBytes(state.isPresent() ? LIVING : DELETED);
       out.writeUInt32NoTag(length);
-      writeHeader(out);
+      writeHeader(out, mailBytes);
     } catch (IOException e) {
       throw new UncheckedIOException("invariant: the array has the computed size", e);
     }
-    return UnsafeByteOperations.unsafeWrap(bytes).concat(state.orElse(ByteString.EMPTY));
+    return UnsafeByteOperations.unsafeWrap(bytes);
   }
 
-  private void writeHeader(CodedOutputStream out) throws IOException {
+  private void writeHeader(CodedOutputStream out, int mailBytes) throws IOException {
     if (dueMillis != 0) {
       out.writeUInt64(DUE, dueMillis);
     }
@@ -159,8 +182,10 @@ public record RowBytes(
     if (!layout.isEmpty()) {
       out.writeBytes(LAYOUT, layout);
     }
-    if (!mail.isEmpty()) {
-      out.writeBytes(MAIL, mail);
+    if (mailBytes > 0) {
+      out.writeTag(MAIL, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+      out.writeUInt32NoTag(mailBytes);
+      out.writeRawBytes(mail);
     }
   }
 }

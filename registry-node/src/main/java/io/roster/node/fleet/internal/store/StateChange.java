@@ -3,7 +3,9 @@ package io.roster.node.fleet.internal.store;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +30,12 @@ public record StateChange(List<Range> ranges) {
   private static final int[] QUARTERS = {2, 1, 3};
 
   private static final int BLOCK = 1_024;
+
+  /** What it costs to keep and to apply a change, besides its bytes. */
+  private static final int OVERHEAD_BYTES = 256;
+
+  public static final StateChange NONE =
+      new StateChange(List.of(new Range(0, 0, ByteString.EMPTY)));
 
   public record Range(int offset, int removed, ByteString inserted) {
     public Range {
@@ -135,6 +143,49 @@ public record StateChange(List<Range> ranges) {
       bytes += range.inserted.size();
     }
     return bytes;
+  }
+
+  /** How much more the old state and this change take than the new state alone. */
+  public long wastedBytes() {
+    return OVERHEAD_BYTES + ranges.stream().mapToLong(Range::removed).sum();
+  }
+
+  /** Like {@link #applyTo}, but the result shares the bytes of {@code before}, and retains them. */
+  public ByteString spliceInto(ByteString before) {
+    checkArgument(fits(before), "expected a longer state, got: %s bytes", before.size());
+    ByteString after = ByteString.EMPTY;
+    int copied = 0;
+    for (Range range : ranges) {
+      // The inserted bytes may be a view of a whole state.
+      ByteString own = UnsafeByteOperations.unsafeWrap(range.inserted.toByteArray());
+      after = after.concat(before.substring(copied, range.offset).concat(own));
+      copied = range.offset + range.removed;
+    }
+    return after.concat(before.substring(copied));
+  }
+
+  /** The stored form. For each range: its offset and its two lengths as varints, and its bytes. */
+  public ByteString encode() {
+    return ByteString.copyFrom(
+        ranges.stream()
+            .map(
+                it ->
+                    PatchBuilder.varints(it.offset, it.removed, it.inserted.size())
+                        .concat(it.inserted))
+            .toList());
+  }
+
+  /** Throws {@link IllegalArgumentException} if the bytes are damaged. */
+  public static StateChange decode(ByteString bytes) {
+    var ranges = new ArrayList<Range>();
+    try {
+      for (CodedInputStream in = bytes.newCodedInput(); !in.isAtEnd(); ) {
+        ranges.add(new Range(in.readUInt32(), in.readUInt32(), in.readBytes()));
+      }
+    } catch (IOException e) {
+      throw new IllegalArgumentException("a patch is damaged: " + e.getMessage(), e);
+    }
+    return new StateChange(ranges);
   }
 
   public boolean fits(ByteString before) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
@@ -14,6 +15,7 @@ import io.roster.net.internal.mail.MailMessage.Post;
 import io.roster.net.internal.mail.MailMessage.Release;
 import io.roster.net.internal.mail.OnceCall;
 import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.store.PatchBuilder;
 import io.roster.worker.internal.Traits;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -165,19 +168,108 @@ class DurableMailboxTest {
     assertThat(send(OTHER, OUTBOX_MAX)).isEmpty();
 
     assertThat(mailbox.admit(call(1, false, ""), false)).isTrue();
-    assertThat(send(OTHER, 1)).hasValue("its outbox is full: 2 sends are not confirmed");
+    assertThat(send(OTHER, 1)).hasValue("its outbox is full: 2 sends are not confirmed by other");
     assertThat(mailbox.admit(post("third", 7, START))).isTrue();
     assertThat(send(OTHER, 1)).isEmpty();
   }
 
   @Test
-  void an_overfull_outbox_takes_only_the_sends_of_the_worker_that_it_waits_for() {
-    assertThat(send(OTHER, 10 * OUTBOX_MAX)).isEmpty();
+  void a_full_outbox_limits_neither_other_receivers_nor_the_handler_of_a_reliable_send() {
+    assertThat(send(OTHER, 100 * OUTBOX_MAX)).isEmpty();
 
+    assertThat(send(new Addressee("healthy", ""), 1)).isEmpty();
     assertThat(mailbox.admit(post("third", 7, START))).isTrue();
-    assertThat(send(OTHER, 1)).isPresent();
-    assertThat(mailbox.admit(post("other", 8, START))).isTrue();
     assertThat(send(OTHER, 1)).isEmpty();
+  }
+
+  private String takeDue() {
+    return mailbox.takeDue().map(it -> new String(it.value(), UTF_8)).orElse("none");
+  }
+
+  @Test
+  void a_refused_timer_yields_but_no_timer_overtakes_it_to_the_same_receiver() {
+    List.of("first", "second", "quiet").forEach(key -> mailbox.schedule(key, START, 0, text(key)));
+    assertThat(send(OTHER, OUTBOX_MAX)).isEmpty();
+    mailbox.send();
+
+    assertThat(takeDue()).isEqualTo("first");
+    assertThat(send(OTHER, 1)).isPresent();
+    host.posts.forEach(it -> it.done.accept(Answer.DONE));
+    assertThat(takeDue()).isEqualTo("second");
+    assertThat(send(OTHER, 1)).isPresent();
+    assertThat(takeDue()).isEqualTo("quiet");
+    assertThat(finish()).isEmpty();
+    assertThat(takeDue()).isEqualTo("none");
+
+    host.now = mailbox.handlerMillis();
+    assertThat(takeDue()).isEqualTo("first");
+    assertThat(send(OTHER, 1)).isEmpty();
+  }
+
+  @Test
+  void a_timer_that_is_slower_than_its_period_yields() {
+    assertThat(ticksBeforeAnotherTimer(0, 100)).isBetween(10, 12);
+  }
+
+  @Test
+  void timers_catch_up_in_order_after_an_outage() {
+    assertThat(ticksBeforeAnotherTimer(60_000, 1)).isEqualTo(100);
+  }
+
+  private int ticksBeforeAnotherTimer(long outageMillis, long handlerMillis) {
+    mailbox.schedule("tick", START, 10, text("tick"));
+    mailbox.schedule("other", START + 995, 0, text("other"));
+    assertThat(finish()).isEmpty();
+    host.now += outageMillis;
+    int ticks = 0;
+    while (takeDue().equals("tick")) {
+      assertThat(mailbox.dueTime()).contains(Instant.ofEpochMilli(START + 10L * ticks++));
+      host.now += handlerMillis;
+      assertThat(finish()).isEmpty();
+    }
+    assertThat(mailbox.dueTime()).contains(Instant.ofEpochMilli(START + 995));
+    return ticks;
+  }
+
+  @Test
+  void a_patch_gives_the_encoding_of_the_mail_and_has_only_what_changed() {
+    var random = new Random(1);
+    mailbox.load(StoredMailTest.MAIL);
+    ByteString bytes = mailbox.mail().encode();
+    for (int write = 0; write < 600; write++) {
+      Mail before = mailbox.mail();
+      random.ints(1 + random.nextInt(4), 0, 300).forEach(it -> change(random.nextInt(8), it));
+      var patch = new PatchBuilder();
+      MailPatch.diff(before, mailbox.mail(), patch);
+      bytes = patch.build().spliceInto(bytes);
+
+      assertThat(bytes.equals(mailbox.mail().encode())).as("write %d", write).isTrue();
+      assertThat(MailPatch.size(mailbox.mail())).isEqualTo(bytes.size());
+      assertThat(patch.build().insertedBytes()).isLessThan(1_000);
+    }
+    assertThat(bytes.size()).isGreaterThan(10_000);
+    Mail empty = Mail.NONE.withUse(0, 0);
+    assertThat(MailPatch.size(empty)).isEqualTo(empty.encode().size());
+  }
+
+  private void change(int kind, int id) {
+    long now = host.now += id;
+    switch (kind) {
+      case 0 ->
+          mailbox.schedule("t" + id, now + 1_000L * id, id % 2 * 5_000L, text("x".repeat(id / 2)));
+      case 1 -> mailbox.cancel("t" + id);
+      case 2 -> mailbox.enqueue(new Addressee("w" + id, ""), TEXT);
+      case 3 -> Optional.ofNullable(host.posts.poll()).ifPresent(it -> it.done.accept(Answer.DONE));
+      case 4 -> mailbox.admit(post("other", id, now));
+      case 5 -> mailbox.onRelease(new Release(id, 1, now));
+      case 6 -> mailbox.takeDue().filter(_ -> id % 3 == 0).ifPresent(_ -> mailbox.fail("thrown"));
+      default ->
+          mailbox.admit(
+              new OnceCall(id % 9, now, now, List.of(), now, false, "k" + id, "", address()),
+              false);
+    }
+    var _ = finish();
+    mailbox.send();
   }
 
   @Test
@@ -230,7 +322,7 @@ class DurableMailboxTest {
 
     assertThat(mailbox.admit(call(1, false, ""), false)).isTrue();
 
-    assertThat(finish()).hasValue("it remembers 100000 calls and keys");
+    assertThat(finish()).hasValue("it remembers 125000 calls and keys");
   }
 
   @Test

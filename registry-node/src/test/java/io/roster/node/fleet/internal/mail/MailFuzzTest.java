@@ -10,6 +10,7 @@ import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.net.internal.mail.OnceCall;
 import io.roster.node.fleet.internal.store.RowBytes;
+import io.roster.node.fleet.internal.store.StateChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,15 @@ class MailFuzzTest {
           return RowBytes.decode(ByteString.copyFrom(bytes));
         },
         row -> row.encode().toByteArray(),
+        IllegalArgumentException.class);
+  }
+
+  @Test
+  void patches() {
+    Fuzz.codec(
+        List.of(StoredMailTest.PATCH_BYTES.toByteArray()),
+        bytes -> StateChange.decode(ByteString.copyFrom(bytes)),
+        patch -> patch.encode().toByteArray(),
         IllegalArgumentException.class);
   }
 

@@ -8,6 +8,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.store.RowBytes;
+import io.roster.node.fleet.internal.store.StateChange;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -44,6 +45,8 @@ class StoredMailTest {
               + "020102303a383c2a2f0a10000000000000001f00000000000000201201731a060a01771201642207"
               + "0a0174120201022a017230423844400130463848");
 
+  static final ByteString PATCH_BYTES = ByteString.fromHex("04020150" + "ac020300");
+
   static RowBytes row(Optional<String> state) {
     return new RowBytes(
         300,
@@ -70,5 +73,17 @@ class StoredMailTest {
     assertThat(RowBytes.decode(living)).isEqualTo(row(Optional.of("S")));
     assertThat(row(Optional.empty()).encode()).isEqualTo(deleted);
     assertThat(RowBytes.decode(deleted)).isEqualTo(row(Optional.empty()));
+  }
+
+  @Test
+  void a_patch_keeps_its_format() {
+    var patch =
+        new StateChange(
+            List.of(
+                new StateChange.Range(4, 2, ByteString.copyFromUtf8("P")),
+                new StateChange.Range(300, 3, ByteString.EMPTY)));
+
+    assertThat(patch.encode()).isEqualTo(PATCH_BYTES);
+    assertThat(StateChange.decode(PATCH_BYTES)).isEqualTo(patch);
   }
 }

@@ -23,7 +23,8 @@ import java.util.List;
 
 /**
  * Starts a node on a store, takes some steps, and leaves. Arguments: the URL of the store, and any
- * of {@code write}, {@code export}, {@code import} and {@code read}.
+ * of {@code write}, {@code grow}, {@code finish-upgrade}, {@code export}, {@code import} and {@code
+ * read}.
  */
 public record BankNode(RosterNode node, AdminPort admin) implements AutoCloseable {
 
@@ -41,6 +42,8 @@ public record BankNode(RosterNode node, AdminPort admin) implements AutoCloseabl
       for (var step : steps) {
         switch (step) {
           case "write" -> bank.write();
+          case "grow" -> bank.grow();
+          case "finish-upgrade" -> bank.roster(step);
           case "read" -> bank.read();
           default -> bank.roster(step + " bank.roster");
         }
@@ -59,6 +62,17 @@ public record BankNode(RosterNode node, AdminPort admin) implements AutoCloseabl
     var _ = node.fleet().start("head", Account.DECLARED, "grace");
     ask(node.worker(Account.DECLARED, "head"), new Credit(7));
     awaitDeadLetter();
+  }
+
+  /** Repeats the keyed calls of earlier runs, and adds 60. That is too many to stay in a row. */
+  private void grow() {
+    String before = ask(account("bulk"), new Credit(0));
+    int known = -Integer.parseInt(before.substring("bulk ".length()));
+    for (int i = 0; i < known + 60; i++) {
+      ask(account("bulk").withKey("key" + i), new Credit(-1));
+      ask(account("ada").withKey("key" + i), new Save(0));
+    }
+    print("keys", ask(account("bulk"), new Credit(0)));
   }
 
   /** The senders must start by themselves, so it asks the receivers first. */

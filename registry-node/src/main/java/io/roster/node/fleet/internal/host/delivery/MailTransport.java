@@ -17,11 +17,13 @@ import io.roster.node.fleet.internal.host.routing.Envelopes;
 import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.mail.Addressee;
+import io.roster.node.fleet.internal.mail.SendWindows;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -48,6 +50,7 @@ public final class MailTransport implements ActivationPorts.Carrier {
   private final ShardAddresses addresses;
   private final ShardLoop loop;
   private final StoreHost store;
+  final SendWindows windows = new SendWindows();
   private final SecureRandom random = new SecureRandom();
 
   private final RateLimiter warnings = RateLimiter.create(0.1);
@@ -95,16 +98,20 @@ public final class MailTransport implements ActivationPorts.Carrier {
   @Override
   public void call(
       Addressee to, Function<ReplyTo<Answer>, ? extends MailMessage> build, Consumer<Answer> done) {
-    call(addressOf(to), build, TIMEOUT, done);
+    Request request = Request.of(system).expiringAfter(TIMEOUT);
+    MailMessage message = build.apply(ReplyTo.of(system, request));
+    long weight = message instanceof MailMessage.Post post ? SendWindows.weigh(post.message()) : 1;
+    windows.onPosted(to, weight);
+    call(addressOf(to), request, message, done.andThen(_ -> windows.onAnswered(to, weight)));
+  }
+
+  @Override
+  public boolean mayPost(Addressee to, long weight, BooleanSupplier wake) {
+    return windows.mayPost(to, weight, wake);
   }
 
   private void call(
-      Envelopes.Address to,
-      Function<ReplyTo<Answer>, ? extends MailMessage> build,
-      Duration timeout,
-      Consumer<Answer> done) {
-
-    Request request = Request.of(system).expiringAfter(timeout);
+      Envelopes.Address to, Request request, MailMessage message, Consumer<Answer> done) {
     request.whenDone(
         outcome ->
             done.accept(
@@ -113,8 +120,7 @@ public final class MailTransport implements ActivationPorts.Carrier {
                   case CallResult.Failed<?>(CallFailure.NoSuchName _) -> Answer.MISSING;
                   default -> Answer.BUSY;
                 }));
-    envelopes.call(
-        to, ShardEnvelope.Kind.MESSAGE, request, build.apply(ReplyTo.of(system, request)));
+    envelopes.call(to, ShardEnvelope.Kind.MESSAGE, request, message);
   }
 
   @Override
@@ -137,7 +143,10 @@ public final class MailTransport implements ActivationPorts.Carrier {
             loop.execute(done);
           }
         };
-    ids.forEach(id -> call(id, MailMessage.Poke::new, POKE_TIMEOUT, _ -> arrive.run()));
+    for (Envelopes.Address id : ids) {
+      Request request = Request.of(system).expiringAfter(POKE_TIMEOUT);
+      call(id, request, new MailMessage.Poke(ReplyTo.of(system, request)), _ -> arrive.run());
+    }
     arrive.run();
   }
 

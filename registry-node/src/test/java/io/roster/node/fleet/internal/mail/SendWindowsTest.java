@@ -1,0 +1,39 @@
+package io.roster.node.fleet.internal.mail;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SendWindowsTest {
+
+  private static final Addressee SLOW = new Addressee("slow", "");
+  private static final long FULL = SendWindows.WEIGHT_MAX;
+
+  private final SendWindows windows = new SendWindows();
+  private final List<String> woken = new ArrayList<>();
+
+  @Test
+  void senders_wait_in_order_and_only_for_their_own_receiver() {
+    windows.onPosted(SLOW, FULL);
+    assertThat(windows.mayPost(SLOW, FULL, () -> false)).isFalse();
+    assertThat(windows.mayPost(SLOW, FULL, () -> woken.add("first"))).isFalse();
+    assertThat(windows.mayPost(SLOW, 1, () -> woken.add("second"))).isFalse();
+    assertThat(windows.mayPost(new Addressee("other", ""), 9 * FULL, () -> false)).isTrue();
+
+    windows.onAnswered(SLOW, FULL);
+
+    assertThat(woken).containsExactly("first");
+  }
+
+  @Test
+  void a_turn_that_is_not_used_passes_on() {
+    assertThat(windows.mayPost(SLOW, FULL, () -> false)).isTrue();
+    assertThat(windows.mayPost(SLOW, 1, () -> woken.add("next"))).isFalse();
+
+    windows.forgetPromises();
+
+    assertThat(woken).containsExactly("next");
+  }
+}
