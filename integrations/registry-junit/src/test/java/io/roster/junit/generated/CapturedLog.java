@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import io.roster.junit.generated.History.Logged;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Diverts Roster's log into a history, because scripts fail on purpose. */
@@ -34,7 +35,9 @@ final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoClose
     if (event.getThrowableProxy() instanceof ThrowableProxy thrown
         && event.getLevel().equals(Level.ERROR)) {
       history.expect(
-          line.contains(Interpreter.class.getName()),
+          Stream.of(Interpreter.class, ScriptedWorker.class)
+              .map(Class::getName)
+              .anyMatch(line::contains),
           "only the script throws",
           thrown.getThrowable());
     }

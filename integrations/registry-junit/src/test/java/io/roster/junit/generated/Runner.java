@@ -99,10 +99,15 @@ final class Runner {
   private void awaitAll(List<? extends CompletableFuture<?>> futures) {
     long startNanos = System.nanoTime();
     while (!futures.stream().allMatch(CompletableFuture::isDone)
-        || history.all(Ended.class).size() < history.all(Run.class).size()) {
+        || history.all(Run.class).stream().anyMatch(this::isRunning)) {
       assertThat(since(startNanos)).as("all calls end").isLessThan(Program.TIMEOUT.multipliedBy(2));
       cluster.settle();
     }
+  }
+
+  /** A killed process may not record its end. */
+  private boolean isRunning(Run run) {
+    return program.isAlive(run.pid()) && !history.has(Ended.class, it -> it.run() == run.at());
   }
 
   private static Duration since(long nanos) {
@@ -136,6 +141,7 @@ final class Runner {
 
   private void start(Caller caller) {
     RosterNode node = cluster.node(caller.node());
+    program.systems.put(node.id(), node.system());
     var _ =
         node.system()
             .spawn(

@@ -72,7 +72,7 @@ class ScriptedWorker implements Worker<List<Integer>, ScriptedWorker.Message> {
 
   @Override
   public void onStart(WorkerContext unused, List<Integer> state) {
-    program.systems.put(context.self().pid().node(), context.self().system());
+
     Run run = begin(Phase.ON_START, History.NONE, state);
     var _ =
         context
@@ -132,6 +132,7 @@ class ScriptedWorker implements Worker<List<Integer>, ScriptedWorker.Message> {
   }
 
   private Run begin(Phase phase, int message, List<Integer> state) {
+    program.systems.put(context.self().pid().node(), context.self().system());
     long millis = program.millisOf(context.now());
     return history.add(
         at -> new Run(at, phase, number, context.self().pid(), message, state, millis));
