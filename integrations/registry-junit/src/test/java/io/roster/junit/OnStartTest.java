@@ -2,11 +2,13 @@ package io.roster.junit;
 
 import static io.roster.junit.Scripted.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallResult;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.WorkerStart;
+import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -138,6 +140,37 @@ class OnStartTest {
 
       assertThat(words.read(cluster.worker(type, "1"))).containsExactly("old", "new");
       assertThat(starts).hasValue(1);
+    }
+  }
+
+  @Test
+  void a_cast_that_has_waited_for_a_node_does_not_wait_for_the_start() throws Exception {
+    var gate = new Scripted.Gate();
+    var receivers = new Scripted();
+    receivers.onStart = (_, _) -> gate.pass();
+    var late =
+        WorkerType.perId("late", Scripted.Words.class, it -> receivers.new Words(it))
+            .withRole("late");
+    try (var cluster =
+        TestCluster.start(
+            1, words.perId, late, it -> it.message("words", Scripted.Message.class))) {
+      var result = new CompletableFuture<CallResult<?>>();
+      cluster
+          .worker(words.perId, "1")
+          .cast(
+              words.tell(
+                  turn ->
+                      result.complete(
+                          turn.worker()
+                              .worker(late, "1")
+                              .cast(receivers.add("hello"), Scripted.TIMEOUT))));
+      cluster.addNode(NodeOptions.loopback("b").withRoles(List.of("late")));
+
+      assertThat(result.get()).isInstanceOf(CallResult.Replied.class);
+      gate.open();
+      await()
+          .atMost(Scripted.TIMEOUT)
+          .until(() -> receivers.read(cluster.worker(late, "1")).contains("hello"));
     }
   }
 }

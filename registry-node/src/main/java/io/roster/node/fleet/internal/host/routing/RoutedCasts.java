@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Casts to workers. Thread-safe.
@@ -22,6 +24,8 @@ import java.util.concurrent.Executor;
  * start. A worker's cast does not, because its receiver's start may be waiting for that worker.
  */
 public final class RoutedCasts {
+
+  private static final long POLL_MILLIS = 50;
 
   private final ProcessSystem system;
   private final Envelopes envelopes;
@@ -80,20 +84,26 @@ public final class RoutedCasts {
     return ProcessRuntime.of(system).isInWorker() && checks.isPlaced(to);
   }
 
+  /** A worker stops waiting when the receiver gets its node or its declaration. */
   private Optional<CallFailure> awaitStart(Envelopes.Address to, Duration timeout) {
-    return await(locator.wake(to, timeout)) instanceof CallResult.Failed<Pid>(CallFailure failure)
-        ? Optional.of(failure)
-        : Optional.empty();
-  }
-
-  private static CallResult<Pid> await(CompletableFuture<CallResult<Pid>> located) {
-    try {
-      return located.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return CallResult.failed(new CallFailure.NotSent("interrupted"));
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("invariant: every lookup has a result", e);
+    CompletableFuture<CallResult<Pid>> woken = locator.wake(to, timeout);
+    long millis = ProcessRuntime.of(system).isInWorker() ? POLL_MILLIS : Long.MAX_VALUE;
+    while (true) {
+      try {
+        return woken.get(millis, TimeUnit.MILLISECONDS)
+                instanceof CallResult.Failed<Pid>(CallFailure failure)
+            ? Optional.of(failure)
+            : Optional.empty();
+      } catch (TimeoutException _) {
+        if (mayCastUnstarted(to)) {
+          return checks.predictFailure(to);
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        return Optional.of(new CallFailure.NotSent("interrupted"));
+      } catch (ExecutionException e) {
+        throw new IllegalStateException("invariant: every lookup has a result", e);
+      }
     }
   }
 }
