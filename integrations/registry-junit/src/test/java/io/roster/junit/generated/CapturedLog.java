@@ -6,7 +6,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
+import io.roster.junit.generated.History.Began;
 import io.roster.junit.generated.History.Logged;
+import io.roster.junit.generated.Script.Event;
+import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +36,8 @@ final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoClose
             + ThrowableProxyUtil.asString(event.getThrowableProxy());
     history.add(at -> new Logged(at, line.strip()));
     if (event.getThrowableProxy() instanceof ThrowableProxy thrown
-        && event.getLevel().equals(Level.ERROR)) {
+        && event.getLevel().equals(Level.ERROR)
+        && !isKilling()) {
       history.expect(
           Stream.of(Interpreter.class, ScriptedWorker.class)
               .map(Class::getName)
@@ -41,6 +45,12 @@ final class CapturedLog extends AppenderBase<ILoggingEvent> implements AutoClose
           "only the script throws",
           thrown.getThrowable());
     }
+  }
+
+  /** A killed node shares the JVM, so its last threads run into its closed parts. */
+  private boolean isKilling() {
+    List<Began> rounds = history.all(Began.class);
+    return !rounds.isEmpty() && rounds.getLast().event() == Event.KILL;
   }
 
   @Override

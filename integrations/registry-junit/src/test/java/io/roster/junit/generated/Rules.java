@@ -75,6 +75,19 @@ final class Rules {
           "a worker has one history",
           reply,
           last);
+      for (Replied other :
+          history.all(
+              Replied.class,
+              it ->
+                  script.setup().hasQuorum()
+                      && it.state().getLast() > run.at()
+                      && history.run(it.state().getLast()).worker() == run.worker())) {
+        history.expect(
+            other.state().containsAll(reply.state()),
+            "with a quorum, one side replies",
+            reply,
+            other);
+      }
     } else if (!script.forks()) {
       for (Run later :
           history.all(

@@ -112,11 +112,9 @@ record Script(Setup setup, List<Role> roles, List<Round> rounds) {
 
   record Outage(int millis, boolean losesAnswer) implements Action {}
 
-  /** Whether both sides of a split run the workers. */
+  /** Whether both sides of a split may write. With a quorum, only one of them acknowledges. */
   boolean forks() {
-    return !setup.hasDatabase
-        && !setup.hasQuorum
-        && rounds.stream().anyMatch(round -> round.event == Event.SPLIT);
+    return !setup.hasDatabase && rounds.stream().anyMatch(round -> round.event == Event.SPLIT);
   }
 
   @Override
