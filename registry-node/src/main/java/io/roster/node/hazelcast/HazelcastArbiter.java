@@ -13,8 +13,8 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
+import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.standin.StandIn;
-import io.roster.node.fleet.internal.upgrade.RecordStore;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.hazelcast.port.MemberPort;
 import io.roster.node.names.internal.NameStore;
@@ -319,7 +319,7 @@ public final class HazelcastArbiter implements AutoCloseable {
    * If this member is alone, waits for a node that is about to join or merge. Otherwise {@link
    * #leave} would have nobody to give the copies to.
    */
-  public void awaitSuccessor() {
+  public void awaitHeir() {
     leaveFailure = Departure.awaitSuccessor(this::possibleSuccessors, ticker).orElse(null);
   }
 

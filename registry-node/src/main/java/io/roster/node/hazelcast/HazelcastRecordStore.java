@@ -5,7 +5,7 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.map.IMap;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.Ticker;
-import io.roster.node.fleet.internal.upgrade.RecordStore;
+import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.upgrade.format.RecordAnswer;
 import io.roster.node.fleet.internal.upgrade.format.RecordOperation;
 import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;

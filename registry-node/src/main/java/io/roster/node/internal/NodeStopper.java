@@ -126,7 +126,7 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
   private void handOverCopies() {
     var node = parts.system().node();
     if (parts.fleet().memoryStatus().filter(store -> store.bytes() > 0).isPresent()) {
-      parts.arbiter().awaitSuccessor();
+      parts.arbiter().awaitHeir();
       if (parts.arbiter().members().size() == 1
           && parts.membership().members().stream().anyMatch(it -> it.state() == MemberState.DEAD)) {
         LOG.warn("{}: no node that it reaches has a copy of its states", node);

@@ -181,7 +181,9 @@ class ArrowsTest {
           Map.entry("query", hostAnd("host.routing", "host.delivery")),
           Map.entry("upgrade.format", Set.of("store")),
           Map.entry("upgrade.wire", Set.of("store", "upgrade.format")),
-          Map.entry("upgrade", logicAnd("host", "memory", "upgrade.format", "upgrade.wire")));
+          Map.entry("record", Set.of("upgrade.format")),
+          Map.entry(
+              "upgrade", logicAnd("host", "memory", "record", "upgrade.format", "upgrade.wire")));
 
   private static Set<String> logicAnd(String... others) {
     return union(LOGIC, others);
@@ -201,7 +203,7 @@ class ArrowsTest {
   static final ArchRule only_the_assembly_knows_the_upgrade =
       noClasses()
           .that()
-          .resideOutsideOfPackage(FLEET + ".upgrade..")
+          .resideOutsideOfPackages(FLEET + ".upgrade..", FLEET + ".record")
           .and()
           .haveNameNotMatching(".*\\.(NodeStarter|NodePorts|ShardSetup|FleetAssembly)(\\$.*)?")
           .and()

@@ -6,6 +6,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.membership.Member;
 import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;

@@ -9,6 +9,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.HybridClock;
+import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Maps;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
 import java.util.Collection;
 import java.util.List;

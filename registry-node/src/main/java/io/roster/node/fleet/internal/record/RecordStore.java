@@ -1,4 +1,4 @@
-package io.roster.node.fleet.internal.upgrade;
+package io.roster.node.fleet.internal.record;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
