@@ -91,7 +91,8 @@ final class JournalCaller {
             began = now;
           }
           // A node can report the timeout shortly before the client's own deadline.
-          hasOnlyTimedOut &= now - sent >= CALL_TIMEOUT.toNanos() * 9 / 10;
+          hasOnlyTimedOut &=
+              now - sent >= CALL_TIMEOUT.toNanos() * 9 / 10 || isHeartbeatTimeout(failure);
           why =
               "%s%s after %d ms"
                   .formatted(
@@ -160,5 +161,12 @@ final class JournalCaller {
     byWriter.forEach(
         (author, entries) ->
             System.out.println(new WriterEntries(journal, author, entries).toLine(verb)));
+  }
+
+  /**
+   * The client has given up on a silent node. Only the text tells that from a closed connection.
+   */
+  private static boolean isHeartbeatTimeout(CallFailure failure) {
+    return failure instanceof CallFailure.Unknown(String detail) && detail.endsWith(" heartbeats");
   }
 }

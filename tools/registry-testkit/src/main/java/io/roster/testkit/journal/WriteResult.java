@@ -21,7 +21,7 @@ public record WriteResult(
 
   public static final String VERB = "written";
 
-  /** Starts {@code failure} if every failed attempt waited until its deadline. */
+  /** Starts {@code failure} if every failed attempt ran into its own or its link's timeout. */
   public static final String TIMED_OUT = "timed out: ";
 
   AgentLine toLine() {
