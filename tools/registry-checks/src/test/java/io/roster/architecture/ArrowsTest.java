@@ -129,11 +129,16 @@ class ArrowsTest {
           Map.entry("process", API),
           Map.entry("internal.collection", Set.of("identity", "time")),
           Map.entry("internal.carrier", Set.of("time")),
+          Map.entry("internal.budget", API),
           Map.entry(
               "internal.scheduler", Set.of("identity", "time", "process", "internal.carrier")),
           Map.entry(
               "internal.process",
-              apiAnd("internal.collection", "internal.carrier", "internal.scheduler")),
+              apiAnd(
+                  "internal.budget",
+                  "internal.collection",
+                  "internal.carrier",
+                  "internal.scheduler")),
           Map.entry("server", apiAnd("internal.process")),
           Map.entry("supervisor", apiAnd("internal.process", "server")),
           Map.entry("task", apiAnd("internal.process", "server", "supervisor")),

@@ -1,0 +1,160 @@
+package io.roster.core.internal.budget;
+
+import io.roster.core.process.ProcessSystem;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The memory for all that waits on one node. Each queue draws from it through a {@link Backlog}.
+ * Thread-safe and non-blocking.
+ *
+ * <p>Any backlog may grow until 70 % of the limit is used. The rest is divided into equal slices,
+ * and each halving of a backlog's size lets it use one more. So the largest is refused first, and
+ * no number of large ones can take the room of a small one.
+ *
+ * <p>What cannot be refused and does not fit is an overdraft. It takes no room from other backlogs
+ * until twice the limit is used.
+ */
+public final class ByteBudget {
+  private static final Logger LOG = LoggerFactory.getLogger(ByteBudget.class);
+
+  /** A backlog of this size is never refused. It is about what a worker or connection costs. */
+  public static final int SMALL_BYTES = 4 << 10;
+
+  private static final int HEAP_DIVISOR = 3;
+  private static final double COMMON_SHARE = 0.7;
+
+  /** A full heap lowers the limit by at most this factor, because it may be full of garbage. */
+  private static final int SHRINK_MAX = 8;
+
+  private static final long LOG_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /**
+   * The budget as an operator sees it.
+   *
+   * @param refused all messages that were refused for overload, including the dropped ones
+   * @param dropped those whose senders were not told
+   * @param largest in descending order, without small backlogs
+   */
+  public record Usage(
+      long limitBytes, long usedBytes, long refused, long dropped, List<Entry> largest) {}
+
+  /** One backlog, and how many messages it has refused. */
+  public record Entry(String kind, String name, long bytes, long refused) {}
+
+  final Set<Backlog> listed = ConcurrentHashMap.newKeySet();
+
+  private final String node;
+  private final BooleanSupplier isHeapFull;
+  private final AtomicLong admitted = new AtomicLong();
+  private final AtomicLong overdraft = new AtomicLong();
+  private final LongAdder refused = new LongAdder();
+  private final LongAdder dropped = new LongAdder();
+  private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_NANOS);
+  private volatile long fullLimit = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
+  private volatile long limit = fullLimit;
+
+  ByteBudget(String node, BooleanSupplier isHeapFull) {
+    this.node = node;
+    this.isHeapFull = isHeapFull;
+  }
+
+  public static ByteBudget of(ProcessSystem system) {
+    return system.extension(
+        ByteBudget.class,
+        () -> new ByteBudget(system.node().name().value(), new HeapGauge()::isFull));
+  }
+
+  /**
+   * Creates an empty backlog. It needs no closing once it is empty again.
+   *
+   * @param kind a constant, such as {@code mailbox}
+   * @param name called only for operators, on any thread
+   */
+  public Backlog open(String kind, Supplier<String> name) {
+    return new Backlog(this, kind, name);
+  }
+
+  public long limitBytes() {
+    return limit;
+  }
+
+  /** For tests: acts as on a heap that gives this limit. */
+  public void setLimit(long bytes) {
+    fullLimit = bytes;
+    limit = bytes;
+  }
+
+  public long usedBytes() {
+    return admitted.get() + overdraft.get();
+  }
+
+  /** Counts a refusal that no {@link Backlog#tryAdd} has counted. */
+  public void onRefused() {
+    refused.increment();
+  }
+
+  /** Counts and logs that the sender of a refused message is not told. */
+  public void onDropped(Object receiver) {
+    dropped.increment();
+    long last = loggedNanos.get();
+    long now = System.nanoTime();
+    if (now - last >= LOG_NANOS && loggedNanos.compareAndSet(last, now)) {
+      LOG.warn(
+          "{}: dropped a message for {}, which is overloaded ({} on this node so far)",
+          node,
+          receiver,
+          dropped.sum());
+    }
+  }
+
+  public Usage usage(int largestMax) {
+    record Sized(Backlog backlog, long bytes) {}
+    List<Entry> largest =
+        listed.stream()
+            .map(it -> new Sized(it, it.bytes()))
+            .sorted(Comparator.comparingLong(Sized::bytes).reversed())
+            .limit(largestMax)
+            .map(it -> it.backlog.describe(it.bytes))
+            .toList();
+    return new Usage(adjustLimit(), usedBytes(), refused.sum(), dropped.sum(), largest);
+  }
+
+  /** Whether {@code bytes} more fit, for a backlog that then has {@code size}. */
+  boolean fits(long bytes, long size) {
+    long level = admitted.get() + bytes;
+    if (size <= SMALL_BYTES || level + overdraft.get() <= COMMON_SHARE * fullLimit / SHRINK_MAX) {
+      return true;
+    }
+    double max = (double) adjustLimit();
+    double smallness = size >= max ? 0 : Math.log(max / size) / Math.log(max / SMALL_BYTES);
+    double share = max * (COMMON_SHARE + (1 - COMMON_SHARE) * smallness);
+    return level <= share && level + overdraft.get() <= share + fullLimit;
+  }
+
+  /** On a full heap, the common share ends at what is used. A lost update is repeated later. */
+  private long adjustLimit() {
+    long next =
+        isHeapFull.getAsBoolean()
+            ? Math.max(
+                fullLimit / SHRINK_MAX, Math.min(limit, (long) (admitted.get() / COMMON_SHARE)))
+            : fullLimit;
+    limit = next;
+    return next;
+  }
+
+  void count(long bytes, boolean isOverdraft) {
+    if (bytes != 0) {
+      (isOverdraft ? overdraft : admitted).addAndGet(bytes);
+    }
+  }
+}
