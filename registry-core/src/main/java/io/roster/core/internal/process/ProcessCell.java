@@ -207,6 +207,16 @@ final class ProcessCell implements Schedulable {
     return new SendResult.Overloaded(to, mailbox.length());
   }
 
+  /** Whether the message is a call that should be refused: see {@link LateCalls}. */
+  boolean wouldBeLate(Object message) {
+    return runner instanceof ReactorRunner server && server.wouldBeLate(this, message) && isAlive();
+  }
+
+  SendResult refuseLate(Destination to) {
+    system.refused.increment();
+    return new SendResult.Overloaded(to, mailbox.length());
+  }
+
   private synchronized boolean isNewlyFull() {
     boolean isNew = !fullReported;
     fullReported = true;

@@ -1,12 +1,17 @@
 package io.roster.core.internal.process;
 
+import io.roster.core.identity.Alias;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.Mailbox.SystemTask;
 import io.roster.core.internal.process.Reactor.Reaction;
 import io.roster.core.internal.scheduler.AdaptiveSpin;
+import io.roster.core.internal.scheduler.Deadlines;
 import io.roster.core.internal.scheduler.Dispatcher;
 import io.roster.core.internal.scheduler.ThreadContext;
 import io.roster.core.process.RunsOn;
+import io.roster.core.process.SendResult;
 import io.roster.core.process.StartOptions.StartRelations;
 import io.roster.core.process.TraceEvent;
 import io.roster.core.signal.ExitReason;
@@ -43,6 +48,9 @@ final class ReactorRunner implements Runner {
 
   /** The remote call being handled. */
   private Signal.@Nullable Message call;
+
+  /** Null unless the server has missed a deadline since it was idle. */
+  private volatile @Nullable LateCalls late;
 
   private boolean begun;
 
@@ -204,12 +212,15 @@ final class ReactorRunner implements Runner {
         item = spin.await(() -> next(cell), wasCall ? 1 : SPIN_PAUSES);
       }
       if (item == null) {
+        if (late != null) {
+          late = null;
+        }
         break;
       }
       taken++;
       handled++;
       wasCall = item instanceof Request;
-      if (!handle(cell, item)) {
+      if (!take(cell, item)) {
         break;
       }
       if (!Dispatcher.ON_CARRIERS
@@ -239,10 +250,71 @@ final class ReactorRunner implements Runner {
     Thread.yield();
   }
 
+  /** Whether the message is a call that would not get its turn in time. Thread-safe. */
+  boolean wouldBeLate(ProcessCell cell, Object item) {
+    LateCalls known = late;
+    return known != null && !known.admits(restNanos(item), cell.mailboxLength());
+  }
+
+  /** Unlimited for a message whose sender could not be told of a refusal. */
+  private static long restNanos(Object item) {
+    long deadline =
+        switch (item) {
+          case Request request -> request.deadlineNanos();
+          case Signal.Message call when call.monitor() != null -> call.deadlineNanos();
+          default -> Deadlines.NEVER;
+        };
+    return deadline == Deadlines.NEVER ? Long.MAX_VALUE : deadline - System.nanoTime();
+  }
+
+  /** Drops, refuses or handles the item. Returns whether the process goes on. */
+  private boolean take(ProcessCell cell, Object item) {
+    LateCalls known = late;
+    if ((item instanceof Request request && cell.system().dropIfOver(request))
+        || (item instanceof Signal.Message message && cell.system().dropIfExpired(message))) {
+      known = known == null ? new LateCalls() : known;
+      known.onMissed();
+      late = known;
+      return true;
+    }
+    return known == null ? handle(cell, item) : handleIfInTime(cell, item, known);
+  }
+
+  private boolean handleIfInTime(ProcessCell cell, Object item, LateCalls known) {
+    long restNanos = restNanos(item);
+    if (!known.mayRun(restNanos, cell.mailboxLength())) {
+      known.onMissed();
+      refuse(cell, item);
+      return true;
+    }
+    long began = cell.system().ticker().nowNanos();
+    boolean goesOn = handle(cell, item);
+    known.onHandled(restNanos != Long.MAX_VALUE, cell.system().ticker().nowNanos() - began);
+    if (known.isOver()) {
+      late = null;
+    }
+    return goesOn;
+  }
+
+  private static void refuse(ProcessCell cell, Object call) {
+    ProcessRuntime system = cell.system();
+    SendResult why = cell.refuseLate(cell.pid());
+    if (call instanceof Request request) {
+      request.refuse(new Request.Outcome.Refused(why));
+    } else if (call instanceof Signal.Message(_, _, Ref(NodeId node, long id), _)) {
+      var caller = new Alias(node, id);
+      if (system.isHere(caller)) {
+        var _ = system.gateway.refuse(caller, why);
+      } else {
+        system.router.refuse(cell.pid(), caller, why);
+      }
+    }
+  }
+
   private boolean handle(ProcessCell cell, Object item) {
     return switch (item) {
-      case Request request -> cell.system().dropIfOver(request) || handleRequest(cell, request);
-      case Signal.Message call -> cell.system().dropIfExpired(call) || handleCall(cell, call);
+      case Request request -> handleRequest(cell, request);
+      case Signal.Message call -> handleCall(cell, call);
       case Signal.Exit exit when cell.isParent(exit.from()) || exit.from().equals(partner) ->
           perform(cell, () -> new Reaction.Stop(exit.reason()));
       case Signal.Stop(Pid _, ExitReason reason) -> perform(cell, () -> new Reaction.Stop(reason));

@@ -1,5 +1,6 @@
 package io.roster.core.internal.process;
 
+import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -33,6 +34,9 @@ public interface RemoteRouter {
     SendResult watched = route(from, to, new Signal.Monitor(monitor));
     return watched instanceof SendResult.Delivered ? route(from, to, call) : watched;
   }
+
+  /** Tells a remote caller that its call does not run. By default, the call times out instead. */
+  default void refuse(Pid from, Alias call, SendResult why) {}
 
   /** Sends a signal that is addressed to a node, such as {@link Signal.Down}. */
   SendResult route(Pid from, NodeName to, Signal signal);

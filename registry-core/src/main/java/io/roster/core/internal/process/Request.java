@@ -187,6 +187,10 @@ public final class Request {
     return this;
   }
 
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+
   String traceparent() {
     return traceparent;
   }
@@ -359,6 +363,10 @@ public final class Request {
   }
 
   private void sendLocally(ProcessCell cell, Destination to) {
+    if (cell.wouldBeLate(this)) {
+      complete(new Outcome.Refused(cell.refuseLate(to)));
+      return;
+    }
     boolean callerParks =
         caller != null && caller.runsOn(Thread.currentThread()) && !maySpin(caller);
     switch (cell.offerUser(this, callerParks)) {

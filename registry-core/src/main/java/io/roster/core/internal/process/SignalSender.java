@@ -35,7 +35,7 @@ final class SignalSender {
     if (executor == null && boundary == null) {
       return sendIsolated(from.pid(), to, message);
     }
-    Object taken = take(from, to, message, false);
+    Object taken = take(from, to, message, false, executor);
     if (boundary != null && to instanceof Alias call) {
       boundary.beforeReply(call, taken);
     }
@@ -51,12 +51,17 @@ final class SignalSender {
   }
 
   /** The message as it is now, for a later send across a {@link Boundary}. */
-  private Object take(ProcessCell from, Destination to, Object message, boolean isTimer) {
+  private Object take(
+      ProcessCell from,
+      Destination to,
+      Object message,
+      boolean isTimer,
+      @Nullable Executor executor) {
     Boundary boundary = from.boundary();
     if (boundary != null && message != null && to.equals(from.pid())) {
       return boundary.wrapOwn(boundary.isolate(message), isTimer);
     }
-    if (boundary != null && !(to instanceof Pid) && executor(from, to) == null) {
+    if (boundary != null && !(to instanceof Pid) && executor == null) {
       boundary.onEffect(); // a message to its own name or alias is neither held nor marked
     }
     return isolate(boundary == null ? boundaryOf(system.receiver(to)) : boundary, message);
@@ -104,7 +109,9 @@ final class SignalSender {
   }
 
   Scheduled sendAfter(ProcessCell from, Duration delay, Destination to, Object message) {
-    var timed = system.timedSends.prepare(from.pid(), to, take(from, to, message, true));
+    var timed =
+        system.timedSends.prepare(
+            from.pid(), to, take(from, to, message, true, executor(from, to)));
     dispatch(from, to, () -> timed.arm(delay));
     return timed;
   }
@@ -167,6 +174,11 @@ final class SignalSender {
     }
     ProcessCell cell = system.receiver(to);
     if (cell != null) {
+      if (message instanceof Signal.Message
+          && !from.equals(cell.pid())
+          && cell.wouldBeLate(message)) {
+        return cell.refuseLate(to);
+      }
       switch (cell.offerUser(isShared ? isolate(cell.boundary(), message) : message, false)) {
         case TAKEN -> {
           return SendResult.delivered();

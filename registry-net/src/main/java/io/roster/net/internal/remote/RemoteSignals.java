@@ -105,6 +105,12 @@ public final class RemoteSignals implements RemoteRouter {
     return send(from, to, Optional.empty(), plain(signal), true);
   }
 
+  @Override
+  public void refuse(Pid from, Alias call, SendResult why) {
+    var refusal = new Content.Refusal(Optional.of(call), why, "", false);
+    var _ = send(from, call.nodeName(), Optional.empty(), refusal, true);
+  }
+
   private Content plain(Signal signal) {
     return new Content.Plain(details.outbound(signal));
   }
@@ -303,7 +309,10 @@ public final class RemoteSignals implements RemoteRouter {
   }
 
   private void refuse(Pid from, Destination to, Content.Body body, SendResult why) {
-    system.report(new RemoteReport.MessageNotTaken(from.node(), body.type(), why));
+    // A caller learns of an overload itself, and a line for each call would add to it.
+    if (!(why instanceof SendResult.Overloaded) || body.monitor() != CallMonitor.BEGINS) {
+      system.report(new RemoteReport.MessageNotTaken(from.node(), body.type(), why));
+    }
     if (to instanceof Alias alias) {
       // The message is a reply, so the caller is on this node.
       gateway.replyLost(alias, "the reply was refused: " + why);
