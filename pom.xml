@@ -43,6 +43,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <checkstyle.version>12.1.2</checkstyle.version>
     <config.version>1.4.9</config.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
     <echarts.version>5.5.0</echarts.version>
     <errorprone.version>2.50.0</errorprone.version>
     <gson.version>2.13.2</gson.version>
@@ -205,6 +206,11 @@
         <groupId>com.typesafe</groupId>
         <artifactId>config</artifactId>
         <version>${config.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.cronutils</groupId>
+        <artifactId>cron-utils</artifactId>
+        <version>${cron-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
