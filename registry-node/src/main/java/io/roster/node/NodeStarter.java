@@ -31,6 +31,9 @@ import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopStack;
 import io.roster.node.internal.WorkerResolver;
+import io.roster.node.internal.http.HttpPort;
+import io.roster.node.internal.http.MessageRoutes;
+import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.links.MemberLinks;
 import io.roster.node.names.ForwardingNameStore;
 import java.io.IOException;
@@ -98,11 +101,15 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
       shards.whileOutside(side -> clients.sendAway(links.addressesOf(side)));
     }
     links.open(clients::members);
+    Optional<HttpPort> http =
+        options.http().isEmpty() ? Optional.empty() : Optional.of(openHttp(services));
 
     // admin
-    var parts = new NodeParts(system, gossip, replacedBy, transport, arbiter, services, clients);
+    var parts =
+        new NodeParts(system, gossip, replacedBy, transport, arbiter, services, clients, http);
     var admin = stops.push("admin", new Admin(options, parts, routes));
     admin.start(modules.messageClasses());
+    http.ifPresent(port -> port.serveWhen(() -> admin.view().readiness().ready()));
     return RosterNode.withPorts(options, parts, admin, stops);
   }
 
@@ -114,6 +121,17 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     try (var _ = new ContextLoader(ClassLoader.getSystemClassLoader()).enter()) {
       var _ = new CompletableFuture<Boolean>().completeOnTimeout(true, 1, TimeUnit.MILLISECONDS);
     }
+  }
+
+  private HttpPort openHttp(NodeServices services) throws IOException {
+    NodePorts ports = services.ports();
+    var messages =
+        new MessageRoutes(
+            ports.system(),
+            services.fleet(),
+            node -> ports.transport().peers().stream().anyMatch(it -> it.name().equals(node)),
+            new JsonMessages(modules.messageClasses(), services.types()));
+    return stops.push("HTTP port", new HttpPort(options, ports.system(), messages));
   }
 
   private Upgrade.Setup upgrade(

@@ -26,6 +26,7 @@ import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.NodeStopper;
 import io.roster.node.internal.StopStack;
 import io.roster.node.internal.StopThread;
+import io.roster.node.internal.http.HttpPort;
 import io.roster.node.internal.links.Admission;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.locks.Locks;
@@ -373,6 +374,11 @@ public final class RosterNode implements Workers, AutoCloseable {
 
   public InetSocketAddress adminAddress() {
     return network().admin.address();
+  }
+
+  /** The address of the HTTP port; empty unless {@link NodeOptions#withHttp} has opened it. */
+  public Optional<InetSocketAddress> httpAddress() {
+    return network().parts.http().map(HttpPort::address);
   }
 
   /**

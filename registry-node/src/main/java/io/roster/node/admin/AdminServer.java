@@ -1,7 +1,6 @@
 package io.roster.node.admin;
 
-import com.google.common.base.Throwables;
-import com.google.common.net.HostAndPort;
+import com.google.common.base.Strings;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
@@ -12,6 +11,8 @@ import io.javalin.router.Endpoint;
 import io.javalin.router.EndpointNotFound;
 import io.roster.net.internal.input.UserText;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.internal.http.HttpSocket;
+import io.roster.node.internal.http.JsonCall;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -24,9 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.stream.Stream;
-import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,8 +39,7 @@ public final class AdminServer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
   private static final int TOKEN_BYTES = 32;
-  private static final int THREADS_MAX = 16;
-  private static final int THREADS_MIN = 2;
+  static final int CONNECTIONS_MAX = 256;
 
   /** With this header, a request reaches Roster's route even if a module's route matches too. */
   private static final String OWN_ROUTE = "Roster-Route";
@@ -55,6 +53,16 @@ public final class AdminServer implements AutoCloseable {
     @Override
     default Object answer(AdminRoutes.Request request) {
       throw new IllegalStateException("invariant: a streaming route has a connection");
+    }
+  }
+
+  /** A handler that also gets the header {@code Idempotency-Key}, or an empty text. */
+  interface Keyed extends AdminRoutes.Handler {
+    Object answer(AdminRoutes.Request request, String key);
+
+    @Override
+    default Object answer(AdminRoutes.Request request) {
+      return answer(request, "");
     }
   }
 
@@ -95,14 +103,12 @@ public final class AdminServer implements AutoCloseable {
             Stream.of(options.adminToken()).filter(token -> !token.isEmpty()), generated.stream());
     var guard = new RequestGuard(tokens.toList(), tls.isPresent() && !options.adminAllowsHttp());
     var javalin =
-        Javalin.create(
-            config -> {
-              config.jetty.threadPool = threadPool(options.name().value());
-              config.jetty.addConnector(
-                  (server, http) -> AdminConnector.create(server, http, bind, tls));
-              configure(config, guard, routes);
-            });
-    open(javalin, bind);
+        new HttpSocket(bind, tls, CONNECTIONS_MAX)
+            .open(
+                "admin",
+                options.name(),
+                "administration",
+                config -> configure(config, guard, routes));
     return new AdminServer(
         javalin,
         generated.flatMap(
@@ -139,29 +145,10 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  private static void open(Javalin javalin, InetSocketAddress bind) throws BindException {
-    try {
-      javalin.start();
-    } catch (RuntimeException e) {
-      javalin.stop();
-      var problem =
-          new BindException(
-              "expected a free port for administration at %s, got: %s"
-                  .formatted(
-                      HostAndPort.fromParts(bind.getAddress().getHostAddress(), bind.getPort()),
-                      Throwables.getRootCause(e).getMessage()));
-      problem.initCause(e);
-      throw problem;
-    }
-  }
-
   private static void configure(JavalinConfig config, RequestGuard guard, RouteTable routes) {
-    config.startup.showJavalinBanner = false;
-    config.startup.showOldJavalinVersionWarning = false;
-    config.startup.startupWatcherEnabled = false;
-    config.concurrency.useVirtualThreads = true;
+
     config.http.maxRequestSize = RequestGuard.BODY_BYTES_MAX;
-    config.http.defaultContentType = "application/json";
+
     config.routes.before(guard::check);
     config.routes.exception(
         HttpResponseException.class,
@@ -253,9 +240,12 @@ public final class AdminServer implements AutoCloseable {
       Context context, AdminRoutes.Handler handler, AdminRoutes.Request request) {
     try {
       var answer =
-          handler instanceof Streaming streaming
-              ? streaming.answer(request, new Streams(context))
-              : handler.answer(request);
+          switch (handler) {
+            case Streaming streaming -> streaming.answer(request, new Streams(context));
+            case Keyed keyed ->
+                keyed.answer(request, Strings.nullToEmpty(context.header(JsonCall.KEY_HEADER)));
+            default -> handler.answer(request);
+          };
       switch (answer) {
         case Streams _ -> {}
         case AdminRoutes.Answer(int status, Object body) -> respond(context, status, body);
@@ -297,16 +287,5 @@ public final class AdminServer implements AutoCloseable {
               .contentType("application/json; charset=utf-8")
               .result((Json.line(body) + "\n").getBytes(StandardCharsets.UTF_8));
     }
-  }
-
-  /** A few threads for the sockets, and a virtual thread for each request. */
-  private static QueuedThreadPool threadPool(String nodeName) {
-    var pool = new QueuedThreadPool(THREADS_MAX, THREADS_MIN);
-    pool.setName("admin@" + nodeName);
-    pool.setDaemon(true);
-    pool.setVirtualThreadsExecutor(
-        Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("admin-request@" + nodeName).factory()));
-    return pool;
   }
 }

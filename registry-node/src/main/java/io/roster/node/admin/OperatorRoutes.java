@@ -5,7 +5,6 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
-import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
@@ -16,13 +15,17 @@ import io.roster.node.fleet.internal.host.limit.ImportHolds;
 import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.http.HttpFailure;
+import io.roster.node.internal.http.JsonCall;
 import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.text.Words;
 import io.roster.node.names.claim.Claim;
+import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +53,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     routes.post("/finish-upgrade", _ -> finishUpgrade());
     var types = new ListPager<>(String.class, name -> name);
     routes.get("/types", it -> types.answer(it, messages.names().stream()));
-    routes.post("/names/{name}/call", this::call);
+    routes.post("/names/{name}/call", (AdminServer.Keyed) this::call);
     routes.post("/names/{name}/send", this::send);
     routes.post("/names/{name}/kill", this::kill);
     routes.post("/drain", _ -> drain());
@@ -115,23 +118,32 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     }
   }
 
-  private Object call(Request request) {
+  /** Unlike the HTTP port, it accepts every key and has the status 409 for every failed call. */
+  private Object call(Request request, String key) {
     var name = new ProcessName(request.segment("name"));
-    var type = request.required("type");
-
-    CallResult<Object> result =
-        parts
-            .fleet()
-            .<Object>ref(name)
-            .call(
-                (ReplyTo<Object> replyTo) ->
-                    messages.read(type, request.body(), Optional.of(replyTo)),
-                timeout(request));
-    return switch (result) {
-      case CallResult.Replied<Object>(Object value) -> Map.of("reply", messages.write(value));
-      case CallResult.Failed<Object>(var failure) ->
-          Answer.conflict("call " + name + ": " + Words.of(failure));
-    };
+    var call = JsonCall.read(parts.system(), messages, request.required("type"), request.body());
+    Optional<WorkerType<?, ?, ?>> once =
+        parts.fleet().typeOf(name).filter(it -> !key.isEmpty() && it.traits().isExactlyOnce());
+    WorkerRef<Object> to = parts.fleet().ref(name);
+    if (once.isPresent()) {
+      // Without strict keys, another message with the same key is another call.
+      String scope = once.get().traits().hasStrictKeys() ? "$admin" : "$admin" + call.fingerprint();
+      to = JsonCall.worker(parts.fleet(), once.get(), name).withKey(JsonCall.key(scope, key));
+    }
+    var body = new LinkedHashMap<String, Object>();
+    int status = 200;
+    try {
+      Object reply = HttpFailure.valueOf(to.call(call::message, timeout(request)), "call " + name);
+      body.put("reply", JsonCall.write(reply, messages::write));
+      body.put("typedReply", JsonCall.write(reply, messages::writeReply));
+    } catch (HttpFailure failure) {
+      status = 409;
+      body.putAll(failure.body());
+    }
+    if (!key.isEmpty()) {
+      body.put("exactlyOnce", once.isPresent());
+    }
+    return new Answer(status, body);
   }
 
   static Duration timeout(Request request) {

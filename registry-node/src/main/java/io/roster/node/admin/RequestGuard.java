@@ -2,10 +2,9 @@ package io.roster.node.admin;
 
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
-import io.roster.node.config.internal.IpAddresses;
+import io.roster.node.internal.http.HttpSocket;
 import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
@@ -55,7 +54,7 @@ record RequestGuard(List<String> tokens, boolean tls) {
   }
 
   boolean needsTls(boolean encrypted, String from) {
-    return tls && !encrypted && !isThisMachine(from);
+    return tls && !encrypted && !HttpSocket.isThisMachine(from);
   }
 
   private static boolean isOpen(String path) {
@@ -73,15 +72,6 @@ record RequestGuard(List<String> tokens, boolean tls) {
         .anyMatch(
             token ->
                 MessageDigest.isEqual(given, ("Bearer " + token).getBytes(StandardCharsets.UTF_8)));
-  }
-
-  /** A port that is bound to one address sees local requests come from outside loopback. */
-  private static boolean isThisMachine(String address) {
-    try {
-      return IpAddresses.isOwn(InetAddress.getByName(address));
-    } catch (UnknownHostException e) {
-      return false;
-    }
   }
 
   static boolean namesThisMachine(@Nullable String host) {

@@ -106,6 +106,12 @@ final class AdminCommands {
         admin
             .client()
             .request("POST", path, json.orElse("{}"), Duration.ofMillis(timeoutMs).plusSeconds(5));
+    var typed = response.getAsJsonObject().get("typedReply");
+    if (!admin.isJson()
+        && typed != null
+        && !typed.equals(response.getAsJsonObject().get("reply"))) {
+      admin.err().println("with the names of variants: " + typed);
+    }
     return admin.print(response, result -> result.get("reply").toString());
   }
 

@@ -118,6 +118,7 @@ public final class Main implements Runnable {
         new MembersCommand(),
         new NodesCommand(),
         new RpcCommand(),
+        new TokenCommand(),
         new TopicsCommand(),
         new WorkersCommand());
     ServiceLoader.load(RosterCommand.class).forEach(commands::add);

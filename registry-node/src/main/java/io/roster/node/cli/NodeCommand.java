@@ -225,13 +225,15 @@ final class NodeCommand implements RosterCommand {
       line.put("link", text(node.linkAddress()));
       line.put("admin", text(node.adminAddress()));
       line.put("arbiter", text(node.arbiterAddress()));
+      node.httpAddress().ifPresent(http -> line.put("http", text(http)));
       line.put("pid", ProcessHandle.current().pid());
       println(Json.line(line));
     } else {
       println(
           "node %s is ready: gossip %s, links %s, admin %s"
-              .formatted(
-                  node.id(), text(node.gossipAddress()), text(node.linkAddress()), page(node)));
+                  .formatted(
+                      node.id(), text(node.gossipAddress()), text(node.linkAddress()), page(node))
+              + node.httpAddress().map(http -> ", http " + text(http)).orElse(""));
     }
   }
 

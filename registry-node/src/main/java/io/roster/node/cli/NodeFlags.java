@@ -119,6 +119,19 @@ final class NodeFlags {
         flag("--admin-bind", "ADDRESS", "admin.bind", "Admin address. Default: 127.0.0.1."),
         flag("--admin-port", "N", "admin.port", "Admin port. 0: any.").type(Integer.class),
         flag(
+            "--http-bind", "ADDRESS", "http.bind", "Address of the HTTP port. Default: 127.0.0.1."),
+        flag(
+                "--http-port",
+                "N",
+                "http.port",
+                "HTTP port for other languages. 0: any. Default: off.")
+            .type(Integer.class),
+        flag(
+            "--http-tokens-file",
+            "FILE",
+            "http.tokens-file",
+            "Tokens for the HTTP port. See 'roster token'."),
+        flag(
             "--data-dir",
             "DIR",
             "data-dir",

@@ -59,6 +59,9 @@ public final class NodeOptions {
     InetSocketAddress admin = new InetSocketAddress(bind, 0);
     String adminToken = "";
     boolean adminAllowsHttp;
+    Optional<InetSocketAddress> http = Optional.empty();
+    Optional<Path> httpTokensFile = Optional.empty();
+    boolean httpAllowsPlain;
     Optional<Path> dataDirectory = Optional.empty();
     Optional<String> storeUrl = Optional.empty();
     Optional<DataSource> storeDataSource = Optional.empty();
@@ -92,7 +95,9 @@ public final class NodeOptions {
   }
 
   private NodeOptions(NodeName name, Values values) {
-    if (!values.bind.isLoopbackAddress() || !values.admin.getAddress().isLoopbackAddress()) {
+    if (!values.bind.isLoopbackAddress()
+        || !values.admin.getAddress().isLoopbackAddress()
+        || values.http.filter(http -> !http.getAddress().isLoopbackAddress()).isPresent()) {
       values.security.requireFitOutsideLoopback();
     }
     if (values.publishedPort != 0) {
@@ -247,6 +252,24 @@ public final class NodeOptions {
   /** Lets other machines use the admin port without TLS, although the node has certificates. */
   public NodeOptions withAdminHttpAllowed(boolean isAllowed) {
     return with(next -> next.adminAllowsHttp = isAllowed);
+  }
+
+  /**
+   * Opens the HTTP port for programs in other languages. Zero selects any free port.
+   *
+   * @param tokensFile as {@code roster token} writes it; it is read again when it changes
+   */
+  public NodeOptions withHttp(InetAddress bind, int port, Path tokensFile) {
+    return with(
+        next -> {
+          next.http = Optional.of(new InetSocketAddress(bind, checkPort(port)));
+          next.httpTokensFile = Optional.of(tokensFile);
+        });
+  }
+
+  /** Lets other machines use the HTTP port without TLS, although the node has certificates. */
+  public NodeOptions withHttpPlainAllowed(boolean isAllowed) {
+    return with(next -> next.httpAllowsPlain = isAllowed);
   }
 
   /** Stores the incarnation, known addresses, gossip keys and the list of workers on disk. */
@@ -483,6 +506,19 @@ public final class NodeOptions {
 
   public boolean adminAllowsHttp() {
     return values.adminAllowsHttp;
+  }
+
+  /** Empty if the HTTP port is off. */
+  public Optional<InetSocketAddress> http() {
+    return values.http;
+  }
+
+  public Optional<Path> httpTokensFile() {
+    return values.httpTokensFile;
+  }
+
+  public boolean httpAllowsPlain() {
+    return values.httpAllowsPlain;
   }
 
   public Optional<Path> dataDirectory() {

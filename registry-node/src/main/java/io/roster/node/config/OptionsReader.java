@@ -113,7 +113,24 @@ public final class OptionsReader {
         words(
             "roster.quorum.voters",
             voters -> withoutQuorum.withQuorum(voters.toArray(String[]::new)));
-    return withAddresses(withStore(options));
+    return withHttp(withAddresses(withStore(options)));
+  }
+
+  private NodeOptions withHttp(NodeOptions options) {
+    var bind = parse("roster.http.bind", Advertising::address);
+    boolean allowsPlain = isTrue("roster.http.allow-plain");
+    int port = number("roster.http.port", it -> it == -1 ? -1 : NodeOptions.checkPort(it));
+    if (port == -1) {
+      return options;
+    }
+    String key = "roster.http.tokens-file";
+    if (text(key).isEmpty()) {
+      throw new BadOption(
+          key, "a file from 'roster token' (--http-tokens-file) for the HTTP port", "nothing");
+    }
+    Path tokens = path(key, file -> file);
+    return parse("roster.http.bind", _ -> options.withHttp(bind, port, tokens))
+        .withHttpPlainAllowed(allowsPlain);
   }
 
   private NodeOptions withStore(NodeOptions options) {

@@ -8,10 +8,12 @@ import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.hazelcast.HazelcastArbiter;
+import io.roster.node.internal.http.HttpPort;
 import io.roster.node.internal.metrics.QuorumHealth;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.quorum.internal.Leases;
 import io.roster.node.toolbox.Toolbox;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -26,7 +28,8 @@ public record NodeParts(
     NettyTransport transport,
     HazelcastArbiter arbiter,
     NodeServices services,
-    ClientAcceptor clients) {
+    ClientAcceptor clients,
+    Optional<HttpPort> http) {
 
   public GlobalNames names() {
     return services.names();

@@ -33,6 +33,11 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
           var spent = Stopwatch.createStarted();
           try {
             drain();
+            // After the drain, which gives a load balancer time to see that the node is not ready.
+            parts
+                .http()
+                .ifPresent(
+                    port -> await(port.leave(), options.drainTimeout().minus(spent.elapsed())));
           } finally {
             Duration unspent = options.drainTimeout().minus(spent.elapsed());
             stop(callers, Comparators.max(Duration.ZERO, unspent), this::announceLeave);

@@ -147,7 +147,7 @@ class AdminAttackIT {
       try (var tls = tls()) {
         assertThat(ask(tls, get("/health/ready", "X: y"))).contains("200 OK");
       }
-      for (int i = 0; i < IDLE - 2 * AdminConnector.CONNECTIONS_MAX; i++) {
+      for (int i = 0; i < IDLE - 2 * AdminServer.CONNECTIONS_MAX; i++) {
         assertThat(isClosed(idle.remove())).isTrue();
       }
     } finally {

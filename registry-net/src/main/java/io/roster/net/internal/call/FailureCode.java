@@ -16,7 +16,12 @@ public enum FailureCode {
   NODE_UNAVAILABLE,
   /** The call has run, and a repeat would not bring its reply either. */
   REPLY_UNUSABLE,
+  /** The idempotency key belongs to another request. */
+  KEY_REUSED,
   OTHER;
+
+  /** The whole detail of {@link #KEY_REUSED}. */
+  public static final String REUSED_KEY = "its key was used for another request";
 
   private static final String NODE = "node ";
   private static final String CUT_OFF = " is cut off from the nodes that run the workers";
@@ -38,11 +43,12 @@ public enum FailureCode {
     return new CallFailure.Unknown(UNUSABLE + step + ": " + cause);
   }
 
-  static FailureCode of(CallFailure failure) {
+  public static FailureCode of(CallFailure failure) {
     return switch (failure) {
       case CallFailure.NotSent(String detail)
           when detail.contains(CUT_OFF) || (detail.startsWith(NODE) && detail.endsWith(CLOSED)) ->
           NODE_UNAVAILABLE;
+      case CallFailure.NotSent(String detail) when detail.equals(REUSED_KEY) -> KEY_REUSED;
       case CallFailure.Unknown(String detail) when detail.startsWith(UNUSABLE) -> REPLY_UNUSABLE;
       default -> OTHER;
     };

@@ -16,6 +16,7 @@ import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.worker.WorkerRef;
+import io.roster.worker.WorkerType;
 import io.roster.worker.Workers;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,9 @@ public interface NodeFleet extends Fleet {
 
   /** A reference to any owner of a global name. It waits if the name is a worker's. */
   <M> WorkerRef<M> ref(ProcessName name);
+
+  /** Empty unless {@link #ref} leads to a worker whose type this node has. */
+  Optional<WorkerType<?, ?, ?>> typeOf(ProcessName name);
 
   /** Like {@link #locate}, but fails unless the name is declared with this type. */
   CompletableFuture<CallResult<Pid>> locateDeclared(

@@ -10,11 +10,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.SendResult;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
-import io.roster.core.server.ReplyTo;
-import io.roster.core.server.ServerRef;
 import io.roster.net.codec.CodecException;
 import io.roster.net.internal.call.CallerFuture;
 import io.roster.net.internal.call.OnceCalls;
@@ -57,7 +54,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -179,22 +175,15 @@ public final class ShardFleet implements NodeFleet {
         : new OwnerRef<>(name.value(), names.ref(name.value()));
   }
 
-  /** A reference to the owner of a name that is not a worker's. */
-  private record OwnerRef<M>(String name, ServerRef<M> owner) implements WorkerRef<M> {
-    @Override
-    public <R> CallResult<R> call(Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
-      return owner.call(request, timeout);
-    }
-
-    @Override
-    public CallResult<SendResult.Delivered> cast(M message, Duration timeout) {
-      return switch (owner.cast(message)) {
-        case SendResult.Delivered delivered -> new CallResult.Replied<>(delivered);
-        case SendResult.NoSuchProcess _ ->
-            CallResult.failed(new CallFailure.NoSuchName(new ProcessName(name)));
-        case SendResult refusal -> CallResult.failed(CallFailure.of(refusal));
-      };
-    }
+  @Override
+  public Optional<WorkerType<?, ?, ?>> typeOf(ProcessName name) {
+    return routed(name)
+        .map(worker -> worker.to().shard())
+        .flatMap(
+            shard ->
+                shard.isDeclared()
+                    ? parts.node.directory.find(shard).flatMap(header -> type(header.type()))
+                    : type(shard.name()));
   }
 
   @Override

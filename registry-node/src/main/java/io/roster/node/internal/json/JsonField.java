@@ -1,11 +1,12 @@
 package io.roster.node.internal.json;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.ContiguousSet;
+import com.google.common.collect.Lists;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -49,14 +50,15 @@ record JsonField(String path, JsonElement json) {
     return json.getAsString();
   }
 
+  /** A view, because the paths of all items can be far larger than the document. */
   List<JsonField> items() {
     if (!json.isJsonArray()) {
       throw expected("an array");
     }
     List<JsonElement> items = json.getAsJsonArray().asList();
-    return IntStream.range(0, items.size())
-        .mapToObj(index -> new JsonField(path + "[" + index + "]", items.get(index)))
-        .toList();
+    return Lists.transform(
+        ContiguousSet.closedOpen(0, items.size()).asList(),
+        index -> new JsonField(path + "[" + index + "]", items.get(index)));
   }
 
   Map<String, JsonElement> members() {
@@ -73,15 +75,14 @@ record JsonField(String path, JsonElement json) {
   /** The keys and values of a map: an object, or an array of pairs for keys that are not text. */
   List<Map.Entry<JsonField, JsonField>> entries() {
     if (json.isJsonArray()) {
-      return items().stream().map(JsonField::pair).toList();
+      return Lists.transform(items(), JsonField::pair);
     }
-    return members().entrySet().stream()
-        .map(
-            it ->
-                Map.entry(
-                    member(it.getKey(), new JsonPrimitive(it.getKey())),
-                    member(it.getKey(), it.getValue())))
-        .toList();
+    return Lists.transform(
+        List.copyOf(members().entrySet()),
+        it ->
+            Map.entry(
+                member(it.getKey(), new JsonPrimitive(it.getKey())),
+                member(it.getKey(), it.getValue())));
   }
 
   private Map.Entry<JsonField, JsonField> pair() {

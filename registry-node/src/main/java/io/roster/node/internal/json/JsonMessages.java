@@ -6,6 +6,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
+import com.google.protobuf.Message;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.codec.LocalCodec;
@@ -18,7 +19,48 @@ import java.util.Optional;
  * Converts between JSON and the registered message types. A record is named by its alias, a variant
  * of a sealed interface by {@code alias.Variant}. Thread-safe.
  */
-public record JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
+public final class JsonMessages {
+
+  private final Map<String, Class<?>> types;
+  private final MessageTypes codec;
+  private final Gson plain;
+  private final Gson states;
+  private final Gson replies;
+
+  public JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
+    this.types = types;
+    this.codec = codec;
+    JsonSerializer<Number> numbers =
+        (number, _, _) ->
+            Double.isFinite(number.doubleValue())
+                ? new JsonPrimitive(number)
+                : new JsonPrimitive(number.toString());
+    var builder =
+        new GsonBuilder()
+            .disableHtmlEscaping()
+            .registerTypeAdapterFactory(new JsonValues(codec.unwrap(LocalCodec.class)));
+    for (var type : List.of(double.class, Double.class, float.class, Float.class)) {
+      builder.registerTypeAdapter(type, numbers);
+    }
+    plain = builder.create();
+    states = builder.registerTypeAdapterFactory(new JsonVariants()).create();
+    JsonSerializer<Message> protobuf =
+        (message, _, out) -> out.serialize(JsonProtobuf.fieldsOf(message));
+    replies =
+        builder
+            .enableComplexMapKeySerialization()
+            .serializeNulls()
+            .registerTypeHierarchyAdapter(Message.class, protobuf)
+            .create();
+  }
+
+  public Map<String, Class<?>> types() {
+    return types;
+  }
+
+  public MessageTypes codec() {
+    return codec;
+  }
 
   public List<String> names() {
     var names = new ArrayList<String>();
@@ -44,7 +86,8 @@ public record JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
     return bind(name, find(name), json.isBlank() ? "{}" : json, replyTo);
   }
 
-  private Class<?> find(String name) {
+  /** The class of one of the {@link #names}. */
+  public Class<?> find(String name) {
     var type = types.get(name);
     if (type != null && !type.isSealed()) {
       return type;
@@ -68,7 +111,7 @@ public record JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
 
   private Object bind(String name, Class<?> type, String json, Optional<ReplyTo<Object>> replyTo) {
     try {
-      return new JsonBinding(gson(), codec.unwrap(LocalCodec.class), replyTo)
+      return new JsonBinding(plain, codec.unwrap(LocalCodec.class), replyTo)
           .read(type, JsonParsing.parse(json));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
@@ -76,28 +119,18 @@ public record JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
     }
   }
 
+  /** Shows NaN and infinity as text. */
   public JsonElement write(Object answer) {
-    return gson().toJsonTree(answer);
+    return plain.toJsonTree(answer);
   }
 
-  /** Like {@link #write}, but names variants, and shows NaN and infinity as text. */
+  /** Like {@link #write}, but names variants. */
   public JsonElement writeState(Object state) {
-    JsonSerializer<Number> numbers =
-        (number, _, _) ->
-            Double.isFinite(number.doubleValue())
-                ? new JsonPrimitive(number)
-                : new JsonPrimitive(number.toString());
-    var builder = gson().newBuilder().registerTypeAdapterFactory(new JsonVariants());
-    for (var type : List.of(double.class, Double.class, float.class, Float.class)) {
-      builder.registerTypeAdapter(type, numbers);
-    }
-    return builder.create().toJsonTree(state);
+    return states.toJsonTree(state);
   }
 
-  private Gson gson() {
-    return new GsonBuilder()
-        .disableHtmlEscaping()
-        .registerTypeAdapterFactory(new JsonValues(codec.unwrap(LocalCodec.class)))
-        .create();
+  /** Writes variants, protobuf messages and the keys of maps as {@link #read} takes them. */
+  public JsonElement writeReply(Object reply) {
+    return replies.toJsonTree(reply);
   }
 }

@@ -9,7 +9,9 @@ import com.google.protobuf.Message;
 import java.math.BigInteger;
 import java.util.Base64;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Reads a generated protobuf message from an object with the names of its fields. */
 final class JsonProtobuf {
@@ -18,6 +20,33 @@ final class JsonProtobuf {
 
   static Message read(Class<? extends Message> type, JsonField field) {
     return fill(Internal.getDefaultInstance(type).newBuilderForType(), field);
+  }
+
+  /** The fields that have a value, by their JSON names. */
+  static Map<String, Object> fieldsOf(Message message) {
+    var fields = new LinkedHashMap<String, Object>();
+    message
+        .getAllFields()
+        .forEach((field, value) -> fields.put(field.getJsonName(), shown(field, value)));
+    return fields;
+  }
+
+  private static Object shown(FieldDescriptor field, Object value) {
+    if (value instanceof List<?> items) {
+      return items.stream().map(item -> shown(field, item)).toList();
+    }
+    if (field.isMapField()) {
+      return field.getMessageType().getFields().stream()
+          .map(part -> shown(part, ((Message) value).getField(part)))
+          .toList();
+    }
+    return switch (field.getType()) {
+      case UINT32, FIXED32 -> Integer.toUnsignedLong((int) value);
+      case UINT64, FIXED64 -> UnsignedLong.fromLongBits((long) value).bigIntegerValue();
+      case BYTES -> Base64.getEncoder().encodeToString(((ByteString) value).toByteArray());
+      case ENUM -> ((EnumValueDescriptor) value).getName();
+      default -> value;
+    };
   }
 
   private static Message fill(Message.Builder message, JsonField object) {

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.base.Ascii;
 import io.roster.core.identity.Alias;
 import io.roster.core.server.ReplyTo;
+import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.net.internal.mail.MailMessage.Decision;
 import io.roster.net.internal.mail.MailMessage.Post;
@@ -99,7 +100,7 @@ public final class DurableMailbox {
           true, "the call ran, but its reply has no codec, or the worker ended before it replied");
 
   private static final OnceCall.Failed KEY_REUSED =
-      new OnceCall.Failed(false, "its key was used for another request");
+      new OnceCall.Failed(false, FailureCode.REUSED_KEY);
 
   private record Reply(Alias to, @Nullable Object value) {}
 
@@ -170,7 +171,7 @@ public final class DurableMailbox {
       return refusal.isEmpty();
     }
     if (!known.isOf(call) && known.hasOtherRequest(request)) {
-      if (host.traits().hasStrictKeys()) {
+      if (host.traits().hasStrictKeys() || call.key().startsWith(OnceCall.STRICT_KEY_PREFIX)) {
         host.answer(caller, KEY_REUSED);
         return false;
       }

@@ -1,0 +1,223 @@
+package io.roster.node.internal.http;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Strings;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.javalin.Javalin;
+import io.javalin.config.JavalinConfig;
+import io.javalin.http.Context;
+import io.javalin.http.HandlerType;
+import io.javalin.router.Endpoint;
+import io.javalin.router.EndpointNotFound;
+import io.roster.core.internal.budget.Backlog;
+import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.process.ProcessSystem;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.internal.http.HttpFailure.Code;
+import io.roster.node.internal.http.HttpToken.Verb;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.handler.ErrorHandler;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The HTTP port: admits a request, reads its body and runs its route. Thread-safe. */
+public final class HttpPort implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
+
+  static final int UNTRUSTED_MAX = 1_024;
+  private static final String BEARER = "Bearer ";
+  private static final Duration READY_POLL = Duration.ofMillis(100);
+
+  private enum Phase {
+    STARTING,
+    SERVING,
+    STOPPING
+  }
+
+  private final NodeOptions options;
+  private final InetSocketAddress bind;
+  private final HttpTokens tokens;
+  private final HttpSocket socket;
+  private final Backlog bodies;
+  final List<HttpRoute> routes = new ArrayList<>();
+  private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.STARTING);
+  private final AtomicInteger running = new AtomicInteger();
+  private final CompletableFuture<Void> idle = new CompletableFuture<>();
+  private volatile BooleanSupplier isReady = () -> false;
+  private final Javalin javalin;
+
+  /** Opens the port of the options. It refuses all requests until {@link #serveWhen}. */
+  public HttpPort(NodeOptions options, ProcessSystem system, MessageRoutes messages)
+      throws IOException {
+    this.options = options;
+    bind = options.http().orElseThrow();
+    tokens = new HttpTokens(options.httpTokensFile().orElseThrow(), system.ticker());
+    socket = new HttpSocket(bind, options.security().certificates(), UNTRUSTED_MAX);
+    bodies = ByteBudget.of(system).open("http", () -> "request bodies");
+    routes.addAll(messages.routes());
+    javalin = socket.open("http", options.name(), "HTTP", this::configure);
+  }
+
+  /** A node that has never been ready may not know the cluster's names. */
+  public void serveWhen(BooleanSupplier isReady) {
+    this.isReady = isReady;
+    // The first request may come when the node is drained or cut off, and so not ready again.
+    Thread.startVirtualThread(
+        () -> {
+          while (phase() == Phase.STARTING) {
+            Uninterruptibles.sleepUninterruptibly(READY_POLL);
+          }
+        });
+  }
+
+  private Phase phase() {
+    if (phase.get() == Phase.STARTING && isReady.getAsBoolean()) {
+      phase.compareAndSet(Phase.STARTING, Phase.SERVING);
+    }
+    return requireNonNull(phase.get());
+  }
+
+  public InetSocketAddress address() {
+    return new InetSocketAddress(bind.getAddress(), javalin.port());
+  }
+
+  /** Refuses further requests. Completes when the others have their responses. */
+  public CompletableFuture<?> leave() {
+    phase.set(Phase.STOPPING);
+    if (running.get() == 0) {
+      idle.complete(null);
+    }
+    return idle;
+  }
+
+  @Override
+  public void close() {
+    phase.set(Phase.STOPPING);
+    javalin.stop();
+    bodies.close();
+  }
+
+  private void configure(JavalinConfig config) {
+    for (HttpRoute route : routes) {
+      config.routes.addEndpoint(new Endpoint(route.method(), route.path(), it -> serve(it, route)));
+    }
+    config.routes.exception(EndpointNotFound.class, (_, context) -> serve(context, null));
+    config.jetty.modifyServer(server -> server.setErrorHandler(HttpPort::onMalformed));
+    // Javalin would answer HEAD with 200, whatever the token and the name.
+    config.routes.head("*", context -> serve(context, null));
+  }
+
+  private void serve(Context context, @Nullable HttpRoute route) {
+    running.incrementAndGet();
+    try (var body = new RequestBody(bodies)) {
+      HttpToken token = authenticate(context);
+      if (route == null) {
+        throw Code.NO_SUCH_ROUTE.expected(
+            "a route of /v1/openapi.json, with %2F for a slash in a name",
+            context.method() + " " + context.path());
+      }
+      admit(context, token, route);
+      var request = new PortRequest(context, token, body.read(context));
+      request.requireQueryOf(route);
+      route.handler().answer(request);
+    } catch (HttpFailure failure) {
+      fail(context, failure);
+    } catch (IOException | InterruptedException e) {
+      fail(context, Code.UNKNOWN.because("the request was interrupted: " + e));
+    } catch (RuntimeException e) {
+      if (phase.get() != Phase.STOPPING) {
+        LOG.warn("HTTP request {} {} failed", context.method(), context.path(), e);
+      }
+      fail(context, Code.UNKNOWN.because("the request failed; see the node's log"));
+    } finally {
+      if (running.decrementAndGet() == 0 && phase.get() == Phase.STOPPING) {
+        idle.complete(null);
+      }
+    }
+  }
+
+  /** Jetty refuses some requests before any route, and would answer with HTML. */
+  private static boolean onMalformed(Request request, Response response, Callback done) {
+    Code code = response.getStatus() == 500 ? Code.UNKNOWN : Code.BAD_REQUEST;
+    var failure = code.because(String.valueOf(request.getAttribute(ErrorHandler.ERROR_MESSAGE)));
+    response.setStatus(code.status);
+    response.getHeaders().put("Content-Type", "application/json");
+    Content.Sink.write(response, true, PortRequest.JSON.toJson(failure.body()) + "\n", done);
+    return true;
+  }
+
+  private HttpToken authenticate(Context context) {
+    if (options.security().certificates().isPresent()
+        && !options.httpAllowsPlain()
+        && !context.req().isSecure()
+        && !HttpSocket.isThisMachine(context.req().getRemoteAddr())) {
+      throw Code.TLS_REQUIRED.expected("https:// outside this machine", "http://");
+    }
+    String header = Strings.nullToEmpty(context.header("Authorization"));
+    if (!header.regionMatches(true, 0, BEARER, 0, BEARER.length())) {
+      throw Code.UNAUTHORIZED.expected("a token as Authorization: Bearer", "none");
+    }
+    HttpToken token =
+        tokens
+            .find(HttpToken.hash(header.substring(BEARER.length()).strip()))
+            .orElseThrow(
+                () -> Code.UNAUTHORIZED.expected("a token of this node's tokens file", "another"));
+    socket.trust(context);
+    return token;
+  }
+
+  private void admit(Context context, HttpToken token, HttpRoute route) {
+    if (Collections.disjoint(route.verbs(), token.verbs())) {
+      throw Code.FORBIDDEN.because(
+          Ascii.toLowerCase(
+              "expected a token with one of the verbs "
+                  + route.verbs()
+                  + ", got: "
+                  + token.verbs()));
+    }
+    if (route.method().equals(HandlerType.POST)
+        && !route.verbs().contains(Verb.CALL)
+        && context.header(JsonCall.KEY_HEADER) != null) {
+      throw Code.KEY_UNSUPPORTED.expected("a call for an Idempotency-Key", context.path());
+    }
+    Phase current = phase();
+    if (current != Phase.SERVING) {
+      context.header("Connection", "close");
+      throw Code.UNAVAILABLE.because(
+          "node " + options.name() + " is " + Ascii.toLowerCase(current.name()));
+    }
+  }
+
+  private static void fail(Context context, HttpFailure failure) {
+    if (context.res().isCommitted()) {
+      return;
+    }
+    switch (failure.code.status) {
+      case 401 -> context.header("WWW-Authenticate", "Bearer");
+      case 503 -> context.header("Retry-After", "1");
+      default -> {}
+    }
+    try {
+      PortRequest.respond(context, failure.code.status, failure.body());
+    } catch (IOException _) {
+      // The client has gone.
+    }
+  }
+}

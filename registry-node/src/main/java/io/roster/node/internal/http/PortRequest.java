@@ -1,0 +1,94 @@
+package io.roster.node.internal.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.primitives.Ints;
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import io.javalin.http.Context;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.internal.http.HttpFailure.Code;
+import java.io.IOException;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/** A request to the HTTP port with a valid token. Bad input causes an {@link HttpFailure}. */
+record PortRequest(Context context, HttpToken token, String body) {
+
+  static final Gson JSON = new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
+
+  /** A segment with this text takes its value from the query, because proxies rewrite paths. */
+  private static final String IN_QUERY = "-";
+
+  /** A misspelled parameter would otherwise change the meaning silently. */
+  void requireQueryOf(HttpRoute route) {
+    context
+        .queryParamMap()
+        .forEach(
+            (name, values) -> {
+              if (!route.query().contains(name)
+                  && !IN_QUERY.equals(context.pathParamMap().get(name))) {
+                throw Code.BAD_REQUEST.expected("one of the parameters " + route.query(), name);
+              }
+              if (values.size() != 1) {
+                throw Code.BAD_REQUEST.expected("one percent-encoded value for " + name, values);
+              }
+            });
+  }
+
+  String segment(String name) {
+    String value = context.pathParam(name);
+    return value.equals(IN_QUERY) ? query(name, value) : wellFormed(name, value);
+  }
+
+  String query(String name, String otherwise) {
+    return wellFormed(name, Objects.requireNonNullElse(context.queryParam(name), otherwise));
+  }
+
+  /** Javalin replaces bytes that are not UTF-8, which would give different names one spelling. */
+  private static String wellFormed(String name, String value) {
+    if (value.indexOf(0xFFFD) >= 0) {
+      throw Code.BAD_REQUEST.expected("percent-encoded UTF-8 as " + name, "other bytes");
+    }
+    return value;
+  }
+
+  int number(String name, int otherwise, int min, int max) {
+    String text = query(name, Integer.toString(otherwise));
+    Integer number = Ints.tryParse(text);
+    if (number == null || number < min || number > max) {
+      throw Code.BAD_REQUEST.expected(
+          "a whole number from " + min + " to " + max + " as " + name, text);
+    }
+    return number;
+  }
+
+  /** Returns the name if it is valid and the token allows it. */
+  ProcessName allowed(String name) {
+    if (!token.allowsName(name)) {
+      throw Code.FORBIDDEN.expected(
+          "a name that begins with one of " + token.prefixes() + " and not with $", name);
+    }
+    return valid(() -> new ProcessName(name));
+  }
+
+  /** Runs a step that has no effect if it throws {@link IllegalArgumentException}. */
+  static <T> T valid(Supplier<T> step) {
+    try {
+      return step.get();
+    } catch (IllegalArgumentException e) {
+      throw Code.BAD_REQUEST.because(String.valueOf(e.getMessage()));
+    }
+  }
+
+  void respond(int status, Object json) throws IOException {
+    respond(context, status, json);
+  }
+
+  /** Returns when the response is sent, so that a leaving node can wait for that. */
+  static void respond(Context context, int status, Object json) throws IOException {
+    byte[] bytes = (JSON.toJson(json) + "\n").getBytes(UTF_8);
+    context.status(status).res().setContentLength(bytes.length);
+    context.res().getOutputStream().write(bytes);
+  }
+}

@@ -1,0 +1,70 @@
+package io.roster.node.internal.http;
+
+import com.google.common.base.CharMatcher;
+import io.javalin.http.Context;
+import io.roster.core.internal.budget.Backlog;
+import io.roster.net.internal.input.UserText;
+import io.roster.node.internal.http.HttpFailure.Code;
+import java.io.IOException;
+
+/** The body of one request, which counts in the node's budget until it is closed. */
+final class RequestBody implements AutoCloseable {
+
+  static final int BYTES_MAX = 1 << 20;
+
+  /** The bytes, their text, the message and its encoding. */
+  private static final int COPIES = 4;
+
+  /** A parsed value takes far more heap than its text. */
+  private static final int VALUE_BYTES = 100;
+
+  private static final CharMatcher BEFORE_VALUE = CharMatcher.anyOf(",;[{");
+
+  private final Backlog backlog;
+  private long counted;
+
+  RequestBody(Backlog backlog) {
+    this.backlog = backlog;
+  }
+
+  /** A request without a body needs no room, so a full node still renews leases. */
+  String read(Context context) {
+    long length = context.req().getContentLengthLong();
+    if (length <= 0 && context.header("Transfer-Encoding") == null) {
+      return "";
+    }
+    requireAllowed(length);
+    int expected = length < 0 ? BYTES_MAX + 1 : (int) length;
+    count(expected);
+    try {
+      byte[] bytes = context.req().getInputStream().readNBytes(expected);
+      requireAllowed(bytes.length);
+      String text = PortRequest.valid(() -> UserText.decode(bytes, "the body"));
+      count((long) COPIES * bytes.length + (long) VALUE_BYTES * BEFORE_VALUE.countIn(text));
+      return text;
+    } catch (IOException e) {
+      throw Code.BAD_REQUEST.expected("a whole body", e);
+    }
+  }
+
+  private static void requireAllowed(long length) {
+    if (length > BYTES_MAX) {
+      throw Code.TOO_LARGE.expected("a body of at most " + BYTES_MAX + " bytes", "more");
+    }
+  }
+
+  /** Replaces the earlier estimate. */
+  private void count(long bytes) {
+    close();
+    if (!backlog.tryAdd(bytes)) {
+      throw Code.OVERLOADED.because("the node has no room for the body");
+    }
+    counted = bytes;
+  }
+
+  @Override
+  public void close() {
+    backlog.release(counted);
+    counted = 0;
+  }
+}
