@@ -19,11 +19,16 @@ final class Least<T> {
     largestFirst = new PriorityQueue<>(order.reversed());
   }
 
+  /** Whether {@link #add} would keep the item. */
+  boolean accepts(T item) {
+    return largestFirst.size() < limit || order.compare(item, largestFirst.element()) < 0;
+  }
+
   void add(T item) {
-    if (largestFirst.size() < limit) {
-      largestFirst.add(item);
-    } else if (order.compare(item, largestFirst.element()) < 0) {
-      largestFirst.remove();
+    if (accepts(item)) {
+      if (largestFirst.size() == limit) {
+        largestFirst.remove();
+      }
       largestFirst.add(item);
     }
   }

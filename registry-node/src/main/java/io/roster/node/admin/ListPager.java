@@ -43,6 +43,7 @@ record ListPager<R>(Class<R> type, Function<R, String> name, Function<R, String>
     var query = ListQuery.of(request);
     var least = new Least<R>(query.limit() + 1, Comparator.comparing(key));
     rows.filter(row -> query.after().isEmpty() || key.apply(row).compareTo(query.after()) > 0)
+        .filter(least::accepts) // much cheaper than a filter that reads values
         .filter(filterOf(query))
         .forEach(least::add);
     List<R> found = least.sorted();

@@ -93,10 +93,6 @@ record LiveView(
         .toList();
   }
 
-  Stream<NameRow> unsortedNames() {
-    return parts.names().streamClaims().map(LiveView::row);
-  }
-
   @Override
   public Optional<NameRow> name(String name) {
     return parts.names().claim(new ProcessName(name)).map(LiveView::row);

@@ -7,7 +7,6 @@ import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.time.Ticker;
 import io.roster.node.admin.AdminRoutes.Request;
-import io.roster.node.admin.NodeView.NameRow;
 import io.roster.node.admin.NodeView.ProcessRow;
 import java.util.Comparator;
 import java.util.List;
@@ -27,9 +26,12 @@ record ProcessRoutes(LiveView view) {
   }
 
   private Object names(Request request) {
+    var query = ListQuery.of(request);
+    var rows = view.parts().names().streamClaims(query.prefix()).map(ListedName::of);
     return ListQuery.isIn(request)
-        ? new ListPager<>(NameRow.class, NameRow::name).answer(request, view.unsortedNames())
-        : view.names();
+        ? new ListPager<>(ListedName.class, ListedName::name)
+            .answer(request, rows.filter(row -> row.contains(query.text())))
+        : rows.sorted(Comparator.comparing(ListedName::name)).toList();
   }
 
   private Object processes(Request request) {

@@ -69,7 +69,8 @@ public final class ClusterPicture {
       ChangeLog.Changes changes,
       Store store,
       List<TypePicture.Summary> types,
-      QuorumHealth quorum) {}
+      QuorumHealth quorum,
+      int names) {}
 
   /**
    * The store, and the counts that the page cannot take from a sample of the workers.
@@ -170,7 +171,8 @@ public final class ClusterPicture {
         changes,
         reading.store,
         types.summaries(now),
-        parts.quorum());
+        parts.quorum(),
+        scans.names());
   }
 
   /** All nodes sample at the end of a slot, so their loads add up. */

@@ -1,7 +1,9 @@
 import { WORKER_STATES, ask, byId, cluster, element, fill, follow, linked, number, time } from './shared.js';
 import { openWorker } from './details.js';
 
-const ROWS_MAX = 100, NAMES_MAX = 10_000;
+const ROWS_MAX = 100;
+/** The node searches all its rows. */
+const NAMES = 'Names';
 /** The node finds its rows by the start of their names. */
 const STORED = 'Stored workers';
 const DEAD = 'Dead letters';
@@ -12,7 +14,7 @@ const LISTS = {
   [STORED]: ['workers', 'name', 'type', 'node', 'status', 'lastFailure:last failure'],
   Members: ['members', 'name', 'state', 'linked', 'inArbiter:in Hazelcast', 'weight', 'gossip:address', 'incarnation'],
   Checks: ['doctor', 'name:check', 'ok', 'detail'],
-  Names: ['names', 'name', 'node', 'pid:process', 'epoch'],
+  [NAMES]: ['names', 'name', 'node', 'pid:owner', 'epoch', 'metadata'],
   Moves: ['moves', 'name:worker', 'from', 'to', 'phase', 'tookMs:took ms'],
   Conflicts: ['conflicts', 'name', 'winner', 'losers', 'resolver', 'epoch', 'atMs:at'],
   'Kept states': ['kept-states', 'worker', 'id:kept state', 'node:written on', 'sinceMs:writer started', 'bytes'],
@@ -30,7 +32,7 @@ const LISTS = {
 const TABS = {
   Workers: ['Workers', STORED, DEAD, 'Kept states', 'Moves'],
   Cluster: ['Members', 'Links', 'Checks'],
-  Registry: ['Names', 'Conflicts', 'Groups', 'Topics', 'Locks'],
+  Registry: [NAMES, 'Conflicts', 'Groups', 'Topics', 'Locks'],
   Runtime: ['Processes', 'Process types', 'Functions'],
 };
 
@@ -39,7 +41,6 @@ let list = { title: 'Workers' };
 
 /** Lists that grow with the ids are limited. */
 function query(title) {
-  if (title === 'Names') return `?limit=${NAMES_MAX}`;
   if (title === DEAD) return `?limit=${ROWS_MAX + 1}`;
   if (title !== STORED) return '';
   // The list starts after a name, so ask for the last possible one before the filter.
@@ -48,12 +49,28 @@ function query(title) {
   return `?limit=${ROWS_MAX + 1}&after=${encodeURIComponent(after)}`;
 }
 
+let lastSearch = Promise.resolve();
+
+/** A search reads every name, so one runs at a time, and text that has changed meanwhile is skipped. */
+function searchNames(opened) {
+  const text = encodeURIComponent(byId('filter').value.toWellFormed());
+  const find = parameter => (opened === list ? ask(`names?limit=${ROWS_MAX + 1}&${parameter}=${text}`) : []);
+  const search = async () => {
+    const containing = await find('filter');
+    if (!text || containing.length <= ROWS_MAX) return containing;
+    // Other matches must not crowd out a name that was typed in full.
+    return [...new Map([...await find('prefix'), ...containing].map(row => [row.name, row])).values()];
+  };
+  return lastSearch = lastSearch.then(search, search);
+}
+
 function describeCount(rows) {
+  if (list.title === NAMES && rows > ROWS_MAX) return `first ${ROWS_MAX}; the filter searches all names`;
   if (list.title === STORED && rows > ROWS_MAX) return `first ${ROWS_MAX}; type the start of a name for others`;
   if (list.title === DEAD && list.rows.length > ROWS_MAX) return `${Math.min(rows, ROWS_MAX)} shown; roster dead-letters lists all`;
   const total = rows > ROWS_MAX ? `first ${ROWS_MAX} of ${number(rows)}` : `${rows || 'none'}`;
   if (list.title === 'Workers' && cluster.store.stride > 1) return `${total} · a sample of 1 in ${number(cluster.store.stride)}`;
-  return list.title === 'Names' && list.rows.length === NAMES_MAX ? `${total} · only the first ${number(NAMES_MAX)} names are loaded` : total;
+  return total;
 }
 
 async function open(title) {
@@ -61,7 +78,7 @@ async function open(title) {
   drawList();
   if (!path) return;
   try {
-    const body = await ask(path + query(title));
+    const body = await (title === NAMES ? searchNames(opened) : ask(path + query(title)));
     Object.assign(opened, { rows: body.members ?? body, note: `loaded at ${time(Date.now())}` });
   } catch (problem) {
     opened.note = `cannot be loaded: ${problem.message}`;
@@ -69,10 +86,16 @@ async function open(title) {
   drawList();
 }
 
+function describeMetadata(metadata = {}) {
+  const lines = Object.entries(metadata).map(([key, text]) => element('div', {}, element('span', { className: 'soft' }, `${key}: `), text));
+  return lines.length ? lines : ['–'];
+}
+
 function cell(key, value) {
   const isWorker = list.title === DEAD ? key === 'worker' : ['Workers', STORED].includes(list.title) && key === 'name';
   if (isWorker) return element('td', {}, element('button', { className: 'link', onclick: () => openWorker(value) }, value));
   if (list.title === 'Workers' && key === 'state') return element('td', { className: WORKER_STATES[value][1] }, WORKER_STATES[value][0]);
+  if (key === 'metadata') return element('td', { className: 'metadata' }, ...describeMetadata(value));
   if (typeof value === 'boolean') return element('td', { className: value ? 'good' : 'bad' }, value ? 'yes' : 'no');
   return element('td', {}, key === 'atMs' || key === 'sinceMs' ? time(value) : [value].flat().join(', ') || '–');
 }
@@ -98,7 +121,7 @@ export function drawList() {
   if (title !== list.title) open(title);
   const [path, ...specs] = LISTS[list.title], columns = specs.map(spec => spec.split(':')), wanted = byId('filter').value;
   const matches = row => (list.title === STORED ? row.name.startsWith(wanted) : columns.some(([key]) => String(row[key]).includes(wanted)));
-  const matching = (path ? list.rows : workers()).filter(row => !wanted || matches(row));
+  const matching = (path ? list.rows : workers()).filter(row => !wanted || list.title === NAMES || matches(row));
   const rows = matching.slice(0, ROWS_MAX);
   const total = describeCount(matching.length);
   byId('count').textContent = path ? `${total} · ${list.note}` : total;
@@ -112,4 +135,4 @@ export function drawList() {
 
 byId('groups').append(...Object.entries(TABS).map(([tab, [first]]) => opener(tab, first)));
 byId('reload').onclick = () => open(list.title);
-byId('filter').oninput = () => (list.title === STORED ? open(STORED) : drawList());
+byId('filter').oninput = () => ([STORED, NAMES].includes(list.title) ? open(list.title) : drawList());

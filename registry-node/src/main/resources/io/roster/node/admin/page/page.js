@@ -23,7 +23,7 @@ function apply(update) {
   ({ incarnation } = update);
   ({ version } = update.changes);
   const isRecounted = JSON.stringify(update.store.runningOn) !== JSON.stringify(cluster.store.runningOn);
-  Object.assign(cluster, { node: update.node, nowMs: update.nowMs, store: update.store, types: update.types ?? [], quorum: update.quorum });
+  Object.assign(cluster, { node: update.node, nowMs: update.nowMs, store: update.store, types: update.types ?? [], quorum: update.quorum, names: update.names });
   if (isRecounted || changed.nodes || changed.workers || removed.nodes || removed.workers) cluster.revision++;
   // The history stays, because a node that has restarted has none.
   if (complete) [cluster.nodes, cluster.workers].forEach(table => table.clear());
@@ -65,9 +65,12 @@ function quorumFacts({ held, voters, reachable }) {
 }
 
 function drawStore() {
-  const { store, quorum } = cluster;
+  const { store, quorum, names } = cluster;
   const stored = number(Object.values(store.states.ids).reduce((sum, count) => sum + count, 0));
-  const facts = [...quorum?.enabled ? quorumFacts(quorum) : [], ...(store.health ? databaseFacts : memoryFacts)(store, stored)];
+  const facts = [
+    ...names === undefined ? [] : [['Names', number(names)]],
+    ...quorum?.enabled ? quorumFacts(quorum) : [], ...(store.health ? databaseFacts : memoryFacts)(store, stored),
+  ];
   fill(byId('store'), facts, () => facts.map(([name, value, className = '']) =>
     element('div', {}, element('dt', { className: 'soft' }, name), element('dd', { className }, value))));
 }
