@@ -10,7 +10,10 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -67,6 +70,31 @@ public final class Harness {
     }
     if (failure.get() != null) {
       throw new IllegalStateException("a process failed: " + failure.get(), failure.get());
+    }
+  }
+
+  /** The work of one of several threads. */
+  public interface ThreadBody {
+    void run(int index) throws Exception;
+  }
+
+  /** Runs {@code body} on so many virtual threads and waits for all. Throws if one fails. */
+  public static void runThreads(int count, ThreadBody body) throws InterruptedException {
+    var tasks =
+        IntStream.range(0, count)
+            .<Callable<Integer>>mapToObj(
+                index ->
+                    () -> {
+                      body.run(index);
+                      return index;
+                    })
+            .toList();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (var result : threads.invokeAll(tasks)) {
+        var _ = result.get();
+      }
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("a thread failed: " + e.getCause(), e);
     }
   }
 

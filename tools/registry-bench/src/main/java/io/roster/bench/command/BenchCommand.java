@@ -67,9 +67,9 @@ public final class BenchCommand implements RosterCommand {
   }
 
   @Command(
-      description = "Global names on three nodes, compared with Erlang's global and Hazelcast.",
+      description = "Global names on three nodes, compared with ZooKeeper, Erlang and Hazelcast.",
       footer = {
-        "%nGroups: single, many, visible, heap, growth, lookup, kill, join, heal.",
+        "%nGroups: single, many, race, visible, heap, growth, lookup, kill, join, heal.",
         EXIT_CODES
       })
   int names(@Mixin BenchOptions options, @Mixin NamesBench names) throws Exception {

@@ -36,7 +36,7 @@ public final class HazelcastPeer implements Peer {
   @Override
   public Map<String, Double> measure(Set<String> keys, Effort effort)
       throws IOException, InterruptedException {
-    var ports = freePorts();
+    var ports = freePorts(MEMBERS);
     var output = Collections.synchronizedList(new ArrayList<String>());
     try (var members =
         JvmCluster.open(Files.createTempDirectory("roster-bench"), RecordMember.READY::equals)) {
@@ -56,11 +56,11 @@ public final class HazelcastPeer implements Peer {
         .withJvmOptions(List.of("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch", JvmLaunch.NODE_LOGGING));
   }
 
-  /** A free port on loopback for each of three members. */
-  public static List<String> freePorts() throws IOException {
+  /** Different free ports on loopback. */
+  public static List<String> freePorts(int count) throws IOException {
     var ports = new ArrayList<String>();
     var sockets = new ArrayList<ServerSocket>();
-    for (int i = 0; i < MEMBERS; i++) {
+    for (int i = 0; i < count; i++) {
       var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
       sockets.add(socket);
       ports.add(String.valueOf(socket.getLocalPort()));

@@ -40,15 +40,16 @@ public final class NamesBench {
           "-XX:+ExitOnOutOfMemoryError",
           JvmLaunch.NODE_LOGGING);
 
-  private enum Peers {
+  enum Peers {
     ALL,
+    ZOOKEEPER,
     NONE
   }
 
   @Option(
       names = "--peers",
       paramLabel = "WHICH",
-      description = "Whether Erlang and Hazelcast run: all or none. Default: all.")
+      description = "The peers that run: all, zookeeper or none. Default: all.")
   private Peers peers = Peers.ALL;
 
   @Option(
@@ -70,7 +71,7 @@ public final class NamesBench {
       names = "--jvm-option",
       paramLabel = "FLAG",
       description =
-          "An option for each node's JVM, also those of Hazelcast. {node} in it becomes the"
+          "An option for each node's JVM, also those of the peers. {node} in it becomes the"
               + " node's name. Repeatable.")
   private List<String> jvmOptions = new ArrayList<>();
 
@@ -87,7 +88,7 @@ public final class NamesBench {
     progress.accept("logs: " + plan.logs());
     var noNamespaces = NetnsSupport.missing();
     noNamespaces.ifPresent(reason -> progress.accept("the heal is left out: " + reason));
-    try (var workloads = new NamesWorkloads(plan, peers == Peers.ALL)) {
+    try (var workloads = new NamesWorkloads(plan, peers)) {
       return options.run(workloads.suite(noNamespaces.isEmpty()), spec);
     }
   }

@@ -1,26 +1,32 @@
 package io.roster.bench.names;
 
+import static java.util.stream.Collectors.joining;
+
+import com.google.common.primitives.Doubles;
 import io.roster.bench.ResultLines;
 import io.roster.bench.hazelcast.HazelcastPeer;
 import io.roster.bench.hazelcast.NameMember;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.LoadNode;
+import io.roster.bench.zookeeper.ZooKeeperMember;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.Place;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** The JVMs of Roster's nodes or of bare Hazelcast, and the measurements that both get. */
+/** The JVMs of Roster's nodes or of a peer, and the measurements that all get. */
 final class NamesCluster implements AutoCloseable {
 
   static final int NODES = 3;
 
-  private static final int ROUNDS = 3;
+  static final int ROUNDS = 3;
   private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
 
   private final NamesPlan plan;
@@ -53,9 +59,21 @@ final class NamesCluster implements AutoCloseable {
   }
 
   void startHazelcast() throws IOException, InterruptedException {
-    List<String> ports = HazelcastPeer.freePorts();
+    List<String> ports = HazelcastPeer.freePorts(NODES);
     String all = String.join(",", ports);
     start(number -> add(NameMember.class, List.of(ports.get(number - 1), all), Place.HERE));
+  }
+
+  /** The leader becomes the first node, which registers, because its writes take one hop less. */
+  void startZooKeeper(Path data) throws IOException, InterruptedException {
+    String ports = String.join(",", HazelcastPeer.freePorts(NODES * ZooKeeperMember.PORTS));
+    start(
+        number ->
+            add(
+                ZooKeeperMember.class,
+                List.of(String.valueOf(number), ports, data.resolve(nextName()).toString()),
+                Place.HERE));
+    Collections.swap(nodes, 0, Doubles.indexOf(askAll("leads"), 1));
   }
 
   /** Starts a node of Roster, with further arguments for {@link NamesNode#main}. */
@@ -167,7 +185,7 @@ final class NamesCluster implements AutoCloseable {
     for (int i = 0; i < ROUNDS; i++) {
       rates[i] = node(0).ask(workload + " " + plan.round());
     }
-    double rate = Figures.median(rates);
+    double rate = median(workload, rates);
     long failed = takeFailed("the rounds");
     if (failed > 0) {
       throw new IllegalStateException(
@@ -175,6 +193,18 @@ final class NamesCluster implements AutoCloseable {
               .formatted(failed, ResultLines.text(rate)));
     }
     return rate;
+  }
+
+  /** Reports the rates of all rounds, and returns their median. */
+  double median(String workload, double[] rates) {
+    report(
+        "rounds of %s: %s"
+            .formatted(
+                workload,
+                Arrays.stream(rates)
+                    .mapToObj(rate -> ResultLines.text(rate) + "/s")
+                    .collect(joining(", "))));
+    return Figures.median(rates);
   }
 
   /** Reports and returns the number of operations that have failed since the last call. */

@@ -81,6 +81,11 @@ final class NamesNode {
     requests.on("failed", _ -> registrar.takeFailed());
     requests.on("single", time -> registrar.single(Duration.parse(time)));
     requests.on("many", time -> registrar.many(Duration.parse(time)));
+    requests.onList(
+        "race",
+        start ->
+            NameRounds.race(
+                start, (caller, name) -> registrar.compete(name, briefOwners.get(caller))));
     onVisibility();
     onSize();
     onFailures();

@@ -77,6 +77,15 @@ final class NamesRun implements AutoCloseable {
     return warm.get().rate(workload);
   }
 
+  Race race() throws Exception {
+    warm.get().tellAll("spawn " + NameRounds.PROCESSES);
+    try {
+      return Race.run(cluster, !plan.warmUp().isZero());
+    } finally {
+      cluster.tellAll("stop");
+    }
+  }
+
   /** Like {@link #filled}, with the bytes. Must be called before it. */
   Filled weighed() throws Exception {
     weighs = true;

@@ -7,6 +7,7 @@ import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
+import io.roster.bench.names.NamesBench.Peers;
 import io.roster.bench.remote.Baseline;
 import io.roster.bench.store.Once;
 import java.util.ArrayList;
@@ -17,14 +18,16 @@ import java.util.Map;
 final class NamesWorkloads implements AutoCloseable {
 
   private final NamesPlan plan;
-  private final boolean hasPeers;
+  private final Peers peers;
   private final NamesRun run;
   private final NamesCluster members;
   private final Peer hazelcast;
+  private final ZooKeeperRun zooKeeper;
 
-  NamesWorkloads(NamesPlan plan, boolean hasPeers) {
+  NamesWorkloads(NamesPlan plan, Peers peers) {
     this.plan = plan;
-    this.hasPeers = hasPeers;
+    this.peers = peers;
+    zooKeeper = new ZooKeeperRun(plan);
     run = new NamesRun(plan);
     members = new NamesCluster(plan, "hazelcast");
     var warm =
@@ -42,9 +45,9 @@ final class NamesWorkloads implements AutoCloseable {
 
   /** The groups are in the order in which they change the cluster. */
   Suite suite(boolean canSplit) {
-    var groups = new ArrayList<>(List.of(single(), many()));
+    var groups = new ArrayList<>(List.of(single(), many(), race()));
     for (Group group : List.of(visible(), heap(), growth(), lookup(), kill(), join())) {
-      groups.add(group.after(members::close));
+      groups.add(group.after(this::closePeers));
     }
     if (canSplit) {
       groups.add(heal().after(this::close));
@@ -54,22 +57,45 @@ final class NamesWorkloads implements AutoCloseable {
 
   private Group single() {
     var work = Workload.rate("register and unregister, one by one", _ -> run.rate("single"));
-    if (hasPeers) {
+    if (peers == Peers.ALL) {
       work =
           work.versus(hazelcast, "single", 1 / 1.3)
               .versus(BeamPeer.ERLANG_NODES, "remote_names_single", 4);
     }
-    return new Group("single", List.of(work));
+    return new Group("single", List.of(versusZooKeeper(work, "single", new Threshold.Ratio(4))));
   }
 
   private Group many() {
     var work = Workload.rate("register from 1,000 processes", _ -> run.rate("many"));
-    if (hasPeers) {
+    if (peers == Peers.ALL) {
       work =
           work.versus(hazelcast, "many", 0.5)
               .versus(BeamPeer.ERLANG_NODES, "remote_names_many", 50);
     }
-    return new Group("many", List.of(work));
+    return new Group("many", List.of(versusZooKeeper(work, "many", new Threshold.Ratio(25))));
+  }
+
+  private Workload versusZooKeeper(Workload work, String key, Threshold goal) {
+    return peers == Peers.NONE
+        ? work
+        : work.versus(zooKeeper.cached, key, goal)
+            .versus(zooKeeper.uncached, key, new Threshold.None());
+  }
+
+  private Group race() {
+    var race = new Once<>(run::race);
+    var owners =
+        Workload.of(
+            "race of three nodes: most owners of a name", Unit.TIMES, _ -> race.get().owners());
+    var rate = Workload.rate("race of three nodes: names decided", _ -> race.get().rate());
+    var one = new Threshold.AtMost(1);
+    return new Group(
+        "race",
+        peers == Peers.NONE
+            ? List.of(owners.withGoal(one), rate)
+            : List.of(
+                owners.versus(zooKeeper.cached, "owners", one),
+                rate.versus(zooKeeper.cached, "race", new Threshold.None())));
   }
 
   private Group visible() {
@@ -148,10 +174,16 @@ final class NamesWorkloads implements AutoCloseable {
     return Workload.of(title, unit, measurement).withGoal(new Threshold.AtMost(bound));
   }
 
+  private void closePeers() {
+    try (members) {
+      zooKeeper.close();
+    }
+  }
+
   @Override
   public void close() {
-    try (members) {
-      run.close();
+    try (run) {
+      closePeers();
     }
   }
 }

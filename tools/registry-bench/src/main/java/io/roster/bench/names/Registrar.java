@@ -59,6 +59,16 @@ final class Registrar {
     return false;
   }
 
+  /** Returns false if the name is taken, and throws on any other failure. */
+  boolean compete(String name, Pid pid) {
+    return switch (names.register(name, pid)) {
+      case Registration.Registered _ -> true;
+      case Registration.AlreadyRegistered _ -> false;
+      case Registration other ->
+          throw new IllegalStateException("expected an owner, got: " + other);
+    };
+  }
+
   boolean registerAndUnregister(String text, Pid pid) {
     var name = new ProcessName(text);
     return check(names.register(name, pid))
