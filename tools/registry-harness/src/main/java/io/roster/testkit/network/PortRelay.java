@@ -61,7 +61,7 @@ public final class PortRelay implements AutoCloseable {
   private void start(NetnsNetwork network, int host, InetSocketAddress server)
       throws IOException, InterruptedException {
     listener.bind(UnixDomainSocketAddress.of(socket));
-    Thread.ofPlatform().daemon().name("relay").start(() -> forwardAll(listener, server));
+    Thread.ofPlatform().daemon().name("relay").start(() -> forwardAll(listener, server, () -> {}));
     var arguments =
         List.of(network.address(host), String.valueOf(server.getPort()), socket.toString());
     var launch = JvmLaunch.of("relay", PortRelay.class.getName(), arguments);
@@ -73,33 +73,34 @@ public final class PortRelay implements AutoCloseable {
     try (var listener = ServerSocketChannel.open()) {
       listener.bind(new InetSocketAddress(arguments[0], Integer.parseInt(arguments[1])));
       System.out.println(READY);
-      forwardAll(listener, UnixDomainSocketAddress.of(arguments[2]));
+      forwardAll(listener, UnixDomainSocketAddress.of(arguments[2]), () -> {});
     }
   }
 
-  private static void forwardAll(ServerSocketChannel listener, SocketAddress target) {
+  /** Runs {@code gate} before each write. */
+  static void forwardAll(ServerSocketChannel listener, SocketAddress target, Runnable gate) {
     try {
       while (true) {
         var accepted = listener.accept();
-        Thread.ofPlatform().daemon().start(() -> forward(accepted, target));
+        Thread.ofPlatform().daemon().start(() -> forward(accepted, target, gate));
       }
     } catch (IOException e) {
       // The relay was closed.
     }
   }
 
-  private static void forward(SocketChannel accepted, SocketAddress target) {
+  private static void forward(SocketChannel accepted, SocketAddress target, Runnable gate) {
     try (accepted;
         var opened = SocketChannel.open(target)) {
-      Thread.ofPlatform().daemon().start(() -> copy(opened, accepted));
-      copy(accepted, opened);
+      Thread.ofPlatform().daemon().start(() -> copy(opened, accepted, gate));
+      copy(accepted, opened, gate);
     } catch (IOException | UnresolvedAddressException e) {
       // The target is away. The caller sees its connection close.
     }
   }
 
   /** Closing {@code to} also ends the copy in the other direction. */
-  private static void copy(SocketChannel from, SocketChannel to) {
+  private static void copy(SocketChannel from, SocketChannel to, Runnable gate) {
     try (to) {
       if (to.supportedOptions().contains(StandardSocketOptions.TCP_NODELAY)) {
         to.setOption(StandardSocketOptions.TCP_NODELAY, true);
@@ -107,6 +108,7 @@ public final class PortRelay implements AutoCloseable {
       var buffer = ByteBuffer.allocate(BUFFER_BYTES);
       while (from.read(buffer.clear()) >= 0) {
         buffer.flip();
+        gate.run();
         while (buffer.hasRemaining()) {
           to.write(buffer);
         }

@@ -15,7 +15,8 @@ import picocli.CommandLine.Spec;
       GossipDrillCommand.class,
       IntruderDrillCommand.class,
       WorkerDrillCommand.class,
-      BankDrillCommand.class
+      BankDrillCommand.class,
+      OverloadDrillCommand.class
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class DrillCommand implements RosterCommand {
@@ -26,6 +27,6 @@ public final class DrillCommand implements RosterCommand {
   public Integer call() {
     throw new ParameterException(
         spec.commandLine(),
-        "expected a drill, such as workers, bank, partition, gossip or intruder");
+        "expected a drill, such as workers, bank, overload, partition, gossip or intruder");
   }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that the drills of workers share. */
@@ -37,14 +38,7 @@ final class FaultArguments {
               + " Default: all that are possible with the store.")
   private @Nullable List<WorkerFault> faults;
 
-  @Option(
-      names = "--store",
-      paramLabel = "URL",
-      defaultValue = "memory",
-      description =
-          "memory; postgres, for a temporary server; jdbc:postgresql://HOST/DATABASE; or"
-              + " jdbc:sqlite:FILE. Default: ${DEFAULT-VALUE}.")
-  private String store;
+  @Mixin private final StoreOption store = new StoreOption();
 
   @Option(
       names = "--seconds",
@@ -72,7 +66,7 @@ final class FaultArguments {
   private long seed = new Random().nextInt(1_000_000);
 
   WorkerDrillOptions options(Function<StoreChoice, List<WorkerFault>> defaultFaults) {
-    var choice = new StoreChoice(store);
+    var choice = store.choice();
     return new WorkerDrillOptions(
         nodes,
         faults == null ? defaultFaults.apply(choice) : faults,

@@ -2,6 +2,7 @@ package io.roster.testkit.journal;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.net.membership.Member;
 import io.roster.node.RosterNode;
 import io.roster.node.fleet.WorkerStart;
@@ -40,6 +41,8 @@ final class JournalAgent {
             case "kept" -> kept(request);
             case "copies" -> AgentLine.of("copies", request, node.hasAllCopies());
             case "ready" -> AgentLine.of("ready", request, node.awaitReady(Duration.ZERO));
+            case "dropped" ->
+                AgentLine.of("dropped", request, ByteBudget.of(node.system()).usage(0).dropped());
             case "fill" -> AgentLine.of("filled", request, filler.fill());
             case "check-fill" -> AgentLine.of("lost", request, filler.countLost());
             case "unfill" -> AgentLine.of("deleted", request, filler.delete());

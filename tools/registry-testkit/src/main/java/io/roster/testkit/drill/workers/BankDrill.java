@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNull;
 
 import io.roster.testkit.bank.AccountBook;
+import io.roster.testkit.bank.BankModule;
 import io.roster.testkit.bank.BankPlan;
 import io.roster.testkit.bank.TransferResults;
 import io.roster.testkit.drill.Poll;
@@ -69,7 +70,8 @@ public final class BankDrill {
   public static BankVerdict run(
       WorkerDrillOptions options, boolean isIpv6, Path logs, Consumer<String> progress)
       throws InterruptedException {
-    var contents = new WorkerCluster.Contents(List.of(), true);
+    var contents =
+        new WorkerCluster.Contents(List.of(), List.of("-D" + BankModule.PROPERTY + "=on"));
     return BankChecker.check(
         DrillStage.run(
             options,

@@ -44,6 +44,10 @@ final class RelayedUrl {
   }
 
   String through(String relay) {
-    return "jdbc:postgresql://" + HostAndPort.fromParts(relay, port) + rest;
+    return through(HostAndPort.fromParts(relay, port));
+  }
+
+  String through(HostAndPort relay) {
+    return "jdbc:postgresql://" + relay + rest;
   }
 }

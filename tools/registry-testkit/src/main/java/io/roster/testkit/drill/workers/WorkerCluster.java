@@ -1,8 +1,8 @@
 package io.roster.testkit.drill.workers;
 
+import io.roster.net.client.RosterClient;
 import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.agent.ClientAgent;
-import io.roster.testkit.bank.BankModule;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
@@ -63,7 +63,7 @@ final class WorkerCluster implements AutoCloseable {
   private final JvmCluster jvms;
   private final JvmCluster clients;
   private final List<String> journals;
-  private final boolean hasBank;
+  private final List<String> properties;
   private final Optional<NetnsNetwork> network;
   private final Optional<String> store;
   private final SecretFile secret;
@@ -84,9 +84,9 @@ final class WorkerCluster implements AutoCloseable {
    * The workers of the nodes.
    *
    * @param journals the declared ones
-   * @param hasBank whether the nodes also run accounts
+   * @param properties the JVM options that install further types
    */
-  record Contents(List<String> journals, boolean hasBank) {}
+  record Contents(List<String> journals, List<String> properties) {}
 
   /**
    * @param store a JDBC URL; empty for the memory store
@@ -95,7 +95,7 @@ final class WorkerCluster implements AutoCloseable {
       Path folder, Contents contents, Optional<NetnsNetwork> network, Optional<String> store) {
     this.store = store;
     this.journals = contents.journals();
-    this.hasBank = contents.hasBank();
+    this.properties = contents.properties();
     this.jvms = JvmCluster.open(folder, ReadyLine::is);
     this.clients = JvmCluster.open(folder, ClientAgent::isReadyLine);
     this.network = network;
@@ -139,7 +139,7 @@ final class WorkerCluster implements AutoCloseable {
     var launch =
         JvmLaunch.of("n" + number, "io.roster.node.cli.Main", arguments)
             .withJvmOptions(JVM_OPTIONS)
-            .withJvmOptions(hasBank ? List.of("-D" + BankModule.PROPERTY + "=on") : List.of())
+            .withJvmOptions(properties)
             .withJvmOptions(classCache())
             .withPlace(place(number));
     running.put(number, jvms.start(launch, line -> AgentLine.parse(line).ifPresent(this::on)));
@@ -337,6 +337,21 @@ final class WorkerCluster implements AutoCloseable {
     return new Kept(conflicts, List.copyOf(kept));
   }
 
+  /** How many messages the running nodes have refused without telling their senders. */
+  long dropped() throws InterruptedException {
+    long dropped = 0;
+    for (int number : running()) {
+      dropped += ask(number, "dropped").number(1);
+    }
+    return dropped;
+  }
+
+  /** A client in this JVM that enters through one node. */
+  RosterClient.Builder client(int number) {
+    return RosterClient.builder(clusterName, clientSecret.text())
+        .addresses(Objects.requireNonNull(addresses.get(number)).link().toString());
+  }
+
   /** Runs a step of the node's {@link Filler}, and returns its count. */
   int askFiller(int number, String verb) throws InterruptedException {
     return ask(Filler.STEP_MAX.plus(REPLY_TIMEOUT), number, verb).number(1);
@@ -366,7 +381,7 @@ final class WorkerCluster implements AutoCloseable {
     return answer;
   }
 
-  private void requireAllAlive() {
+  void requireAllAlive() {
     for (var node : running.values()) {
       if (!node.isAlive()) {
         throw new IllegalStateException("%s has died: see %s".formatted(node.name(), node.log()));

@@ -47,7 +47,7 @@ public final class WorkerDrill {
   public static WorkerVerdict run(
       WorkerDrillOptions options, boolean isIpv6, Path logs, Consumer<String> progress)
       throws InterruptedException {
-    var contents = new WorkerCluster.Contents(JournalModule.names(JOURNALS), false);
+    var contents = new WorkerCluster.Contents(JournalModule.names(JOURNALS), List.of());
     return WorkerChecker.check(
         DrillStage.run(
             options,
