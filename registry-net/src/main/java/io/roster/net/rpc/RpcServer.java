@@ -4,6 +4,7 @@ import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.FailureLog;
 import io.roster.core.internal.process.Request;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessBody;
@@ -140,9 +141,14 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
     return new RpcMessage.Exited(ExitReasonWire.encode(reason));
   }
 
-  private static void log(RpcMessage.Cast cast, Answer answer) {
+  private void log(RpcMessage.Cast cast, Answer answer) {
     if (answer instanceof RpcMessage.Raised || answer instanceof RpcMessage.Refused) {
-      LOG.warn("cast of function {} failed: {}", cast.name(), answer);
+      FailureLog.of(system)
+          .warn(
+              LOG,
+              answer instanceof RpcMessage.Raised ? cast.name() : "",
+              "cast of function %s failed: %s".formatted(cast.name(), answer),
+              null);
     }
   }
 }

@@ -77,6 +77,8 @@ public final class ProcessRuntime implements ProcessSystem {
   /** Times out blocking waits. Always uses real time, even with custom {@link #timers}. */
   final SystemTimers waits;
 
+  final FailureLog failures;
+
   volatile RemoteRouter router = RemoteRouter.NONE;
 
   private final NodeId node;
@@ -96,7 +98,8 @@ public final class ProcessRuntime implements ProcessSystem {
     ticker = builder.ticker;
     waits = new SystemTimers("timers@" + node.name());
     timers = builder.timers == null ? waits : builder.timers;
-    reporter = builder.reporter;
+    failures = new FailureLog(Ticker.SYSTEM, waits);
+    reporter = builder.reporter == null ? failures::report : builder.reporter;
     tracing = builder.tracing;
     limits = builder.limits;
     dispatcher = new Dispatcher(node.name());
@@ -439,6 +442,7 @@ public final class ProcessRuntime implements ProcessSystem {
     }
     dispatcher.close();
     waits.close();
+    failures.flush();
   }
 
   boolean isHere(Destination to) {

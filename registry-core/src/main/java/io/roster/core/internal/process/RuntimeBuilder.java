@@ -11,8 +11,6 @@ import io.roster.core.time.Ticker;
 import io.roster.core.time.Timers;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The service that {@link ProcessSystem#builder} loads.
@@ -23,12 +21,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class RuntimeBuilder implements ProcessSystem.Builder {
 
-  private static final Logger LOG = LoggerFactory.getLogger("io.roster.reports");
-
   private @Nullable NodeId node;
   Ticker ticker = Ticker.SYSTEM;
   @Nullable Timers timers;
-  Consumer<Report> reporter = RuntimeBuilder::log;
+  @Nullable Consumer<Report> reporter;
   Tracing tracing = Tracing.NONE;
   Limits limits = Limits.DEFAULT;
 
@@ -71,13 +67,5 @@ public final class RuntimeBuilder implements ProcessSystem.Builder {
   @Override
   public ProcessSystem build() {
     return new ProcessRuntime(requireNonNull(node), this);
-  }
-
-  private static void log(Report report) {
-    switch (report.severity()) {
-      case INFO -> LOG.info("{}", report);
-      case WARNING -> LOG.warn("{}", report);
-      case ERROR -> LOG.atError().setCause(report.cause().orElse(null)).log("{}", report);
-    }
   }
 }

@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.FailureLog;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
@@ -263,7 +264,7 @@ final class FleetAssembly {
         clocks,
         new NodeLimits(changes::refusal, idLimits, outage::reason),
         mailTransport,
-        new ActivationReports(names, running, links::announce));
+        new ActivationReports(names, running, links::announce, FailureLog.of(system)));
   }
 
   private WorkingSide newSide(WorkingSide.Host host) {

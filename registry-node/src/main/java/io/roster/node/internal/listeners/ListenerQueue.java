@@ -1,6 +1,7 @@
 package io.roster.node.internal.listeners;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.core.internal.process.FailureLog;
 import io.roster.core.process.ProcessSystem;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -85,7 +86,9 @@ public final class ListenerQueue implements Executor {
       try {
         call.run();
       } catch (Throwable thrown) {
-        LOG.warn("{}: a {} failed", system.node(), description, thrown);
+        FailureLog.of(system)
+            .warn(
+                LOG, description, "%s: a %s failed".formatted(system.node(), description), thrown);
       }
       var _ = Thread.interrupted(); // must not reach the next call
       running.merge(Thread.currentThread(), 1L, Long::sum);

@@ -106,6 +106,9 @@ public record ActivationPorts(
     /** A message that has no caller was refused. */
     default void onDropped(Activation worker, String reason) {}
 
+    /** Something that the log should show. {@code what} is a constant. */
+    default void onWarning(Activation worker, String what, String detail) {}
+
     /** Not called after a failed start. */
     default void onExited(Activation worker, ExitReason reason, boolean hasServed) {}
 

@@ -26,16 +26,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects a worker's {@link DurableMailbox} to its process, its output and the clock. Confined to
  * the process.
  */
 final class WorkerMail implements DurableMailbox.Host {
-
-  private static final Logger LOG = LoggerFactory.getLogger(WorkerMail.class);
 
   /** Timers do not follow a change of the wall clock, so an alarm looks at it again. */
   private static final long ALARM_MILLIS_MAX = Duration.ofHours(1).toMillis();
@@ -378,12 +374,13 @@ final class WorkerMail implements DurableMailbox.Host {
   public void onDeadLetter(DeadLetter letter) {
     worker.output.execute(
         () ->
-            LOG.warn(
-                "worker {}: keeps a message from {} as the dead letter {}: {}",
-                name(),
-                letter.source(),
-                letter.id(),
-                letter.reason()));
+            worker
+                .ports
+                .listener()
+                .onWarning(
+                    worker.activation,
+                    "keeps a dead letter",
+                    "%s from %s: %s".formatted(letter.id(), letter.source(), letter.reason())));
   }
 
   @Override

@@ -13,8 +13,6 @@ import io.roster.node.fleet.internal.store.RowBytes;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Joins a worker's last good state, its labels and its mail into the row that is stored. Confined
@@ -22,8 +20,6 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("ReferenceEquality") // what has not changed is the same instance
 final class WorkerRow<S> {
-
-  private static final Logger LOG = LoggerFactory.getLogger(WorkerRow.class);
 
   /** Encoding is worth a warning if it is slow so often in a row. Small states are not timed. */
   private static final int SLOW_ENCODINGS = 5;
@@ -112,7 +108,13 @@ final class WorkerRow<S> {
         worker.server.accept(worker.server.state().orElseThrow());
         commit(labelsNow(), blank != null);
       } catch (RuntimeException e) {
-        LOG.warn("{}", named("the store keeps an earlier state: " + e.getMessage()));
+        worker
+            .ports
+            .listener()
+            .onWarning(
+                worker.activation,
+                "the store keeps an earlier state",
+                String.valueOf(e.getMessage()));
       }
       worker.activation.onEncoded(snapshot());
     }

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.host.process;
 
+import io.roster.core.internal.process.FailureLog;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,11 +54,10 @@ final class UserCodeRuns implements HandlerWatch.Watched {
     if (isReportDue) {
       var stack = new Throwable("the stack of worker " + process.name());
       stack.setStackTrace(process.hosted.stack());
-      LOG.warn(
-          "worker {}: its code has been running for {} s, and its other messages wait",
-          process.name(),
-          duration.toSeconds(),
-          stack);
+      String text =
+          "worker %s: its code has been running for %s s, and its other messages wait"
+              .formatted(process.name(), duration.toSeconds());
+      FailureLog.of(process.shared.system()).warn(LOG, "slow", text, stack);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.report;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.FailureLog;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ActivationPorts;
@@ -18,11 +19,15 @@ public final class ActivationReports implements ActivationPorts.Listener {
 
   private final NameReports names;
   private final RunningWorkers running;
+  private final FailureLog log;
   private final Consumer<ShardTraffic> toAllNodes;
-  private final RefusedCasts refusedCasts = new RefusedCasts();
 
   public ActivationReports(
-      NameReports names, RunningWorkers running, Consumer<ShardTraffic> toAllNodes) {
+      NameReports names,
+      RunningWorkers running,
+      Consumer<ShardTraffic> toAllNodes,
+      FailureLog log) {
+    this.log = log;
     this.names = names;
     this.running = running;
     this.toAllNodes = toAllNodes;
@@ -68,7 +73,7 @@ public final class ActivationReports implements ActivationPorts.Listener {
 
   @Override
   public void onFailedStart(Activation worker, ExitReason reason, String why, boolean hasNeverRun) {
-    LOG.warn("worker {}: cannot start: {}", worker.name(), why);
+    onWarning(worker, "cannot start", why);
     running.onFailedStart(worker, why, hasNeverRun);
     if (hasNeverRun && worker.isDeclared()) {
       toAllNodes.accept(
@@ -79,16 +84,25 @@ public final class ActivationReports implements ActivationPorts.Listener {
 
   @Override
   public void onRejected(Activation worker, Change.Result result) {
-    LOG.warn(
-        result == Change.Result.CONFLICT
-            ? "worker {}: its stored version has gone back, as after a restore; it starts again"
-            : "worker {}: the store has refused its state; it starts again with the last one",
-        worker.name());
+    if (result == Change.Result.CONFLICT) {
+      onWarning(worker, "its stored version has gone back, as after a restore", "it starts again");
+    } else {
+      onWarning(worker, "the store has refused its state", "it starts again with the last one");
+    }
+  }
+
+  @Override
+  public void onWarning(Activation worker, String what, String detail) {
+    log.warn(
+        LOG,
+        worker.ownership().type() + " " + what,
+        "worker %s: %s: %s".formatted(worker.name(), what, detail),
+        null);
   }
 
   @Override
   public void onDropped(Activation worker, String reason) {
-    refusedCasts.report(worker.name(), reason);
+    onWarning(worker, "dropped a message", reason);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.FailureLog;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
@@ -56,6 +57,7 @@ public final class CallProbes {
   private final NodeName self;
   private final BiConsumer<NodeName, FleetMessage> send;
   private final SignalGateway gateway;
+  private final FailureLog log;
   private final Map<Pid, Wait> waits = new ConcurrentHashMap<>();
 
   /** The local processes that the probe of a local worker has reached since its last repeat. */
@@ -68,6 +70,7 @@ public final class CallProbes {
     this.send = send;
     self = system.node().name();
     gateway = SignalGateway.of(system);
+    log = FailureLog.of(system);
   }
 
   /** A caller's monitor has the id of its reply address. */
@@ -164,7 +167,7 @@ public final class CallProbes {
         case CallCycle.Step.Drop() -> {}
         case CallCycle.Step.Forward(var more) -> deliver(new FleetMessage.Probe(server, more));
         case CallCycle.Step.Refuse(String reason) -> {
-          LOG.warn("worker {}: refused a call: {}", name, reason);
+          log.warn(LOG, "cycle", "worker %s: refused a call: %s".formatted(name, reason), null);
           refuse(addressOf(call), reason);
         }
       }
