@@ -229,6 +229,21 @@ groups:
           summary: "Full mailboxes on {{ $labels.node }} refuse messages"
           description: "Callers get Overloaded. roster ps shows the process."
 
+      - alert: RosterMessagesDropped
+        expr: increase(roster_budget_dropped_total[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} is overloaded and drops casts or publications"
+          description: "Their senders are not told. roster doctor shows the largest backlogs."
+
+      - alert: RosterBudgetShort
+        expr: roster_budget_used_bytes / roster_budget_limit_bytes > 0.6
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Waiting messages fill the budget of {{ $labels.node }}"
+          description: "The largest backlog is refused from 70%. roster doctor shows it."
+
       - alert: RosterCallsExpiring
         expr: rate(roster_calls_expired_total[2m]) > 0
         for: 5m

@@ -217,3 +217,18 @@ tests:
       - expr: ALERTS
         eval_time: 11m
         exp_samples: []
+
+  - name: a lasting backlog and a single drop are reported, but a burst is not
+    interval: 1m
+    input_series:
+      - {series: 'roster_budget_limit_bytes{job="roster", node="a"}', values: 100x8}
+      - {series: 'roster_budget_limit_bytes{job="roster", node="b"}', values: 100x8}
+      - {series: 'roster_budget_used_bytes{job="roster", node="a"}', values: 70x8}
+      - {series: 'roster_budget_used_bytes{job="roster", node="b"}', values: 0x5 70 70 70}
+      - {series: 'roster_budget_dropped_total{job="roster", node="a"}', values: 0x5 1 1 1}
+    promql_expr_test:
+      - expr: count by (alertname, node) (ALERTS{alertstate="firing", node!=""})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="RosterBudgetShort", node="a"}', value: 1}
+          - {labels: '{alertname="RosterMessagesDropped", node="a"}', value: 1}

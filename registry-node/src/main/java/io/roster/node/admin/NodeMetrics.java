@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.process.SystemStats;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.side.Standing;
@@ -110,6 +111,7 @@ final class NodeMetrics implements AutoCloseable {
         () -> scans.mailboxes().longest());
     gauge("roster.processes", "Processes of this node", () -> parts.system().stats().processes());
     gauge("roster.names", "Global names in this node's replica", scans::names);
+    installBudget(ByteBudget.of(parts.system()));
     if (parts.quorum().enabled()) {
       installQuorum(parts::quorum);
     }
@@ -150,6 +152,26 @@ final class NodeMetrics implements AutoCloseable {
         () -> Math.max(0, transport.peers().size() - transport.relays().size()),
         "state",
         "direct");
+  }
+
+  private void installBudget(ByteBudget budget) {
+    gauge(
+        "roster.budget.limit.bytes",
+        "Memory for all that waits on this node",
+        () -> budget.usage(0).limitBytes());
+    gauge("roster.budget.used.bytes", "All that waits on this node", budget::usedBytes);
+    gauge(
+        "roster.budget.largest.backlog.bytes",
+        "The largest backlog of this node",
+        () -> budget.usage(1).largest().stream().mapToLong(ByteBudget.Entry::bytes).sum());
+    counter(
+        "roster.budget.refused",
+        "Messages that were refused for overload",
+        () -> budget.usage(0).refused());
+    counter(
+        "roster.budget.dropped",
+        "Refused messages whose senders were not told",
+        () -> budget.usage(0).dropped());
   }
 
   private void installQuorum(Supplier<QuorumHealth> quorum) {

@@ -75,6 +75,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     var gone = Splitter.on(',').trimResults().splitToList(request.optional("gone", ""));
     checks.add(Doctor.examineMembers(snapshot.members().members(), gone));
     checks.addAll(Doctor.examineQuorum(parts.quorum()));
+    checks.add(new NodeView.Check("budget", true, view.picture().describeBudget(Doctor.WARNING)));
     checks.addAll(new HazelcastChecks(parts).examine());
     scans.store().map(Doctor::examineStore).ifPresent(checks::addAll);
     if (parts.fleet().storeStatus().isEmpty()) {

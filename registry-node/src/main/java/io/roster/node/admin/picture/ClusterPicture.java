@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.machine.Part;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
@@ -69,6 +70,7 @@ public final class ClusterPicture {
       ChangeLog.Changes changes,
       Store store,
       List<TypePicture.Summary> types,
+      Map<String, BudgetStatus> budgets,
       QuorumHealth quorum,
       int names) {}
 
@@ -101,6 +103,7 @@ public final class ClusterPicture {
   private final WorkerFailures failures;
   private final LoadHistory history = new LoadHistory();
   private final UsageSampler usages;
+  private final Budgets budgets;
   private final TypePicture types;
 
   // Guarded by this.
@@ -120,6 +123,7 @@ public final class ClusterPicture {
     failures = WorkerFailures.of(parts.system());
     var meters = NodeMeters.of(parts.system());
     usages = new UsageSampler(meters);
+    budgets = new Budgets(ByteBudget.of(parts.system()));
     types = new TypePicture(meters, scans, new TypeHistory());
     probes = new DeathProbes(() -> part.execute(this::observe));
   }
@@ -141,6 +145,13 @@ public final class ClusterPicture {
     long now = System.currentTimeMillis();
     history.add(node.value(), usage, now);
     types.history().add(usage, now);
+    usage.budget().ifPresent(it -> budgets.add(node.value(), it, now));
+  }
+
+  /** Describes this node's budget. The text starts with {@code warning} after a recent refusal. */
+  public String describeBudget(String warning) {
+    var budget = budgets.own();
+    return (budget.refused() > 0 ? warning : "") + budget.describe();
   }
 
   /** The history of a worker type, for JSON. Empty if the type is unknown. */
@@ -171,6 +182,7 @@ public final class ClusterPicture {
         changes,
         reading.store,
         types.summaries(now),
+        budgets.byNode(now),
         parts.quorum(),
         scans.names());
   }
@@ -183,7 +195,7 @@ public final class ClusterPicture {
     Runnable sample =
         () -> {
           sampleLater(sampler, peers); // first, so that sampling continues after a crash
-          var usage = usages.sample(slot);
+          var usage = usages.sample(slot, budgets.sample());
           var load = sampler.sample(slot, usage.allTypes().handled());
           onUsage(self.name(), usage);
           onLoad(self.name(), load);
@@ -279,7 +291,9 @@ public final class ClusterPicture {
     var states = scans.states().orElse(StoredStates.NONE);
     var counts = count(census, sample, states, now);
     var nodes = chronicle.nodes(missingSince::containsKey, parts.transport().relays(), now);
-    var from = new Findings.Viewpoint(self.name().value(), failingChecks.get(), parts.quorum());
+    var from =
+        new Findings.Viewpoint(
+            self.name().value(), failingChecks.get(), parts.quorum(), budgets.byNode(now));
     var verdict = Findings.verdict(from, nodes, counts, health);
     var store =
         new Store(health.orElse(null), states, counts.runningOn(), counts.idle(), sample.stride());

@@ -1,5 +1,7 @@
 package io.roster.node.admin.picture;
 
+import com.google.common.collect.Maps;
+import com.google.common.primitives.Ints;
 import io.roster.node.admin.picture.NodeStatus.State;
 import io.roster.node.internal.metrics.DeadLetterCount;
 import io.roster.node.internal.metrics.QuorumHealth;
@@ -39,7 +41,8 @@ final class Findings {
    *
    * @param notReady its failed checks, or an empty text
    */
-  record Viewpoint(String self, String notReady, QuorumHealth quorum) {}
+  record Viewpoint(
+      String self, String notReady, QuorumHealth quorum, Map<String, BudgetStatus> budgets) {}
 
   private record Finding(String level, String text) {}
 
@@ -74,6 +77,7 @@ final class Findings {
             it.warnings()
                 .forEach(text -> findings.add(true, "warn", "the store may lose writes: " + text)));
     findings.addStateWarnings();
+    findings.addOverload(from.budgets());
     findings.addPlannedChanges();
     findings.add(true, "good", findings.summary());
     var first = findings.found.getFirst();
@@ -141,6 +145,18 @@ final class Findings {
     for (var node : where(it -> !it.relay().isEmpty())) {
       add(true, "warn", "%s reaches %s only through %s".formatted(self, node.name(), node.relay()));
     }
+  }
+
+  private void addOverload(Map<String, BudgetStatus> budgets) {
+    var refusing = Maps.filterValues(budgets, it -> it.refused() > 0);
+    var overloaded = where(node -> refusing.containsKey(node.name()));
+    int refused =
+        Ints.saturatedCast(refusing.values().stream().mapToLong(BudgetStatus::refused).sum());
+    add(
+        !overloaded.isEmpty(),
+        "warn",
+        "%s overloaded: %s refused in the last minute"
+            .formatted(are(overloaded), count(refused, "message")));
   }
 
   private void addPlannedChanges() {

@@ -7,6 +7,7 @@ import io.roster.net.codec.TypeCodec;
 import io.roster.node.internal.metrics.Distribution;
 import io.roster.node.internal.metrics.TypeUsage;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Shares its feature with {@link AdminFrame}, which is public and so cannot gain a variant. A node
@@ -20,13 +21,15 @@ sealed interface UsageFrame {
    * What one node measured in one slot of the history. It precedes the slot's {@code Load}.
    *
    * @param types without those that did nothing
+   * @param budget empty from a node of an earlier version
    */
   record Usage(
       long slot,
       Resources resources,
       Distribution storeWrites,
       Distribution storeReads,
-      Map<String, TypeUsage> types)
+      Map<String, TypeUsage> types,
+      Optional<BudgetStatus> budget)
       implements UsageFrame {
 
     TypeUsage allTypes() {

@@ -5,6 +5,7 @@ import io.roster.node.admin.picture.UsageFrame.Resources;
 import io.roster.node.admin.picture.UsageFrame.Usage;
 import io.roster.node.internal.metrics.NodeMeters;
 import java.lang.management.ManagementFactory;
+import java.util.Optional;
 
 /** Takes what this node has measured since the last sample. Not thread-safe. */
 final class UsageSampler {
@@ -17,9 +18,14 @@ final class UsageSampler {
     this.meters = meters;
   }
 
-  Usage sample(long slot) {
+  Usage sample(long slot, BudgetStatus budget) {
     return new Usage(
-        slot, resources(), meters.storeWrites.drain(), meters.storeReads.drain(), meters.endSlot());
+        slot,
+        resources(),
+        meters.storeWrites.drain(),
+        meters.storeReads.drain(),
+        meters.endSlot(),
+        Optional.of(budget));
   }
 
   private Resources resources() {

@@ -23,7 +23,7 @@ function apply(update) {
   ({ incarnation } = update);
   ({ version } = update.changes);
   const isRecounted = JSON.stringify(update.store.runningOn) !== JSON.stringify(cluster.store.runningOn);
-  Object.assign(cluster, { node: update.node, nowMs: update.nowMs, store: update.store, types: update.types ?? [], quorum: update.quorum, names: update.names });
+  Object.assign(cluster, { node: update.node, nowMs: update.nowMs, store: update.store, types: update.types ?? [], quorum: update.quorum, names: update.names, budgets: update.budgets });
   if (isRecounted || changed.nodes || changed.workers || removed.nodes || removed.workers) cluster.revision++;
   // The history stays, because a node that has restarted has none.
   if (complete) [cluster.nodes, cluster.workers].forEach(table => table.clear());

@@ -9,6 +9,7 @@ import io.roster.node.internal.metrics.Distribution;
 import io.roster.node.internal.metrics.TypeUsage;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class AdminFrameFuzzTest {
@@ -20,7 +21,10 @@ class AdminFrameFuzzTest {
           new UsageFrame.Resources(1, 2, 3, 4),
           SOME,
           Distribution.EMPTY,
-          Map.of("cart", new TypeUsage(5, 6, 7, SOME, SOME, SOME)));
+          Map.of("cart", new TypeUsage(5, 6, 7, SOME, SOME, SOME)),
+          Optional.of(
+              new BudgetStatus(
+                  9, 8, 7, 6, List.of(new BudgetStatus.Waiting("mailbox", "cart/1", 5, 4)))));
 
   @Test
   void frames() throws CodecException {

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class LoadHistoryTest {
@@ -36,7 +37,9 @@ class LoadHistoryTest {
     var cart = new TypeUsage(100, 0, 3, nanos, nanos, Distribution.EMPTY);
     var resources = new Resources(1, 2, 3, 4);
     history.add(
-        "a", new Usage(9, resources, nanos, Distribution.EMPTY, Map.of("cart", cart)), 20_000);
+        "a",
+        new Usage(9, resources, nanos, Distribution.EMPTY, Map.of("cart", cart), Optional.empty()),
+        20_000);
     history.add("a", load(9, 100, NodeMeters.BUCKETS.size()), 20_000);
 
     var point = history.points(21_000).values().iterator().next();

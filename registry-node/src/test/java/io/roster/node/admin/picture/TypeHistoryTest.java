@@ -9,6 +9,7 @@ import io.roster.node.admin.picture.UsageFrame.Usage;
 import io.roster.node.internal.metrics.Distribution;
 import io.roster.node.internal.metrics.TypeUsage;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TypeHistoryTest {
@@ -44,7 +45,7 @@ class TypeHistoryTest {
   }
 
   private void add(long slot, Map<String, TypeUsage> types) {
-    var usage = new Usage(slot, new Resources(1, 2, 3, 4), EMPTY, EMPTY, types);
+    var usage = new Usage(slot, new Resources(1, 2, 3, 4), EMPTY, EMPTY, types, Optional.empty());
     history.add(usage, (slot + 1) * LoadHistory.SLOT_MILLIS);
   }
 }
