@@ -35,6 +35,7 @@ import io.roster.node.internal.http.HttpPort;
 import io.roster.node.internal.http.MessageRoutes;
 import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.links.MemberLinks;
+import io.roster.node.internal.registry.ClientDoor;
 import io.roster.node.names.ForwardingNameStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -95,7 +96,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             system,
             transport,
             services.types(),
-            new WorkerResolver(services.names(), services.fleet()));
+            new WorkerResolver(services.names(), services.fleet()),
+            () -> new ClientDoor(services.registry(), options.clientOwns()));
     if (services.fleet() instanceof ShardFleet shards) {
       arbiter.looking(shards::isLooking);
       shards.whileOutside(side -> clients.sendAway(links.addressesOf(side)));

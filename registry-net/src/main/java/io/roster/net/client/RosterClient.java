@@ -34,6 +34,8 @@ import io.roster.net.transport.internal.netty.NettyClientDialer;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Operation.Find;
 import io.roster.net.wire.ClientMessage.Result;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryRequest;
 import io.roster.worker.RosterModule;
 import io.roster.worker.TopicSubscription;
 import io.roster.worker.WorkerRef;
@@ -82,6 +84,7 @@ public final class RosterClient implements Workers, AutoCloseable {
   private final OnceCalls once;
   private final ClientDialer dialer;
   private final ClientConnection connection;
+  private final RegistryCalls registry;
   private final Supplier<String> traceparent;
   private final AtomicLong nextAlias = new AtomicLong();
 
@@ -95,6 +98,11 @@ public final class RosterClient implements Workers, AutoCloseable {
     this.connection =
         new ClientConnection(
             handles, builder.addresses, builder.discovers, dialer, builder.options);
+    this.registry =
+        new RegistryCalls(
+            (operation, timeout) -> connection.request(operation, timeout, ""),
+            connection::refusal,
+            handles.timers());
   }
 
   /**
@@ -301,6 +309,44 @@ public final class RosterClient implements Workers, AutoCloseable {
                         : failed(result)));
   }
 
+  /**
+   * The global names that start with {@code prefix}, sorted. Locks and other names that begin with
+   * {@code $} are left out.
+   *
+   * @throws IllegalStateException if the node refuses, or none replies for about 30 s
+   */
+  public List<NameEntry> names(String prefix) {
+    try (var reader = new NameReader(registry, prefix)) {
+      return reader.snapshot();
+    }
+  }
+
+  /**
+   * Reports {@link #names} and their changes. Waits for the first snapshot, and fails as that
+   * method does.
+   */
+  public NameWatch watch(String prefix, NameWatch.Listener listener) {
+    return new NameWatch(registry, prefix, listener);
+  }
+
+  /** The members of a process group of the default scope, sorted. Fails as {@link #names} does. */
+  public List<Pid> members(String group) {
+    var request = new RegistryRequest.Group(group);
+    return RegistryCalls.retry(
+            RegistryReply.Members.class, "list the group " + group, () -> registry.call(request))
+        .pids();
+  }
+
+  /**
+   * Opens a lease, through which this program owns names and locks. The nodes must allow that with
+   * {@code roster.cluster.client-owns}. Fails as {@link #names} does.
+   *
+   * @param timeToLive how long the lease outlasts a crash or pause of this program: 1 s to 1 h
+   */
+  public Lease lease(Duration timeToLive) {
+    return new Lease(registry, handles.ticker(), timeToLive);
+  }
+
   /** A message that waits for its result, which is never an exception. */
   record Pending(CompletableFuture<Result> result, Runnable cancel) {}
 
@@ -341,11 +387,12 @@ public final class RosterClient implements Workers, AutoCloseable {
   }
 
   /**
-   * Closes the connection and the subscriptions. Pending requests fail with {@code Unknown} or
-   * {@code NotSent}.
+   * Closes the leases, watches, subscriptions and the connection. Pending requests fail with {@code
+   * Unknown} or {@code NotSent}.
    */
   @Override
   public void close() {
+    registry.close();
     TopicListeners.of(handles).close();
     once.close();
     connection.close();

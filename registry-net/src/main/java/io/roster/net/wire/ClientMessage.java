@@ -28,6 +28,9 @@ public sealed interface ClientMessage {
 
     record Cancel() implements Operation {}
 
+    /** An encoded {@link RegistryRequest}. */
+    record Registry(ByteString request) implements Operation {}
+
     /** Subscribes this connection to a topic, or unsubscribes it. */
     record Listen(ProcessName topic, boolean isOn) implements Operation {}
 

@@ -59,6 +59,7 @@ public final class ClientWire {
       case Operation.Listen(var topic, _) ->
           proto.setWhereis(FALLBACK_NAME).setUnsubscribe(topic.value());
       case Operation.Find find -> proto.setWhereis(FALLBACK_NAME).setFind(encode(find));
+      case Operation.Registry(var bytes) -> proto.setWhereis(FALLBACK_NAME).setRegistry(bytes);
     }
     return proto.build().toByteString();
   }
@@ -176,6 +177,7 @@ public final class ClientWire {
       case SUBSCRIBE -> new Operation.Listen(IdentityWire.processName(proto.getSubscribe()), true);
       case UNSUBSCRIBE ->
           new Operation.Listen(IdentityWire.processName(proto.getUnsubscribe()), false);
+      case REGISTRY -> new Operation.Registry(proto.getRegistry());
       case FIND -> decode(proto.getFind());
       case EXTENSION_NOT_SET -> new Operation.Whereis(IdentityWire.processName(proto.getWhereis()));
     };

@@ -24,6 +24,7 @@ import io.roster.net.wire.SignalEnvelope.CallMonitor;
 import io.roster.net.wire.SignalEnvelope.Content;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -123,6 +124,27 @@ class WireFuzzTest {
   }
 
   @Test
+  void requests_and_replies_of_the_registry() {
+    var acquire = new RegistryRequest.Acquire("id", "x", true, Map.of("k", "v"), 5, 1);
+    var entry = new RegistryReply.Entry("x", PID, Map.of("k", "v"));
+    fuzz(RegistryWire.REQUESTS, Stream.of(acquire, new RegistryRequest.Poll(1, "x", true)));
+    fuzz(
+        RegistryWire.NODES,
+        Stream.of(
+            new RegistryWire.Forwarded(1, acquire),
+            new RegistryWire.Returned(
+                1, new RegistryReply.Changes(List.of(entry), List.of("y"), true))));
+  }
+
+  private static <T> void fuzz(RegistryWire<T> wire, Stream<T> samples) {
+    Fuzz.codec(
+        bytes(samples.map(wire::encode)),
+        bytes -> wire.decode(ByteString.copyFrom(bytes)),
+        value -> wire.encode(value).toByteArray(),
+        WireException.class);
+  }
+
+  @Test
   void requests_of_a_client() {
     var samples =
         Stream.of(
@@ -131,6 +153,7 @@ class WireFuzzTest {
                 new Operation.Deliver(
                     new Recipient.At(new Named(NAME, NODE.name())), "string", BYTES, true, ""),
                 new Operation.Whereis(NAME),
+                new Operation.Registry(BYTES),
                 new Operation.Listen(NAME, true),
                 new Operation.Listen(NAME, false),
                 new Operation.Find("cart", Operation.Find.By.NAME, "cart/ada", "", 1),

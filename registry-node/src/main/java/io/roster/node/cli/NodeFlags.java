@@ -38,6 +38,13 @@ final class NodeFlags {
                 "Voting nodes, such as a,b,c. Only a side with a majority of them decides. Default: no quorum.")
             .type(List.class)
             .splitRegex(","),
+        flag(
+                "--client-owns",
+                "PREFIX",
+                "cluster.client-owns",
+                "Names and locks that Java clients may own. *: all. Default: none.")
+            .type(List.class)
+            .splitRegex(","),
         flag("--dns-server", "HOST:PORT", "discovery.dns-server", "DNS server for seeds."),
         flag(
             "--preset",

@@ -45,6 +45,7 @@ public final class NodeOptions {
     List<String> srvNames = List.of();
     Optional<HostPort> dnsServer = Optional.empty();
     ClusterSecurity security = ClusterSecurity.DEVELOPMENT;
+    List<String> clientOwns = List.of();
     Preset preset = Preset.LOOPBACK;
     Duration forgetAfter = Duration.ofDays(1);
     InetAddress bind = InetAddress.getLoopbackAddress();
@@ -186,6 +187,20 @@ public final class NodeOptions {
   /** Call this before you set an address outside loopback. */
   public NodeOptions withSecurity(ClusterSecurity security) {
     return with(next -> next.security = security);
+  }
+
+  /**
+   * Lets Java clients own the names and locks with these prefixes, through leases. {@code "*"}
+   * allows all. Default: none. Use the same on all nodes.
+   */
+  public NodeOptions withClientOwns(String... prefixes) {
+    for (String prefix : prefixes) {
+      checkArgument(
+          prefix.matches("\\*|[^$*][^*]*"),
+          "expected a prefix such as services/, or * alone for all names, got: \"%s\"",
+          prefix);
+    }
+    return with(next -> next.clientOwns = List.of(prefixes));
   }
 
   /** Sets the timing of gossip. Change the default if nodes run on several machines. */
@@ -461,6 +476,10 @@ public final class NodeOptions {
 
   public ClusterSecurity security() {
     return values.security;
+  }
+
+  public List<String> clientOwns() {
+    return values.clientOwns;
   }
 
   public Preset preset() {

@@ -108,6 +108,11 @@ public final class OptionsReader {
     options = size("roster.message-max", options::withMessageBytesMax);
     options = number("roster.store-shards", options::withStoreShards);
     options = duration("roster.store-timeout", options::withStoreTimeout);
+    NodeOptions withoutOwners = options;
+    options =
+        words(
+            "roster.cluster.client-owns",
+            prefixes -> withoutOwners.withClientOwns(prefixes.toArray(String[]::new)));
     NodeOptions withoutQuorum = options;
     options =
         words(

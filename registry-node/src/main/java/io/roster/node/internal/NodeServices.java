@@ -22,6 +22,7 @@ import io.roster.node.fleet.internal.ShardSetup;
 import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
+import io.roster.node.internal.registry.RegistryService;
 import io.roster.node.locks.Locks;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.names.GlobalNames;
@@ -77,6 +78,9 @@ public record NodeServices(
 
     NodeFleet fleet = stops.push("workers", startFleet(ports, fleetPorts, options));
     modules.workerTypes().forEach(fleet::register);
+    stops.push(
+        "registry",
+        RegistryService.start(system, transport, ports.membership(), names, fleet::isWorker));
     return new NodeServices(ports, types, names, toolbox, fleet, fleet.keptStates());
   }
 
@@ -103,6 +107,10 @@ public record NodeServices(
         .withMessageBytesMax(options.messageBytesMax());
   }
 
+  public RegistryService registry() {
+    return RegistryService.of(ports.system());
+  }
+
   /** The current process or thread, and the top-level processes that wait for it. */
   public Set<?> callers() {
     return Sets.<Object>union(
@@ -110,14 +118,17 @@ public record NodeServices(
   }
 
   /**
-   * Stops the application's processes and ends its locks, without waiting for {@code callers}.
-   * Blocks for at most {@code timeout}.
+   * Moves the leases of clients, stops the application's processes and ends its locks, without
+   * waiting for {@code callers}. Blocks for at most {@code timeout}.
    */
   public void stopProcesses(Duration timeout, Set<?> callers) {
     var spent = Stopwatch.createStarted();
     try (var locks = LockHolders.of(ports.system())) {
-      // First, because code under a lock may need the servers.
-      locks.awaitBusy(OrderlyStop.mostOf(timeout), callers);
+      if (!locks.isClosed()) { // otherwise the stop must look like a crash
+        registry().leave(timeout.dividedBy(2));
+      }
+      // Before the servers stop, because code under a lock may need them.
+      locks.awaitBusy(OrderlyStop.mostOf(timeout.minus(spent.elapsed())), callers);
       Pid parts = Part.supervisor(ports.system());
       OrderlyStop.stopRoots(
           ports.system(),

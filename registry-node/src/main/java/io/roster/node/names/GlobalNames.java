@@ -386,7 +386,10 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     return gate.submit(() -> part.register(name, pid, checked, mode));
   }
 
-  private CompletableFuture<Boolean> release(ProcessName name, Pid pid) {
+  /**
+   * @hidden Internal: only Roster calls it.
+   */
+  public CompletableFuture<Boolean> release(ProcessName name, Pid pid) {
     return gate.follow(() -> part.unregister(name, pid));
   }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Serves the clients of a node. Thread-safe and non-blocking.
@@ -33,13 +34,19 @@ public final class ClientAcceptor {
   final MessageTypes types;
   final NameResolver names;
   final Part part;
+  final Supplier<RegistryDoor> registry;
   final ClientSearches searches;
   private final Map<ClientSession, ClientConversation> conversations = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> deserted = new CompletableFuture<>();
   private volatile ByteString members = announcement(new Result.Members(List.of()));
   private volatile boolean leaving;
 
-  private ClientAcceptor(ProcessSystem system, MessageTypes types, NameResolver names) {
+  private ClientAcceptor(
+      ProcessSystem system,
+      MessageTypes types,
+      NameResolver names,
+      Supplier<RegistryDoor> registry) {
+    this.registry = registry;
     this.system = system;
     this.types = types;
     this.names = names;
@@ -48,8 +55,12 @@ public final class ClientAcceptor {
   }
 
   public static ClientAcceptor start(
-      ProcessSystem system, ClientPort port, MessageTypes types, NameResolver names) {
-    var acceptor = new ClientAcceptor(system, types, names);
+      ProcessSystem system,
+      ClientPort port,
+      MessageTypes types,
+      NameResolver names,
+      Supplier<RegistryDoor> registry) {
+    var acceptor = new ClientAcceptor(system, types, names, registry);
     // A crash may have interrupted an announcement. Repeating one is harmless.
     acceptor.part.onRestart(acceptor::announceToAll);
     port.onClients(acceptor.new Sessions());
@@ -136,6 +147,7 @@ public final class ClientAcceptor {
       var conversation = conversations.remove(session);
       if (conversation != null) {
         conversation.feed.unsubscribeAll();
+        conversation.registry.close();
         part.execute(conversation::cancelAll);
         completeIfDeserted();
       }

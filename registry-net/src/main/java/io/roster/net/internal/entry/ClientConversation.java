@@ -36,6 +36,7 @@ final class ClientConversation {
   private static final int LARGE_REPLY_BYTES = 1 << 20;
 
   final ClientFeed feed;
+  final RegistryDoor registry;
   private final ClientSession session;
   private final ClientAcceptor node;
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
@@ -46,6 +47,7 @@ final class ClientConversation {
   ClientConversation(ClientSession session, ClientAcceptor node) {
     this.session = session;
     this.node = node;
+    this.registry = node.registry.get();
     this.feed = new ClientFeed(session, TopicListeners.of(node.system));
     this.order = new SendOrder<>(node.part);
   }
@@ -81,6 +83,8 @@ final class ClientConversation {
       case Operation.Listen(var topic, boolean isOn) ->
           respond(id, isOn ? feed.subscribe(topic.value()) : feed.unsubscribe(topic.value()));
       case Operation.Find search -> node.searches.start(search, result -> respond(id, result));
+      case Operation.Registry(var bytes) ->
+          registry.serve(bytes, reply -> respond(id, new Result.Reply("", reply)));
       case Operation.Cancel() -> {
         var found = pending.get(id);
         if (found != null) {

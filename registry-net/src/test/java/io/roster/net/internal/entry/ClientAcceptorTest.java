@@ -43,7 +43,8 @@ class ClientAcceptorTest {
   private final CompletableFuture<List<String>> stored = new CompletableFuture<>();
   private final CompletableFuture<ClientPort.ClientListener> listener = new CompletableFuture<>();
   private final ClientAcceptor acceptor =
-      ClientAcceptor.start(system, listener::complete, types, new SlowResolver());
+      ClientAcceptor.start(
+          system, listener::complete, types, new SlowResolver(), () -> (_, _) -> {});
   private final FakeSession session = new FakeSession();
 
   @BeforeEach

@@ -1,0 +1,361 @@
+package io.roster.junit;
+
+import static io.roster.junit.Scripted.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.internal.budget.ByteBudget;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Changes;
+import io.roster.net.wire.RegistryReply.Done;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Granted;
+import io.roster.net.wire.RegistryReply.Opened;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryReply.Taken;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryRequest.Release;
+import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.net.wire.RegistryRequest.Revoke;
+import io.roster.net.wire.RegistryRequest.Settle;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.internal.registry.RegistryService;
+import io.roster.node.locks.LockResult;
+import io.roster.node.names.NameEvent;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The rules of leases, which the Java client and the HTTP port share. */
+class ClientLeasesTest {
+  private static final long TTL = Duration.ofMinutes(10).toMillis();
+  private static final Map<String, String> ADDRESS = Map.of("address", "10.0.0.1:80");
+
+  private TestCluster cluster = start();
+
+  private void restartWithQuorum(String... voters) {
+    cluster.close();
+    cluster = start(voters);
+  }
+
+  private static TestCluster start(String... voters) {
+    return TestCluster.start(
+        Stream.of("a", "b", "c")
+            .map(name -> NodeOptions.loopback(name).withQuorum(voters))
+            .toList());
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void a_lease_lasts_while_any_node_renews_it() {
+    String lease = open("a");
+    assertThat(ask("b", name(lease, "svc"))).isInstanceOf(Granted.class);
+    for (String node : List.of("a", "b", "c")) {
+      cluster.advance(Duration.ofMinutes(6));
+      assertThat(ask(node, new Renew(lease))).isEqualTo(new Done());
+    }
+    assertThat(on("c").name("svc").orElseThrow().metadata()).isEqualTo(ADDRESS);
+
+    cluster.advance(Duration.ofMinutes(10));
+
+    assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "not renewed");
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> on("c").name("svc").isEmpty() && budget("a").usedBytes() == 0);
+  }
+
+  @Test
+  void a_lock_excludes_leases_and_nodes_and_its_token_grows() {
+    String first = open("a");
+    String second = open("b");
+    long token = token(ask("a", lock(first, 0)));
+    assertThat(token(ask("c", lock(first, 0)))).isEqualTo(token);
+    assertThat(cluster.node("c").locks().tryLock("leader")).isInstanceOf(LockResult.Busy.class);
+    var brief = on("b").submit(lock(second, 1500));
+    cluster.advance(Duration.ofSeconds(2));
+    assertThat(result(brief)).isInstanceOf(Taken.class);
+
+    var wait = on("b").submit(lock(second, 60_000));
+    assertThat(ask("b", new Renew(second))).isEqualTo(new Done());
+    ask("a", new Release(first, "leader", true, 0));
+
+    assertThat(token(result(wait))).isGreaterThan(token);
+  }
+
+  @Test
+  void names_locks_and_waits_survive_the_leave_of_their_node() {
+    moveTwice();
+  }
+
+  @Test
+  void a_lease_moves_under_a_quorum() {
+    restartWithQuorum("c");
+    moveTwice();
+  }
+
+  private void moveTwice() {
+    String holder = open("a");
+    String waiter = open("a");
+    long token = token(ask("a", lock(holder, 0)));
+    ask("a", name(holder, "svc"));
+    var released = new ConcurrentLinkedQueue<NameEvent>();
+    var _ = cluster.node("c").names().watchAll(released::add);
+    var wait = on("c").submit(lock(waiter, 60_000));
+    var waitOnLeaver = on("a").submit(lock(waiter, 60_000));
+
+    cluster.leave("a");
+    cluster.leave("b");
+    cluster.addNode("a");
+
+    assertFailed(result(waitOnLeaver), Problem.UNAVAILABLE, "leaving");
+    assertThat(ask("a", new Renew(holder))).isEqualTo(new Done());
+    assertThat(token(ask("a", lock(holder, 0)))).isEqualTo(token);
+    assertThat(on("c").name("svc").orElseThrow().metadata()).isEqualTo(ADDRESS);
+    assertThat(released).isNotEmpty().noneMatch(NameEvent.Unregistered.class::isInstance);
+    ask("a", new Revoke(holder));
+    assertThat(token(result(wait))).isGreaterThan(token);
+  }
+
+  @Test
+  void a_full_lease_moves_to_a_node_with_room_and_keeps_its_deadline() {
+    String lease = open("a");
+    for (int batch = 0; batch < 10_000; batch += 200) {
+      IntStream.range(batch, batch + 200)
+          .mapToObj(i -> on("a").submit(name(lease, "n" + i)))
+          .toList()
+          .forEach(it -> token(result(it)));
+    }
+    assertFailed(ask("a", name(lease, "more")), Problem.FULL, "10000");
+    budget("b").setLimit(100_000);
+    cluster.advance(Duration.ofMinutes(5));
+
+    cluster.leave("a");
+
+    assertThat(on("c").names("n", _ -> true, "", 10_000))
+        .hasSize(10_000)
+        .allMatch(it -> it.owner().nodeName().value().equals("c"));
+    cluster.advance(Duration.ofMinutes(5));
+    assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "not renewed");
+  }
+
+  @Test
+  void the_holder_learns_of_a_crash() {
+    String lease = open("a");
+    long token = token(ask("b", lock(lease, 0)));
+
+    cluster.kill("a");
+
+    assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "node has failed");
+    assertThat(token(ask("b", lock(open("b"), 60_000)))).isGreaterThan(token);
+  }
+
+  @Test
+  void the_loser_of_a_conflict_ends() {
+    List<String> leases = List.of(open("a"), open("b"));
+    cluster.split("a");
+    token(ask("a", name(leases.get(0), "svc")));
+    token(ask("b", name(leases.get(1), "svc")));
+
+    cluster.heal();
+
+    assertThat(leases.stream().map(it -> ask("c", new Renew(it))))
+        .satisfiesExactlyInAnyOrder(
+            reply -> assertThat(reply).isEqualTo(new Done()),
+            reply -> assertFailed(reply, Problem.ENDED, "lost svc"));
+  }
+
+  @Test
+  void a_minority_ends_its_own_leases_and_does_not_judge_others() {
+    restartWithQuorum("a", "b", "c");
+    String inside = open("b");
+    String outside = open("a");
+    token(ask("a", lock(outside, 0)));
+
+    cluster.split("a");
+
+    assertFailed(ask("a", new Renew(outside)), Problem.ENDED, "quorum");
+    assertFailed(ask("a", new Renew(inside)), Problem.UNAVAILABLE, "quorum");
+    assertFailed(on("a").open(TTL), Problem.UNAVAILABLE, "quorum");
+    token(ask("c", lock(inside, 60_000)));
+  }
+
+  @Test
+  void a_lease_ends_when_a_node_takes_one_of_its_names() {
+    String lease = open("a");
+    ask("a", name(lease, "svc"));
+    var node = cluster.node("a");
+
+    node.names().reRegister("svc", node.system().spawn(self -> self.receive()));
+
+    assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "lost svc");
+  }
+
+  @Test
+  void a_delayed_copy_cannot_undo_a_later_request() {
+    String lease = open("a");
+    token(ask("a", new Acquire(lease, "svc", false, ADDRESS, 0, 1)));
+    cluster.leave("a");
+
+    assertFailed(ask("b", new Release(lease, "svc", false, 0)), Problem.UNAVAILABLE, "later");
+    assertThat(on("b").name("svc")).isPresent();
+  }
+
+  @Test
+  void overlapping_changes_of_one_name_leave_nothing_behind() {
+    String lease = open("a");
+    long before = budget("a").usedBytes();
+    var release = new Release(lease, "svc", false, 0);
+
+    var replies =
+        IntStream.range(0, 200)
+            .mapToObj(i -> on("a").submit(i % 3 == 2 ? release : name(lease, "svc")))
+            .toList();
+
+    assertThat(replies).map(ClientLeasesTest::result).noneMatch(Failed.class::isInstance);
+    ask("a", release);
+    assertThat(on("a").name("svc")).isEmpty();
+    await().atMost(TIMEOUT).until(() -> budget("a").usedBytes() <= before);
+  }
+
+  @Test
+  void a_node_without_room_still_renews_and_releases() {
+    budget("a").setLimit(50_000);
+    String lease = open("a");
+
+    assertFailed(firstFailure(i -> ask("a", name(lease, "n" + i))), Problem.FULL, "budget");
+    assertFailed(firstFailure(_ -> on("a").open(TTL)), Problem.FULL, "budget");
+
+    assertThat(ask("a", new Renew(lease))).isEqualTo(new Done());
+    assertThat(ask("a", new Release(lease, "n0", false, 0))).isEqualTo(new Done());
+  }
+
+  private static RegistryReply firstFailure(IntFunction<RegistryReply> request) {
+    return IntStream.range(0, 1000)
+        .mapToObj(request)
+        .filter(Failed.class::isInstance)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void bad_input_is_refused_and_the_lease_lives_on() {
+    String lease = open("a");
+    ask("a", name(lease, "svc"));
+    Map.<OfLease, String>of(
+            name(lease, ""),
+            "1 to 255",
+            name(lease, "$lock/leader"),
+            "$",
+            lock(lease, -1),
+            "wait",
+            new Acquire(lease, "x".repeat(250), true, Map.of(), 0, 0),
+            "249",
+            new Acquire(lease, "svc", false, Map.of(), 0, 0),
+            "other metadata",
+            new Acquire(lease, "x", false, Map.of("fence", "9"), 0, 0),
+            "reserved",
+            new Acquire(lease, "x", false, Map.of("k", "\ud800"), 0, 0),
+            "surrogates",
+            new Acquire(lease, "x", false, Map.of("k", "v".repeat(1024)), 0, 0),
+            "1024",
+            new Settle(lease),
+            "only nodes")
+        .forEach((request, text) -> assertFailed(ask("b", request), Problem.INVALID, text));
+    assertFailed(on("a").open(999), Problem.INVALID, "1 s to 1 h");
+    for (String id : List.of("", "0".repeat(32) + "a", "\ud800".repeat(32) + "a", lease + "x")) {
+      assertFailed(ask("b", new Renew(id)), Problem.ENDED, "lease");
+    }
+    assertThat(cluster.node("a").names().ref("svc").call(_ -> "hello", TIMEOUT).toString())
+        .contains("belongs to a lease");
+
+    assertThat(ask("b", new Renew(lease))).isEqualTo(new Done());
+  }
+
+  @Test
+  void a_watch_has_a_snapshot_and_then_the_latest_states() throws Exception {
+    String lease = open("a");
+    Stream.of("s/1", "s/2", "s/hidden", "other").forEach(it -> ask("a", name(lease, it)));
+    try (var feed = on("a").watch("s/", name -> !name.contains("hidden"))) {
+      var snapshot = (Changes) feed.next(TIMEOUT);
+      assertThat(snapshot.isSynced()).isTrue();
+      assertThat(snapshot.registered())
+          .map(RegistryReply.Entry::name)
+          .containsExactlyInAnyOrder("s/1", "s/2");
+
+      ask("a", new Release(lease, "s/1", false, 0));
+      Stream.of("s/3", "s/hidden2", "another").forEach(it -> ask("a", name(lease, it)));
+
+      var third = List.of(on("a").name("s/3").orElseThrow());
+      assertThat(feed.next(TIMEOUT)).isEqualTo(new Changes(third, List.of("s/1"), true));
+      assertThat(on("a").names("s/", _ -> true, "s/2", 1)).isEqualTo(third);
+    }
+  }
+
+  @Test
+  void a_watch_that_is_not_read_ends_and_frees_its_memory() throws Exception {
+    budget("b").setLimit(30_000);
+    String lease = open("a");
+    try (var feed = on("b").watch("", _ -> true)) {
+      IntStream.range(0, 100).forEach(i -> ask("a", name(lease, "n".repeat(200) + i)));
+
+      await().atMost(TIMEOUT).until(() -> budget("b").usedBytes() == 0);
+      assertFailed(feed.next(TIMEOUT), Problem.FULL, "unread changes");
+    }
+  }
+
+  private RegistryService on(String node) {
+    return RegistryService.of(cluster.node(node).system());
+  }
+
+  private ByteBudget budget(String node) {
+    return ByteBudget.of(cluster.node(node).system());
+  }
+
+  private String open(String node) {
+    return ((Opened) on(node).open(TTL)).lease();
+  }
+
+  private RegistryReply ask(String node, OfLease request) {
+    return result(on(node).submit(request));
+  }
+
+  private static RegistryReply result(CompletableFuture<RegistryReply> reply) {
+    return reply.orTimeout(2, TimeUnit.MINUTES).join();
+  }
+
+  private static Acquire name(String lease, String name) {
+    return new Acquire(lease, name, false, ADDRESS, 0, 0);
+  }
+
+  private static Acquire lock(String lease, long waitMillis) {
+    return new Acquire(lease, "leader", true, Map.of(), waitMillis, 0);
+  }
+
+  private static long token(RegistryReply reply) {
+    assertThat(reply).isInstanceOf(Granted.class);
+    return ((Granted) reply).token();
+  }
+
+  private static void assertFailed(RegistryReply reply, Problem problem, String text) {
+    assertThat(reply)
+        .isInstanceOfSatisfying(
+            Failed.class,
+            failed -> {
+              assertThat(failed.detail()).contains(text);
+              assertThat(failed.problem()).isEqualTo(problem);
+            });
+  }
+}

@@ -1,0 +1,304 @@
+package io.roster.net.client;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.Comparators;
+import io.roster.core.time.Ticker;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Granted;
+import io.roster.net.wire.RegistryReply.Opened;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryReply.Taken;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.Change;
+import io.roster.net.wire.RegistryRequest.Open;
+import io.roster.net.wire.RegistryRequest.Release;
+import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.net.wire.RegistryRequest.Revoke;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+
+/**
+ * Owns global names and locks for a program outside the cluster. Thread-safe.
+ *
+ * <p>The client renews the lease until it is closed. It survives a reconnect and the orderly leave
+ * of its node. When it {@linkplain #ended ends}, all its names and locks are released.
+ *
+ * <p>A request is repeated for about 30 s while no node can decide it. If its outcome is still
+ * unknown then, or its thread is interrupted, the lease ends: it never keeps what its holder does
+ * not know of. Invalid input causes an {@link IllegalArgumentException}, and any other failure an
+ * {@link IllegalStateException}.
+ */
+public final class Lease implements AutoCloseable {
+  private static final Duration RENEWAL_GAP_MAX = Duration.ofSeconds(1);
+
+  /** A longer wait is a series of requests. */
+  private static final Duration WAIT_MAX = Duration.ofSeconds(10);
+
+  private final RegistryCalls calls;
+  private final Ticker ticker;
+  private final Duration ttl;
+  private final String id;
+  private final AtomicLong generation = new AtomicLong();
+  private final CompletableFuture<String> ended = new CompletableFuture<>();
+  private final Set<Attempts> pending = ConcurrentHashMap.newKeySet();
+
+  /** When the last confirmed renewal was sent. The node counts from later, when that arrived. */
+  private final AtomicLong renewedNanos = new AtomicLong();
+
+  private volatile String lastFailure = "";
+
+  Lease(RegistryCalls calls, Ticker ticker, Duration ttl) {
+    this.calls = calls;
+    this.ticker = ticker;
+    var open = new Open(TimeUnit.MILLISECONDS.convert(ttl));
+    this.ttl = Duration.ofMillis(open.ttlMillis());
+    id = RegistryCalls.retry(Opened.class, "open a lease", () -> open(open)).lease();
+    calls.track(this, () -> end("the client was closed"));
+    scheduleRenewal();
+  }
+
+  private RegistryReply open(Open request) {
+    renewedNanos.set(ticker.nowNanos());
+    RegistryReply reply = calls.call(request);
+    // The request may have waited for a connection.
+    return reply instanceof Opened && remaining().compareTo(ttl.dividedBy(2)) < 0
+        ? new Failed(Problem.UNAVAILABLE, "the reply took half of the time to live")
+        : reply;
+  }
+
+  /**
+   * Registers a global name. Repeating it has no effect; to change the metadata, unregister first.
+   *
+   * @param metadata at most 1,024 characters, such as the address of this program
+   * @return false if the name has another owner
+   */
+  public boolean register(String name, Map<String, String> metadata) {
+    return await("register " + name, acquire(name, false, metadata, Duration.ZERO))
+        instanceof Granted;
+  }
+
+  /**
+   * Like {@link #register}, but does not wait. Dependent stages must not block. Requests that
+   * overlap may take effect in any order.
+   */
+  public CompletableFuture<Boolean> registerAsync(String name, Map<String, String> metadata) {
+    return acquire(name, false, metadata, Duration.ZERO)
+        .thenApply(reply -> checked("register " + name, reply) instanceof Granted);
+  }
+
+  /** Releases a name, if this lease has it. */
+  public void unregister(String name) {
+    await("unregister " + name, release(name, false));
+  }
+
+  /**
+   * Takes a lock, which excludes other leases and the holders on nodes. It belongs to the lease,
+   * not to a thread: taking it again returns the same token, and one {@link #unlock} releases it.
+   *
+   * <p>The lock can be lost before this program learns of it. Pass the token to the protected
+   * resource, which must refuse lower ones.
+   *
+   * @param wait how long to wait for another holder; may be zero
+   * @return the fencing token, or empty if others held the lock throughout
+   */
+  public OptionalLong lock(String name, Duration wait) {
+    checkArgument(!wait.isNegative(), "expected a wait of zero or more, got: %s", wait);
+    return await("lock " + name, acquire(name, true, Map.of(), wait)) instanceof Granted(long token)
+        ? OptionalLong.of(token)
+        : OptionalLong.empty();
+  }
+
+  /** Releases a lock, if this lease has it. */
+  public void unlock(String name) {
+    await("unlock " + name, release(name, true));
+  }
+
+  /**
+   * False for good once the lease is known to have ended, or was not renewed in its time to live.
+   */
+  public boolean isAlive() {
+    if (!ended.isDone() && !remaining().isPositive()) {
+      var _ = end("no renewal was confirmed in time" + lastFailure);
+    }
+    return !ended.isDone();
+  }
+
+  /** Completes with the reason when the lease ends. Dependent stages may block. */
+  public CompletableFuture<String> ended() {
+    return ended.isDone()
+        ? ended.copy()
+        : ended.thenApplyAsync(why -> why, Thread::startVirtualThread);
+  }
+
+  /**
+   * Ends the lease, and waits up to two seconds for its node. Without a reply, it expires there.
+   */
+  @Override
+  public void close() {
+    RegistryCalls.awaitClose(end("it was closed"));
+  }
+
+  private CompletableFuture<?> end(String why) {
+    return end(new Failed(Problem.ENDED, "the lease has ended: " + why));
+  }
+
+  private CompletableFuture<?> end(Failed reason) {
+    if (!ended.complete(reason.detail())) {
+      return ended;
+    }
+    calls.forget(this);
+    var revoked = calls.send(new Revoke(id), ttl);
+    pending.forEach(request -> request.result.complete(reason));
+    return revoked;
+  }
+
+  private Duration remaining() {
+    return ttl.minusNanos(ticker.nowNanos() - renewedNanos.get());
+  }
+
+  private void scheduleRenewal() {
+    Duration delay = Collections.min(List.of(RENEWAL_GAP_MAX, ttl.dividedBy(4), remaining()));
+    calls.timers.after(Comparators.max(delay, Duration.ZERO), this::renew);
+  }
+
+  private void renew() {
+    if (!isAlive()) {
+      return;
+    }
+    long sentNanos = ticker.nowNanos();
+    var _ =
+        calls
+            .send(new Renew(id), Comparators.min(ttl, RegistryCalls.TIMEOUT))
+            .thenAccept(
+                reply -> {
+                  if (reply instanceof Failed failed) {
+                    lastFailure = " (" + failed.detail() + ")";
+                    endIfTold(failed);
+                  } else {
+                    lastFailure = "";
+                    renewedNanos.updateAndGet(last -> sentNanos - last > 0 ? sentNanos : last);
+                  }
+                });
+    scheduleRenewal();
+  }
+
+  private void endIfTold(Failed failed) {
+    if (failed.problem() == Problem.ENDED) {
+      var _ = end(failed);
+    }
+  }
+
+  private CompletableFuture<RegistryReply> acquire(
+      String name, boolean isLock, Map<String, String> metadata, Duration wait) {
+    var copy = Map.copyOf(metadata);
+    return new Attempts(
+            wait, millis -> new Acquire(id, name, isLock, copy, millis, generation.get()))
+        .start();
+  }
+
+  private CompletableFuture<RegistryReply> release(String name, boolean isLock) {
+    return new Attempts(Duration.ZERO, _ -> new Release(id, name, isLock, generation.get()))
+        .start();
+  }
+
+  private RegistryReply await(String action, CompletableFuture<RegistryReply> reply) {
+    try {
+      return checked(action, reply.get());
+    } catch (InterruptedException e) {
+      var _ = end("a request was interrupted");
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(
+          "cannot " + action + ": interrupted, which ends the lease", e);
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("invariant: every request has a reply", e);
+    }
+  }
+
+  private static RegistryReply checked(String action, RegistryReply reply) {
+    if (reply instanceof Failed) {
+      throw RegistryCalls.failure(action, reply);
+    }
+    return reply;
+  }
+
+  /** Repeats one request until its outcome is known and its wait is over. */
+  private final class Attempts {
+    final CompletableFuture<RegistryReply> result = new CompletableFuture<>();
+    private final Duration wait;
+    private final LongFunction<Change> withWaitMillis;
+    private final long startNanos = ticker.nowNanos();
+    private boolean isInDoubt;
+
+    Attempts(Duration wait, LongFunction<Change> withWaitMillis) {
+      this.wait = wait;
+      this.withWaitMillis = withWaitMillis;
+    }
+
+    CompletableFuture<RegistryReply> start() {
+      pending.add(this);
+      var _ = result.thenRun(() -> pending.remove(this));
+      try {
+        send();
+      } catch (IllegalArgumentException e) {
+        result.complete(new Failed(Problem.INVALID, String.valueOf(e.getMessage())));
+      }
+      return result;
+    }
+
+    private Duration spent() {
+      return Duration.ofNanos(ticker.nowNanos() - startNanos);
+    }
+
+    private void send() {
+      if (!isAlive()) {
+        result.complete(new Failed(Problem.ENDED, ended.join()));
+        return;
+      }
+      Change request =
+          withWaitMillis.apply(
+              Math.max(0, Comparators.min(wait.minus(spent()), WAIT_MAX).toMillis()));
+      var _ =
+          calls.send(request, RegistryCalls.TIMEOUT).thenAccept(reply -> onReply(request, reply));
+    }
+
+    private void onReply(Change request, RegistryReply reply) {
+      if (reply instanceof Failed failed) {
+        onFailure(request, failed);
+      } else if (!isAlive()
+          || (reply instanceof Taken && wait.minus(spent()).compareTo(Duration.ofMillis(1)) > 0)) {
+        isInDoubt = false;
+        send();
+      } else {
+        result.complete(reply);
+      }
+    }
+
+    private void onFailure(Change request, Failed failed) {
+      endIfTold(failed);
+      if (failed.problem() == Problem.UNKNOWN) {
+        isInDoubt = true;
+        generation.compareAndSet(request.generation(), request.generation() + 1);
+      }
+      boolean hasTime = spent().compareTo(Comparators.max(wait, RegistryCalls.TIMEOUT)) < 0;
+      if (hasTime && RegistryCalls.isTemporary(failed)) {
+        calls.timers.after(RegistryCalls.RETRY, this::send);
+      } else if (isInDoubt) {
+        var _ = end("the outcome of a request is unknown (" + failed.detail() + ")");
+      } else {
+        result.complete(failed);
+      }
+    }
+  }
+}

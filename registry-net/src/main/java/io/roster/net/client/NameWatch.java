@@ -1,0 +1,97 @@
+package io.roster.net.client;
+
+import static java.util.Objects.requireNonNull;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Follows the global names with a prefix until it or its client is closed. Thread-safe. */
+public final class NameWatch implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NameWatch.class);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  /**
+   * Called one at a time on a virtual thread, and may block. Changes of one name in quick
+   * succession may be merged into the last.
+   */
+  public interface Listener {
+    /** All names, sorted. Comes first and after each reconnect, and replaces what came before. */
+    void onSnapshot(List<NameEntry> names);
+
+    /** The name is new, or has another owner or other metadata. */
+    void onRegistered(NameEntry entry);
+
+    void onUnregistered(String name);
+  }
+
+  private final RegistryCalls calls;
+  private final NameReader reader;
+  private final Listener listener;
+  private volatile boolean isClosed;
+
+  NameWatch(RegistryCalls calls, String prefix, Listener listener) {
+    this.calls = calls;
+    this.listener = requireNonNull(listener, "listener");
+    reader = new NameReader(calls, prefix);
+    List<NameEntry> first = reader.snapshot();
+    calls.track(
+        this,
+        () -> {
+          close();
+          return completedFuture(true);
+        });
+    Thread.ofVirtual().name("roster-watch").start(() -> run(first));
+  }
+
+  private void run(List<NameEntry> first) {
+    try (reader) {
+      deliver(listener::onSnapshot, first);
+      while (!isClosed) {
+        if (!reader.readChanges(
+            entry -> deliver(listener::onRegistered, entry),
+            name -> deliver(listener::onUnregistered, name))) {
+          restart();
+        }
+      }
+    }
+  }
+
+  private void restart() {
+    for (int failures = 0; !isClosed; failures++) {
+      try {
+        deliver(listener::onSnapshot, reader.snapshot());
+        return;
+      } catch (IllegalStateException | IllegalArgumentException e) {
+        if (failures == 0 && !isClosed) {
+          LOG.warn("a watch is out of date, and keeps trying: {}", e.getMessage());
+        }
+        Uninterruptibles.sleepUninterruptibly(RETRY);
+        var _ = Thread.interrupted();
+      }
+    }
+  }
+
+  private <T> void deliver(Consumer<T> callback, T value) {
+    try {
+      if (!isClosed) {
+        callback.accept(value);
+      }
+    } catch (Throwable thrown) {
+      LOG.warn("the listener of the prefix \"{}\" failed", reader.prefix, thrown);
+    }
+    var _ = Thread.interrupted(); // must not reach the next request
+  }
+
+  /** Ends the watch. A call of the listener that has begun may still finish. */
+  @Override
+  public void close() {
+    isClosed = true;
+    calls.forget(this);
+    reader.close();
+  }
+}

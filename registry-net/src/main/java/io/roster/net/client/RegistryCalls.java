@@ -1,0 +1,152 @@
+package io.roster.net.client;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.core.server.CallFailure;
+import io.roster.core.time.Timers;
+import io.roster.net.wire.ClientMessage.Operation;
+import io.roster.net.wire.ClientMessage.Result;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest;
+import io.roster.net.wire.RegistryWire;
+import io.roster.net.wire.WireException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/** Sends a client's requests to the registry, and tracks its watches and leases. Thread-safe. */
+final class RegistryCalls {
+  /** Longer than any wait of a request on a node. */
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  static final Duration RETRY = Duration.ofMillis(100);
+
+  final Timers timers;
+
+  /** What to run when the client closes. Each returns the request that it has sent. */
+  private final Map<Object, Supplier<CompletableFuture<?>>> closers = new ConcurrentHashMap<>();
+
+  private final BiFunction<Operation, Duration, CompletableFuture<Result>> connection;
+  private final Supplier<Optional<String>> refusal;
+  private final AtomicLong watches = new AtomicLong();
+  private volatile boolean isClosed;
+
+  RegistryCalls(
+      BiFunction<Operation, Duration, CompletableFuture<Result>> connection,
+      Supplier<Optional<String>> refusal,
+      Timers timers) {
+    this.connection = connection;
+    this.refusal = refusal;
+    this.timers = timers;
+  }
+
+  long nextWatch() {
+    return watches.incrementAndGet();
+  }
+
+  /** The future never completes exceptionally. Dependent stages must not block. */
+  CompletableFuture<RegistryReply> send(RegistryRequest request, Duration timeout) {
+    return connection
+        .apply(new Operation.Registry(RegistryWire.REQUESTS.encode(request)), timeout)
+        .thenApply(this::replyOf);
+  }
+
+  private RegistryReply replyOf(Result result) {
+    try {
+      return switch (result) {
+        case Result.Reply reply -> RegistryWire.REPLIES.decode(reply.value());
+        case Result.Failure(CallFailure failure) ->
+            new Failed(problemOf(failure), RosterClient.problem(result));
+        default -> new Failed(Problem.FORBIDDEN, RosterClient.problem(result));
+      };
+    } catch (WireException e) {
+      return new Failed(Problem.UNKNOWN, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Problem problemOf(CallFailure failure) {
+    return switch (failure) {
+      case CallFailure.TooLarge _ -> Problem.INVALID;
+      case CallFailure.Overloaded _ -> Problem.FULL;
+      case CallFailure.NotSent _ ->
+          isClosed || refusal.get().isPresent() ? Problem.FORBIDDEN : Problem.UNAVAILABLE;
+      default -> Problem.UNKNOWN;
+    };
+  }
+
+  static boolean isTemporary(RegistryReply reply) {
+    return reply instanceof Failed(Problem problem, _)
+        && (problem == Problem.UNAVAILABLE || problem == Problem.UNKNOWN);
+  }
+
+  /** Repeats {@code attempt} after temporary failures, and throws after others or the timeout. */
+  static <R> R retry(Class<R> expected, String action, Supplier<RegistryReply> attempt) {
+    var spent = Stopwatch.createStarted();
+    RegistryReply reply = attempt.get();
+    while (isTemporary(reply) && spent.elapsed().compareTo(TIMEOUT) < 0) {
+      Uninterruptibles.sleepUninterruptibly(RETRY);
+      reply = attempt.get();
+    }
+    if (!expected.isInstance(reply)) {
+      throw failure(action, reply);
+    }
+    return expected.cast(reply);
+  }
+
+  RegistryReply call(RegistryRequest request) {
+    try {
+      return send(request, TIMEOUT).get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return new Failed(Problem.ENDED, "interrupted");
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("invariant: every request has a reply", e);
+    }
+  }
+
+  static RuntimeException failure(String action, RegistryReply reply) {
+    String text =
+        "cannot " + action + ": " + (reply instanceof Failed failed ? failed.detail() : reply);
+    return reply instanceof Failed failed && failed.problem() == Problem.INVALID
+        ? new IllegalArgumentException(text)
+        : new IllegalStateException(text);
+  }
+
+  /** Runs {@code closer} when the client closes, or now if it has. */
+  void track(Object resource, Supplier<CompletableFuture<?>> closer) {
+    closers.put(resource, closer);
+    if (isClosed) {
+      var _ = closer.get();
+    }
+  }
+
+  void forget(Object resource) {
+    closers.remove(resource);
+  }
+
+  /** Waits briefly for a confirmation. A lease that a node has not ended by then expires. */
+  static void awaitClose(CompletableFuture<?> request) {
+    var done = new CountDownLatch(1);
+    var _ = request.thenRun(done::countDown);
+    var _ = Uninterruptibles.awaitUninterruptibly(done, Duration.ofSeconds(2));
+  }
+
+  void close() {
+    isClosed = true;
+    awaitClose(
+        CompletableFuture.allOf(
+            List.copyOf(closers.values()).stream()
+                .map(Supplier::get)
+                .toArray(CompletableFuture<?>[]::new)));
+  }
+}

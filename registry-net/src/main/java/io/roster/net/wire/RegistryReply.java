@@ -1,0 +1,50 @@
+package io.roster.net.wire;
+
+import io.roster.core.identity.Pid;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The reply to a {@link RegistryRequest}. */
+public sealed interface RegistryReply {
+
+  /** The id {@code lease} is a secret, and needs no escaping in a URL. */
+  record Opened(String lease, Pid owner) implements RegistryReply {}
+
+  record Done() implements RegistryReply {}
+
+  /** The fencing token stays the same while the lease owns the name or lock. */
+  record Granted(long token) implements RegistryReply {}
+
+  record Taken(Pid owner) implements RegistryReply {}
+
+  record Members(List<Pid> pids) implements RegistryReply {}
+
+  /**
+   * The current state of some names of a watch.
+   *
+   * @param isSynced false until the last part of the snapshot
+   */
+  record Changes(List<Entry> registered, List<String> unregistered, boolean isSynced)
+      implements RegistryReply {}
+
+  /** Between nodes: the receiver does not have the lease, and may know where it went. */
+  record Elsewhere(Optional<String> node) implements RegistryReply {}
+
+  record Failed(Problem problem, String detail) implements RegistryReply {}
+
+  record Entry(String name, Pid owner, Map<String, String> metadata) {}
+
+  /** Only after {@code UNKNOWN} can the request have had an effect. */
+  enum Problem {
+    UNKNOWN,
+    INVALID,
+    FORBIDDEN,
+    /** The lease has ended, or never existed. */
+    ENDED,
+    /** A limit or the node's budget is reached. */
+    FULL,
+    /** Try again, preferably through another node. */
+    UNAVAILABLE
+  }
+}

@@ -1,0 +1,79 @@
+package io.roster.net.wire;
+
+import io.roster.core.identity.Pid;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What a program outside the cluster asks of the registry. All but Open and Poll can be repeated.
+ */
+public sealed interface RegistryRequest {
+
+  /** Starts a lease. Replies {@code Opened}. */
+  record Open(long ttlMillis) implements RegistryRequest {}
+
+  /** Lists a group of the default scope. Replies {@code Members}. */
+  record Group(String name) implements RegistryRequest {}
+
+  /** Reads the next {@code Changes} of a watch, which has this number on its connection. */
+  record Poll(long watch, String prefix, boolean isFirst) implements RegistryRequest {}
+
+  record Unwatch(long watch) implements RegistryRequest {}
+
+  /** Any node forwards it to the lease. */
+  sealed interface OfLease extends RegistryRequest {
+    /** The id, which is a secret: it authorizes the request. */
+    String lease();
+  }
+
+  /** Restarts the time to live. Replies {@code Done}. */
+  record Renew(String lease) implements OfLease {}
+
+  /** Ends the lease. Replies {@code Done}. */
+  record Revoke(String lease) implements OfLease {}
+
+  /** Changes what a lease owns. */
+  sealed interface Change extends OfLease {
+    String name();
+
+    boolean isLock();
+
+    /**
+     * A holder raises it after a request without a reply. The lease then refuses lower ones, so a
+     * delayed copy cannot undo a later request. It may always be zero.
+     */
+    long generation();
+  }
+
+  /** Replies {@code Granted}, or {@code Taken} after the wait. */
+  record Acquire(
+      String lease,
+      String name,
+      boolean isLock,
+      Map<String, String> metadata,
+      long waitMillis,
+      long generation)
+      implements Change {}
+
+  /** Replies {@code Done}, also if the lease does not own the name. */
+  record Release(String lease, String name, boolean isLock, long generation) implements Change {}
+
+  /** Between nodes. Replies {@code Done} if the receiver has the lease. */
+  record Locate(String lease) implements OfLease {}
+
+  /** Between nodes: continues a lease of a leaving node. Replies {@code Opened}. */
+  record Adopt(
+      String lease,
+      Pid from,
+      long ttlMillis,
+      long remainingNanos,
+      long generation,
+      List<Holding> holdings)
+      implements OfLease {}
+
+  /** Between nodes. Replies {@code Done} when an adopted lease has all its names. */
+  record Settle(String lease) implements OfLease {}
+
+  /** A global name of a lease, and what it counts in the node's budget. */
+  record Holding(String name, long token, int bytes) {}
+}

@@ -1,0 +1,56 @@
+package io.roster.net.wire;
+
+import com.google.protobuf.ByteString;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.MessageTypes;
+import io.roster.net.codec.TypeCodec;
+import io.roster.net.wire.RegistryRequest.OfLease;
+
+/**
+ * Encodes the registry's requests and replies like the messages of users. So a record keeps its
+ * name, and gains components only at its end.
+ */
+public final class RegistryWire<T> {
+  private static final MessageTypes TYPES = MessageTypes.standard();
+  public static final RegistryWire<RegistryRequest> REQUESTS =
+      new RegistryWire<>(RegistryRequest.class);
+  public static final RegistryWire<RegistryReply> REPLIES = new RegistryWire<>(RegistryReply.class);
+  public static final RegistryWire<BetweenNodes> NODES = new RegistryWire<>(BetweenNodes.class);
+
+  private final Class<T> type;
+  private final TypeCodec codec;
+
+  /** A frame of the feature {@code CLIENT} on a link between nodes. */
+  public sealed interface BetweenNodes {}
+
+  public record Forwarded(long id, OfLease request) implements BetweenNodes {}
+
+  public record Returned(long id, RegistryReply reply) implements BetweenNodes {}
+
+  private RegistryWire(Class<T> type) {
+    this.type = type;
+    codec = TYPES.codecOf(type);
+  }
+
+  /** Throws {@link IllegalArgumentException} for a value that cannot be encoded. */
+  public ByteString encode(T value) {
+    try {
+      return codec.encode(value);
+    } catch (CodecException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  public T decode(ByteString bytes) throws WireException {
+    try {
+      return type.cast(
+          codec.decode(
+              bytes,
+              _ -> {
+                throw new IllegalStateException("invariant: no reply handles");
+              }));
+    } catch (CodecException e) {
+      throw new WireException("malformed or unknown registry message: " + e.getMessage(), e);
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package io.roster.net.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.server.CallFailure;
+import io.roster.core.time.Timers;
+import io.roster.net.wire.ClientMessage.Operation;
+import io.roster.net.wire.ClientMessage.Result;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Done;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Granted;
+import io.roster.net.wire.RegistryReply.Opened;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.Open;
+import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.net.wire.RegistryRequest.Revoke;
+import io.roster.net.wire.RegistryWire;
+import io.roster.net.wire.WireException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The client's side of a lease, with a scripted node and clock. */
+@Timeout(120)
+class LeaseTest {
+  private static final Pid OWNER = new Pid(new NodeId(new NodeName("a"), 1), 1);
+  private static final Result LOST = new Result.Failure(new CallFailure.Unknown("connection lost"));
+
+  private record Due(long nanos, Runnable action) {}
+
+  private final Queue<Due> timers = new PriorityQueue<>(Comparator.comparingLong(Due::nanos));
+  private final List<RegistryRequest> sent = new ArrayList<>();
+  private final Map<Class<?>, CompletableFuture<Result>> replies = new HashMap<>();
+  private final RegistryCalls calls =
+      new RegistryCalls((operation, _) -> receive(operation), Optional::empty, this::after);
+  private long nowNanos;
+
+  @Test
+  void a_lease_ends_one_time_to_live_after_it_sent_its_last_confirmed_renewal() {
+    Lease lease = open();
+    advance(60);
+    var slow = new CompletableFuture<Result>();
+    replies.put(Renew.class, slow);
+    advance(1);
+    replies.put(Renew.class, completedFuture(LOST));
+    advance(5);
+    slow.complete(reply(new Done()));
+
+    advance(4);
+    assertThat(lease.ended()).isNotDone();
+    advance(1);
+
+    assertThat(lease.ended().getNow("")).contains("no renewal", "connection lost");
+    assertThat(sent.getLast()).isEqualTo(new Revoke("id"));
+  }
+
+  @Test
+  void a_paused_holder_does_not_trust_its_lease() {
+    Lease lease = open();
+    nowNanos += Duration.ofSeconds(10).toNanos();
+    assertThat(lease.isAlive()).isFalse();
+  }
+
+  @Test
+  void a_request_without_a_reply_is_repeated_in_a_new_generation() {
+    replies.put(Acquire.class, completedFuture(LOST));
+    var registered = open().registerAsync("x", Map.of());
+    replies.put(Acquire.class, completedFuture(reply(new Granted(1))));
+
+    advance(1);
+
+    assertThat(registered).isCompletedWithValue(true);
+    assertThat(sent)
+        .filteredOn(Acquire.class::isInstance)
+        .map(it -> ((Acquire) it).generation())
+        .containsExactly(0L, 1L);
+  }
+
+  @Test
+  void only_an_outcome_that_stays_unknown_ends_the_lease() {
+    Lease lease = open();
+    for (Problem problem : List.of(Problem.UNAVAILABLE, Problem.UNKNOWN)) {
+      replies.put(Acquire.class, completedFuture(reply(new Failed(problem, "why"))));
+      var registered = lease.registerAsync("x", Map.of());
+      advance(31);
+
+      assertThat(registered).isCompletedExceptionally();
+      assertThat(lease.isAlive()).isEqualTo(problem == Problem.UNAVAILABLE);
+    }
+  }
+
+  @Test
+  void an_interrupted_wait_ends_the_lease() {
+    Lease lease = open();
+    replies.put(Acquire.class, new CompletableFuture<>());
+    Thread.currentThread().interrupt();
+
+    assertThatIllegalStateException().isThrownBy(() -> lease.lock("x", Duration.ofDays(1)));
+
+    assertThat(Thread.interrupted()).isTrue();
+    assertThat(sent.getLast()).isEqualTo(new Revoke("id"));
+  }
+
+  @Test
+  void an_old_node_causes_a_clear_error() {
+    var old =
+        new RegistryCalls(
+            (_, _) -> completedFuture(new Result.Owner(Optional.empty())),
+            Optional::empty,
+            this::after);
+
+    assertThatIllegalStateException()
+        .isThrownBy(() -> new Lease(old, () -> 0, Duration.ofSeconds(10)))
+        .withMessageContaining("older version");
+    assertThatIllegalStateException()
+        .isThrownBy(new NameReader(old, "")::snapshot)
+        .withMessageContaining("older version");
+  }
+
+  private Lease open() {
+    replies.put(Open.class, completedFuture(reply(new Opened("id", OWNER))));
+    return new Lease(calls, () -> nowNanos, Duration.ofSeconds(10));
+  }
+
+  private CompletableFuture<Result> receive(Operation operation) {
+    try {
+      sent.add(RegistryWire.REQUESTS.decode(((Operation.Registry) operation).request()));
+    } catch (WireException e) {
+      throw new AssertionError(e);
+    }
+    return replies.getOrDefault(sent.getLast().getClass(), completedFuture(reply(new Done())));
+  }
+
+  private static Result reply(RegistryReply reply) {
+    return new Result.Reply("", RegistryWire.REPLIES.encode(reply));
+  }
+
+  private Timers.Scheduled after(Duration delay, Runnable action) {
+    timers.add(new Due(nowNanos + delay.toNanos(), action));
+    return () -> false;
+  }
+
+  private void advance(int seconds) {
+    long end = nowNanos + Duration.ofSeconds(seconds).toNanos();
+    while (!timers.isEmpty() && timers.element().nanos <= end) {
+      nowNanos = timers.element().nanos;
+      timers.remove().action.run();
+    }
+    nowNanos = end;
+  }
+}

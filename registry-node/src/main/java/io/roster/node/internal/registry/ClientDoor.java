@@ -1,0 +1,120 @@
+package io.roster.node.internal.registry;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.protobuf.ByteString;
+import io.roster.net.internal.entry.RegistryDoor;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Done;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryRequest.Open;
+import io.roster.net.wire.RegistryWire;
+import io.roster.net.wire.WireException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** The registry for one connection of a Java client. Thread-safe and non-blocking. */
+public final class ClientDoor implements RegistryDoor {
+  private static final Duration POLL_WAIT = Duration.ofSeconds(10);
+
+  private final RegistryService registry;
+  private final List<String> ownable;
+  private final Map<Long, NameFeed> feeds = new ConcurrentHashMap<>();
+  private final Set<NameFeed> reading = ConcurrentHashMap.newKeySet();
+  private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
+
+  /** {@code ownable} has the prefixes of the names and locks that clients may own, or "*". */
+  public ClientDoor(RegistryService registry, List<String> ownable) {
+    this.registry = registry;
+    this.ownable = ownable;
+  }
+
+  @Override
+  public void serve(ByteString request, Consumer<ByteString> respond) {
+    Consumer<RegistryReply> reply = it -> respond.accept(RegistryWire.REPLIES.encode(it));
+    try {
+      dispatch(RegistryWire.REQUESTS.decode(request), reply);
+    } catch (WireException | IllegalArgumentException e) {
+      reply.accept(new Failed(Problem.INVALID, String.valueOf(e.getMessage())));
+    }
+  }
+
+  private void dispatch(RegistryRequest request, Consumer<RegistryReply> reply) {
+    switch (request) {
+      case RegistryRequest.Group(String name) ->
+          reply.accept(new RegistryReply.Members(registry.members(name)));
+      case RegistryRequest.Poll poll -> poll(poll, reply);
+      case RegistryRequest.Unwatch(long watch) -> {
+        Optional.ofNullable(feeds.remove(watch)).ifPresent(NameFeed::close);
+        reply.accept(new Done());
+      }
+      case Open(long ttlMillis) ->
+          reply.accept(ownable.isEmpty() ? forbidden("anything") : registry.open(ttlMillis));
+      case Acquire acquire when !mayOwn(acquire.name()) ->
+          reply.accept(forbidden(RegistryInput.name(acquire.name()).value()));
+      case OfLease forLease -> {
+        var result = registry.submit(forLease);
+        if (forLease instanceof Acquire acquire && acquire.waitMillis() > 0) {
+          Runnable cancel = () -> result.cancel(false);
+          cancellations.add(cancel);
+          var _ = result.whenComplete((_, _) -> cancellations.remove(cancel));
+        }
+        var _ = result.thenAccept(reply);
+      }
+    }
+  }
+
+  private boolean mayOwn(String name) {
+    return ownable.stream().anyMatch(prefix -> prefix.equals("*") || name.startsWith(prefix));
+  }
+
+  private static Failed forbidden(String what) {
+    return new Failed(
+        Problem.FORBIDDEN,
+        "clients may not own "
+            + what
+            + "; set the prefixes that they may own with roster.cluster.client-owns on the nodes");
+  }
+
+  private void poll(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
+    NameFeed feed =
+        poll.isFirst()
+            ? feeds.computeIfAbsent(poll.watch(), _ -> registry.watch(poll.prefix(), _ -> true))
+            : feeds.get(poll.watch());
+    if (feed == null) {
+      reply.accept(new Failed(Problem.UNAVAILABLE, "the watch began on another connection"));
+      return;
+    }
+    checkArgument(reading.add(feed), "expected one poll of a watch at a time");
+    Thread.startVirtualThread(
+        () -> {
+          RegistryReply result;
+          try {
+            result = feed.next(POLL_WAIT);
+          } catch (InterruptedException e) {
+            result = LocalLeases.LEAVING;
+          }
+          if (result instanceof Failed) {
+            feeds.remove(poll.watch(), feed);
+            feed.close();
+          }
+          reading.remove(feed);
+          reply.accept(result);
+        });
+  }
+
+  @Override
+  public void close() {
+    feeds.values().forEach(NameFeed::close);
+    cancellations.forEach(Runnable::run);
+  }
+}

@@ -1,0 +1,155 @@
+package io.roster.node.internal.registry;
+
+import com.google.common.base.Suppliers;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Changes;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.node.names.GlobalNames;
+import io.roster.node.names.claim.Claim;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One watch: a snapshot, and then changes. One thread at a time may read it, and any may close it.
+ *
+ * <p>It remembers only which names have changed, and looks them up when the reader asks. So a slow
+ * reader costs little, and never gets a state that is older than the snapshot's.
+ */
+public final class NameFeed implements AutoCloseable {
+  private static final int CHANGED_MAX = 65_536;
+  private static final int PART_BYTES = 128 << 10;
+
+  private final GlobalNames names;
+  private final Supplier<Iterator<Claim>> snapshot;
+  private final Consumer<NameFeed> onEnd;
+  private final Allowance room;
+
+  // Guarded by this.
+  private final SequencedSet<String> changed = new LinkedHashSet<>();
+  private @Nullable Failed end;
+
+  /** Confined to the reader. */
+  private boolean isSynced;
+
+  NameFeed(
+      ProcessSystem system,
+      GlobalNames names,
+      Supplier<Iterator<Claim>> snapshot,
+      Consumer<NameFeed> onEnd) {
+    this.names = names;
+    this.snapshot = Suppliers.memoize(snapshot::get);
+    this.onEnd = onEnd;
+    room = new Allowance(system, CHANGED_MAX, "unread changes of a watch");
+  }
+
+  /**
+   * Returns the next part of the snapshot, or waits for changes.
+   *
+   * @return {@code Changes}, which are empty after the wait; or {@code Failed} if the watch has
+   *     ended
+   */
+  public RegistryReply next(Duration wait) throws InterruptedException {
+    Failed failure = await(isSynced ? wait : Duration.ZERO);
+    if (failure != null) {
+      return failure;
+    }
+    Changes part = isSynced ? readChanges() : readSnapshot();
+    // The table of a node that stops loses names that still exist.
+    return Objects.requireNonNullElse(await(Duration.ZERO), part);
+  }
+
+  private synchronized @Nullable Failed await(Duration wait) throws InterruptedException {
+    long deadline = System.nanoTime() + wait.toNanos();
+    for (long nanos = wait.toNanos();
+        end == null && changed.isEmpty() && nanos > 0;
+        nanos = deadline - System.nanoTime()) {
+      TimeUnit.NANOSECONDS.timedWait(this, nanos);
+    }
+    return end;
+  }
+
+  private Changes readSnapshot() {
+    var entries = new ArrayList<RegistryReply.Entry>();
+    Iterator<Claim> claims = snapshot.get();
+    int bytes = 0;
+    while (bytes < PART_BYTES && claims.hasNext()) {
+      Claim claim = claims.next();
+      entries.add(entry(claim));
+      bytes += RegistryInput.bytes(claim.name().value(), claim.metadata());
+    }
+    isSynced = !claims.hasNext();
+    return new Changes(entries, List.of(), isSynced);
+  }
+
+  private Changes readChanges() {
+    var registered = new ArrayList<RegistryReply.Entry>();
+    var unregistered = new ArrayList<String>();
+    // Only those that are there now, because a name must not occur twice in one part.
+    int bytes = 0;
+    for (int left = unread(); left > 0 && bytes < PART_BYTES; left--) {
+      String name = poll();
+      if (name == null) {
+        break;
+      }
+      Optional<Claim> claim = names.claim(name);
+      claim.map(NameFeed::entry).ifPresentOrElse(registered::add, () -> unregistered.add(name));
+      bytes += RegistryInput.bytes(name, claim.map(Claim::metadata).orElse(Map.of()));
+    }
+    return new Changes(registered, unregistered, true);
+  }
+
+  static RegistryReply.Entry entry(Claim claim) {
+    return new RegistryReply.Entry(claim.name().value(), claim.owner(), claim.metadata());
+  }
+
+  private synchronized int unread() {
+    return changed.size();
+  }
+
+  private synchronized @Nullable String poll() {
+    if (changed.isEmpty()) {
+      return null;
+    }
+    room.giveBack(bytes(changed.getFirst()));
+    return changed.removeFirst();
+  }
+
+  synchronized void onChange(String name) {
+    if (end == null && !changed.contains(name)) {
+      room.take(bytes(name)).ifPresentOrElse(this::end, () -> changed.add(name));
+      notifyAll();
+    }
+  }
+
+  private static int bytes(String name) {
+    return 96 + 2 * name.length();
+  }
+
+  synchronized void end(Failed reason) {
+    if (end == null) {
+      end = reason;
+      changed.forEach(name -> room.giveBack(bytes(name)));
+      changed.clear();
+      onEnd.accept(this);
+      notifyAll();
+    }
+  }
+
+  @Override
+  public void close() {
+    end(new Failed(Problem.UNAVAILABLE, "the watch is closed"));
+  }
+}
