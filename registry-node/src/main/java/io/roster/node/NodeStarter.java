@@ -165,7 +165,10 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
   }
 
   private ProcessSystem processes(NodeId id) {
-    return ProcessSystem.builder(id).limits(options.limits()).tracing(Tracings.detect()).build();
+    return ProcessSystem.builder(id)
+        .limits(options.limits())
+        .tracing(Tracings.detect(modules.provided()))
+        .build();
   }
 
   private HazelcastArbiter arbiter(GossipMembership gossip) throws IOException {

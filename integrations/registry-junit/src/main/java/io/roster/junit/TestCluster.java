@@ -9,6 +9,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.junit.TestNode.State;
 import io.roster.net.internal.module.ModuleSetup;
+import io.roster.net.internal.tracing.Tracings;
 import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
@@ -235,7 +236,8 @@ public final class TestCluster implements AutoCloseable {
         options.name());
     usedNames.add(options.name());
     var setup = ModuleSetup.of(modules);
-    var node = new TestNode(options, ++incarnations, loop, topology);
+    var node =
+        new TestNode(options, ++incarnations, loop, topology, Tracings.detect(setup.provided()));
     try {
       NodeServices services = node.start(setup, topology, clock, store.open());
       var handle =

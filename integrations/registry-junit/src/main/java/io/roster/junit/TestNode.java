@@ -7,6 +7,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessInfo;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.Tracing;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
@@ -45,13 +46,15 @@ final class TestNode {
   private final StopStack stops = new StopStack();
   private List<Pid> suspended = List.of();
 
-  TestNode(NodeOptions options, long incarnation, ClusterLoop loop, Topology topology) {
+  TestNode(
+      NodeOptions options, long incarnation, ClusterLoop loop, Topology topology, Tracing tracing) {
     this.options = options;
     id = new NodeId(options.name(), incarnation);
     inbox = loop.new Inbox();
     system =
         ProcessSystem.builder(id)
             .limits(options.limits())
+            .tracing(tracing)
             .ticker(loop.testTime)
             .timers((delay, action) -> loop.testTime.after(delay, () -> inbox.execute(action)))
             .build();

@@ -12,6 +12,7 @@ import io.roster.net.options.LinkOptions;
 import io.roster.worker.RosterModule;
 import java.util.List;
 import java.util.Optional;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -32,7 +33,8 @@ final class ClientBeans {
   /** Does not wait for a connection, so that the application may start before the cluster. */
   @Bean
   @ConditionalOnMissingBean
-  RosterClient rosterClient(Environment environment, ObjectProvider<RosterModule> modules) {
+  RosterClient rosterClient(
+      Environment environment, ObjectProvider<RosterModule> modules, BeanFactory beans) {
     var settings = new RosterSettings(environment);
     if (settings.text("roster.name").isPresent()) {
       throw new RosterStartupException(
@@ -47,6 +49,7 @@ final class ClientBeans {
       var builder =
           builder(settings).addresses(String.join(",", settings.list(RosterSettings.ADDRESSES)));
       installed.forEach(builder::module);
+      builder.module(new TelemetryModule(beans));
       settings.parse(MESSAGE_MAX, ClientBeans::bytes).ifPresent(builder::messageBytesMax);
       return builder.open();
     } catch (IllegalArgumentException | IllegalStateException e) {

@@ -59,6 +59,7 @@ final class NodeBeans {
     var builder =
         RosterNode.builder(withDataSource(options, context))
             .withoutShutdownHook()
+            .module(new TelemetryModule(context))
             .module(setup -> setup.provide(ObjectSource.class, beans));
     modules.orderedStream().forEach(builder::module);
     try {

@@ -2,7 +2,14 @@ package io.roster.spring;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.testing.exporter.InMemorySpanExporter;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.data.SpanData;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.roster.net.client.RosterClient;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
@@ -14,6 +21,7 @@ import io.roster.spring.TallyApplication.Tally;
 import io.roster.worker.WorkerType;
 import io.roster.worker.Workers;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +87,48 @@ class RosterAutoConfigurationIT {
               var tally = context.getBean(Workers.class).worker(type, "tally");
 
               assertThat(tally.callAsync(Count::new).join()).isEqualTo("call 1");
+            });
+  }
+
+  @Test
+  void a_node_and_a_client_record_spans_with_the_bean_of_the_application() {
+    var spans = InMemorySpanExporter.create();
+    var tracers =
+        SdkTracerProvider.builder().addSpanProcessor(SimpleSpanProcessor.create(spans)).build();
+    var type = new Injected().tally(new Signature(""));
+    var traced =
+        runner
+            .withBean(WorkerType.class, () -> type)
+            .withBean(
+                OpenTelemetry.class,
+                () -> OpenTelemetrySdk.builder().setTracerProvider(tracers).build());
+    Duration patience = Duration.ofMinutes(1);
+
+    traced
+        .withBean(NodeOptions.class, () -> NodeOptions.loopback("own"))
+        .run(
+            node -> {
+              int port = node.getBean(RosterNode.class).linkAddress().getPort();
+              traced
+                  .withPropertyValues("roster.client.addresses=localhost:" + port)
+                  .run(
+                      client -> {
+                        assertThat(client.getBean(RosterClient.class).awaitConnected(patience))
+                            .isTrue();
+                        client
+                            .getBean(Workers.class)
+                            .worker(type, "x")
+                            .call(Count::new, patience)
+                            .orElseThrow();
+
+                        await()
+                            .atMost(patience)
+                            .untilAsserted(
+                                () ->
+                                    assertThat(spans.getFinishedSpanItems())
+                                        .map(SpanData::getName)
+                                        .contains("call tally", "handle Count"));
+                      });
             });
   }
 

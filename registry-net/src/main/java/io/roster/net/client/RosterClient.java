@@ -77,7 +77,6 @@ public final class RosterClient implements Workers, AutoCloseable {
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration FIND_TIMEOUT = Duration.ofSeconds(30);
-  private static final Tracing TRACING = Tracings.detect();
 
   private final MessageTypes types;
   private final ProcessSystem handles;
@@ -85,12 +84,15 @@ public final class RosterClient implements Workers, AutoCloseable {
   private final ClientDialer dialer;
   private final ClientConnection connection;
   private final RegistryCalls registry;
+  private final Tracing tracing;
   private final Supplier<String> traceparent;
   private final AtomicLong nextAlias = new AtomicLong();
 
   private RosterClient(Builder builder) {
-    this.types = builder.messageTypes();
-    this.traceparent = builder.traceparent;
+    var modules = ModuleSetup.of(builder.modules);
+    this.types = builder.messageTypes(modules);
+    this.tracing = Tracings.detect(modules.provided());
+    this.traceparent = builder.traceparent.orElse(tracing::current);
     // A ReplyTo needs a process system. No process runs in this one.
     this.handles = ProcessSystem.builder(new NodeId(new NodeName(builder.label), 1)).build();
     this.once = new OnceCalls(handles, types, InstantSource.system(), true);
@@ -354,7 +356,7 @@ public final class RosterClient implements Workers, AutoCloseable {
       ClientTarget to, String workerType, Object message, Duration timeout, boolean isCall) {
     try {
       var encoded = types.encode(message);
-      var span = TRACING.sending((isCall ? "call " : "send ") + encoded.type(), traceparent.get());
+      var span = tracing.sending((isCall ? "call " : "send ") + encoded.type(), traceparent.get());
       var deliver =
           new Operation.Deliver(
               to.recipient(), encoded.type(), encoded.value(), isCall, workerType);
@@ -409,7 +411,7 @@ public final class RosterClient implements Workers, AutoCloseable {
     private Optional<MessageTypes> types = Optional.empty();
     private boolean discovers = true;
     private String label = "client";
-    private Supplier<String> traceparent = TRACING::current;
+    private Optional<Supplier<String>> traceparent = Optional.empty();
 
     private Builder(LinkOptions options) {
       this.options = options;
@@ -492,14 +494,14 @@ public final class RosterClient implements Workers, AutoCloseable {
       return this;
     }
 
-    private MessageTypes messageTypes() {
+    private MessageTypes messageTypes(ModuleSetup installed) {
       if (modules.isEmpty()) {
         return types.orElseGet(MessageTypes::standard);
       }
       if (types.isPresent()) {
         throw new IllegalArgumentException("expected modules or message types, got: both");
       }
-      return ModuleSetup.of(modules).messageTypes();
+      return installed.messageTypes();
     }
 
     /**
@@ -516,7 +518,7 @@ public final class RosterClient implements Workers, AutoCloseable {
      * OpenTelemetry, if it is on the class path.
      */
     public Builder traceparent(Supplier<String> traceparent) {
-      this.traceparent = traceparent;
+      this.traceparent = Optional.of(traceparent);
       return this;
     }
 

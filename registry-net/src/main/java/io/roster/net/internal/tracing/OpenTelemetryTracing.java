@@ -1,6 +1,7 @@
 package io.roster.net.internal.tracing;
 
 import io.opentelemetry.api.GlobalOpenTelemetry;
+import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
@@ -10,6 +11,7 @@ import io.opentelemetry.context.propagation.TextMapGetter;
 import io.roster.core.process.Tracing;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The only class that needs OpenTelemetry. */
@@ -36,6 +38,13 @@ final class OpenTelemetryTracing implements Tracing {
         }
       };
 
+  private final Optional<OpenTelemetry> own;
+
+  /** Without an instance of {@link OpenTelemetry}, it uses the global one. */
+  OpenTelemetryTracing(Optional<?> instance) {
+    own = instance.map(OpenTelemetry.class::cast);
+  }
+
   @Override
   public String current() {
     return text(io.opentelemetry.api.trace.Span.current());
@@ -53,8 +62,10 @@ final class OpenTelemetryTracing implements Tracing {
     return new Recorded(span, span.makeCurrent());
   }
 
-  private static io.opentelemetry.api.trace.Span start(String name, String parent, SpanKind kind) {
-    var telemetry = HAS_GET_OR_NOOP ? GlobalOpenTelemetry.getOrNoop() : GlobalOpenTelemetry.get();
+  private io.opentelemetry.api.trace.Span start(String name, String parent, SpanKind kind) {
+    var telemetry =
+        own.orElseGet(
+            () -> HAS_GET_OR_NOOP ? GlobalOpenTelemetry.getOrNoop() : GlobalOpenTelemetry.get());
     return telemetry
         .getTracer("io.roster")
         .spanBuilder(name)
