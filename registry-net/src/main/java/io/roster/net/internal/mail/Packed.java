@@ -7,14 +7,23 @@ import java.util.Arrays;
  *
  * @param layouts describes the types that the value was encoded with; empty if it is not checked. A
  *     node that does not know this component drops it when it writes the message again
+ * @param traceparent the trace that its handler continues, or empty. Such a node drops it too
  */
 @SuppressWarnings("ArrayRecordComponent") // the codec has no other type for bytes
-public record Packed(String type, byte[] value, byte[] layouts) {
+public record Packed(String type, byte[] value, byte[] layouts, String traceparent) {
 
   private static final byte[] UNCHECKED = {};
 
   public Packed(String type, byte[] value) {
     this(type, value, UNCHECKED);
+  }
+
+  public Packed(String type, byte[] value, byte[] layouts) {
+    this(type, value, layouts, "");
+  }
+
+  public Packed withTrace(String parent) {
+    return parent.equals(traceparent) ? this : new Packed(type, value, layouts, parent);
   }
 
   public boolean hasValueOf(Packed other) {
@@ -23,6 +32,6 @@ public record Packed(String type, byte[] value, byte[] layouts) {
 
   /** Its size as it is stored. */
   public int bytes() {
-    return type.length() + value.length + layouts.length;
+    return type.length() + value.length + layouts.length + traceparent.length();
   }
 }

@@ -249,10 +249,7 @@ public final class Handlers<S> {
     current = item;
     loop.process.enterUserCode();
     try {
-      Next<S> next =
-          isFresh
-              ? server.handle(opened)
-              : loop.process.traceLate(item, () -> server.handle(opened));
+      Next<S> next = handleInTrace(item, opened, isFresh);
       while (next instanceof Next.Proceed<S>(S after, Follow.Continue(Object more))
           && !loop.process.isKilled()) {
         if (maySendEarly()) {
@@ -269,6 +266,18 @@ public final class Handlers<S> {
       loop.process.leaveUserCode();
       current = null;
     }
+  }
+
+  /** The process has begun the span of a fresh message. A reliable send has a stored trace. */
+  private Next<S> handleInTrace(Object item, Object opened, boolean isFresh) throws Exception {
+    UserServer<S, ?, ?> server = loop.server;
+    if (item instanceof Signal.Message message && message.body() instanceof MailMessage.Post post) {
+      var traced = Signal.Message.of(opened).withTrace(post.message().traceparent());
+      return loop.process.traceLate(traced, () -> server.handle(opened));
+    }
+    return isFresh
+        ? server.handle(opened)
+        : loop.process.traceLate(item, () -> server.handle(opened));
   }
 
   private void accept(CodeRun running, Object item, Next<S> next) {
