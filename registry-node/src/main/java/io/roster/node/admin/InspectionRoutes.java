@@ -7,6 +7,7 @@ import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.mail.DeadLetter;
+import io.roster.node.fleet.internal.query.DeadLetterSweep;
 import io.roster.node.fleet.internal.query.StoredWorker;
 import java.util.Iterator;
 import java.util.List;
@@ -25,6 +26,8 @@ record InspectionRoutes(NodeFleet fleet, WorkerReports reports) {
     routes.get("/dead-letters/{worker}/{id}", it -> withLetter(it, reports::letter));
     routes.post("/dead-letters/{worker}/{id}/retry", it -> decide(it, true));
     routes.delete("/dead-letters/{worker}/{id}", it -> decide(it, false));
+    routes.post("/dead-letters/retry-all", it -> sweep(it, true));
+    routes.post("/dead-letters/discard-all", it -> sweep(it, false));
   }
 
   private Object show(Request request) {
@@ -54,6 +57,14 @@ record InspectionRoutes(NodeFleet fleet, WorkerReports reports) {
   /** A worker may have lost its letters since it was listed. */
   private List<WorkerReports.LetterRow> lettersOf(ProcessName worker) {
     return fleet.inspector().find(worker).map(reports::letters).orElse(List.of());
+  }
+
+  private Object sweep(Request request, boolean isRetry) {
+    var sweep = new DeadLetterSweep(fleet.inspector(), request.required("type"), isRetry);
+    String after = request.optional("after", "");
+    return fleet.isFrozen()
+        ? Answer.conflict(OperatorRoutes.FROZEN)
+        : sweep.after(after.isEmpty() ? "" : new ProcessName(after).value());
   }
 
   private Object decide(Request request, boolean isRetry) {

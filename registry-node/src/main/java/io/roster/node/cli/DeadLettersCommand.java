@@ -2,7 +2,9 @@ package io.roster.node.cli;
 
 import static io.roster.node.cli.AdminClient.segment;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import io.roster.core.identity.ProcessName;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -12,11 +14,14 @@ import picocli.CommandLine.Parameters;
 /** {@code roster dead-letters}. */
 @Command(
     name = "dead-letters",
-    description = "Lists the stored messages that have failed too often. Retries or discards one.")
+    description = "Lists the stored messages that have failed too often. Retries or discards them.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 final class DeadLettersCommand implements RosterCommand {
 
   private static final int LIMIT_MAX = 1_000;
+
+  /** One request may cover a worker with a thousand letters. */
+  private static final Duration SWEEP_TIMEOUT = Duration.ofMinutes(10);
 
   @Mixin private AdminConsole admin;
   @Mixin private ListOptions options;
@@ -58,6 +63,47 @@ final class DeadLettersCommand implements RosterCommand {
   int discard(@Mixin AdminConsole admin, @Mixin LetterName letter) {
     var response = admin.client().request("DELETE", letter.path(), "", Duration.ofSeconds(30));
     return admin.print(response, _ -> "discarded");
+  }
+
+  @Command(name = "retry-all", description = "Tries all dead letters of a worker type again.")
+  int retryAll(@Mixin AdminConsole admin, @Mixin TypeName type) {
+    return sweep(admin, "/dead-letters/retry-all?type=" + segment(type.alias), "retrying");
+  }
+
+  @Command(name = "discard-all", description = "Deletes all dead letters of a worker type.")
+  int discardAll(@Mixin AdminConsole admin, @Mixin TypeName type) {
+    return sweep(admin, "/dead-letters/discard-all?type=" + segment(type.alias), "discarded");
+  }
+
+  private static int sweep(AdminConsole admin, String path, String verb) {
+    AdminClient client = admin.client();
+    long letters = 0;
+    var unconfirmed = new JsonArray();
+    String next = "";
+    do {
+      JsonObject part =
+          client
+              .request("POST", path + "&after=" + segment(next), "", SWEEP_TIMEOUT)
+              .getAsJsonObject();
+      letters += part.get("letters").getAsLong();
+      unconfirmed.addAll(part.getAsJsonArray("unconfirmed"));
+      next = part.get("next").getAsString();
+      if (!next.isEmpty()) {
+        admin.err().printf("%s %d so far%n", verb, letters).flush();
+      }
+    } while (!next.isEmpty());
+    var result = new JsonObject();
+    result.addProperty("letters", letters);
+    result.add("unconfirmed", unconfirmed);
+    admin.print(result, it -> "dead letters %s: %s".formatted(verb, it.get("letters")));
+    unconfirmed.forEach(
+        worker -> admin.hint("worker " + worker + " did not confirm; see 'roster workers'"));
+    return unconfirmed.isEmpty() ? OK : FAILED;
+  }
+
+  static final class TypeName {
+    @Parameters(paramLabel = "TYPE", description = "The type of the workers that keep them.")
+    String alias = "";
   }
 
   static final class LetterName {

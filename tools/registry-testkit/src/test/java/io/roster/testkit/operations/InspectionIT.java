@@ -121,6 +121,28 @@ class InspectionIT {
   }
 
   @Test
+  void all_dead_letters_of_a_type_are_retried_or_discarded() throws Exception {
+    var a = start(NodeOptions.loopback("a"), desk);
+    isBroken.set(true);
+    tell(a, "ada", new WriteSoon("lost"));
+    awaitLetters(a, 1);
+    assertThat(run(a, "dead-letters discard-all dsk")).contains("got: dsk", "exit");
+    assertThat(run(a, "dead-letters discard-all busy")).endsWith("dead letters discarded: 0");
+    assertThat(run(a, "dead-letters discard-all desk")).endsWith("dead letters discarded: 1");
+    tell(a, "ada", new WriteSoon("one"));
+    tell(a, "bob", new WriteSoon("two"));
+    awaitLetters(a, 2);
+    isBroken.set(false);
+
+    assertThat(run(a, "dead-letters retry-all desk --json"))
+        .endsWith("{\"letters\":2,\"unconfirmed\":[]}");
+
+    awaitLetters(a, 0);
+    assertThat(tell(a, "ada")).containsExactly("one");
+    assertThat(tell(a, "bob")).containsExactly("two");
+  }
+
+  @Test
   void idle_unreadable_and_deleted_workers_are_shown_without_a_start(@TempDir Path folder)
       throws Exception {
     var options = NodeOptions.loopback("a").withStore(sqlite(folder.resolve("roster.db")));
@@ -177,6 +199,8 @@ class InspectionIT {
         List.of(
             "GET /workers/desk%2Fada",
             "GET /dead-letters",
+            "POST /dead-letters/retry-all?type=desk",
+            "POST /dead-letters/discard-all?type=desk",
             "GET /dead-letters/desk%2Fada/1",
             "POST /dead-letters/desk%2Fada/1/retry",
             "DELETE /dead-letters/desk%2Fada/1")) {

@@ -70,13 +70,22 @@ public final class WorkerInspector {
   }
 
   private Optional<StoredWorker> load(WorkerStore store, ProcessName name) throws StoreException {
-    Header header =
-        node.directory.find(ShardId.declared(name)).or(() -> headerOfId(name)).orElse(null);
+    Header header = headerOf(name).orElse(null);
     if (header == null) {
       return Optional.empty();
     }
     Row row = store.load(List.of(new WorkerStore.Load(header, name, false))).getFirst();
     return StoredWorker.of(name, header, row);
+  }
+
+  /** Whether this node has registered the type, or any node has run it. */
+  boolean isType(String alias) {
+    return types.get(alias) != null
+        || node.directory.all().stream().anyMatch(it -> it.type().equals(alias));
+  }
+
+  Optional<Header> headerOf(ProcessName name) {
+    return node.directory.find(ShardId.declared(name)).or(() -> headerOfId(name));
   }
 
   private Optional<Header> headerOfId(ProcessName name) {
