@@ -47,6 +47,11 @@ public interface ModuleContext {
    */
   ModuleContext worker(WorkerType<?, ?, ?> type);
 
+  /** Registers a job type. A client ignores it. */
+  default ModuleContext job(JobType<?, ?> type) {
+    throw new UnsupportedOperationException(getClass().getName() + " does not support jobs");
+  }
+
   /** Registers a function that all nodes can run here through {@code RosterNode.rpc()}. */
   <A, R> ModuleContext function(RemoteFunction<A, R> function, RemoteFunction.Body<A, R> body);
 

@@ -8,6 +8,7 @@ import io.roster.core.server.ServerRef;
 import io.roster.core.time.Timers;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.Optional;
 
 /**
@@ -92,6 +93,22 @@ public interface WorkerContext extends Workers {
   }
 
   /**
+   * Starts a job, which runs beside this worker. As with {@link #send}, it is stored with the
+   * state, so it does not run if the handler throws.
+   *
+   * <p>The job's result or final failure comes back as a reliable send, in no order with those of
+   * other jobs. It creates this id again if that was deleted or has expired meanwhile.
+   *
+   * @param input has less than 1 MiB
+   * @return the job's {@linkplain JobContext#key key}
+   * @throws IllegalArgumentException if this node has not registered the type, this worker does not
+   *     take its messages, or the input cannot be stored
+   */
+  default <I> String startJob(JobType<I, ?> type, I input) {
+    throw new UnsupportedOperationException("expected the context of a node, got: " + this);
+  }
+
+  /**
    * Sets a durable timer, which replaces any other with this key. It is stored with the state, and
    * wakes the worker. The worker handles {@code message} exactly once, at {@code time} or as soon
    * after it as it can run.
@@ -138,6 +155,38 @@ public interface WorkerContext extends Workers {
    */
   default void scheduleEvery(String key, Duration period, Object message) {
     scheduleEvery(key, now().plus(period), period, message);
+  }
+
+  /**
+   * Like {@link #scheduleEvery(String, Instant, Duration, Object)}, with a choice for missed ticks.
+   */
+  default void scheduleEvery(
+      String key, Instant first, Duration period, MissedTicks missed, Object message) {
+    throw new UnsupportedOperationException("expected the context of a node, got: " + this);
+  }
+
+  /** Like {@link #scheduleEvery(String, Duration, Object)}, with a choice for missed ticks. */
+  default void scheduleEvery(String key, Duration period, MissedTicks missed, Object message) {
+    scheduleEvery(key, now().plus(period), period, missed, message);
+  }
+
+  /**
+   * Like {@link #schedule(String, Instant, Object)}, at each future time that matches a cron
+   * expression, until the timer is cancelled. A timer with this key, expression and zone keeps its
+   * ticks, so {@link Worker#onStart} can set it at each start. If it replaces another repeating
+   * timer that is overdue, it begins at the due time of that one.
+   *
+   * <p>Times that daylight saving skips make one tick at the end of the gap. A time that it repeats
+   * makes a tick only the first time. With {@code *} as the hour, the timer ticks in every hour
+   * that really passes.
+   *
+   * @param expression minute, hour, day of the month, month and day of the week, such as {@code "0
+   *     9 1 * *"}. The second may come before them. One of the two days must be {@code *}
+   * @throws IllegalArgumentException if the expression is malformed, or matches no time
+   */
+  default void scheduleCron(
+      String key, String expression, ZoneId zone, MissedTicks missed, Object message) {
+    throw new UnsupportedOperationException("expected the context of a node, got: " + this);
   }
 
   /** Cancels a durable timer, whose message is then not handled. Returns whether it was set. */

@@ -29,15 +29,7 @@ class DurableTimersTest {
   private final WorkerType<List<String>, Message, String> type = words.perId;
 
   private void run(TestCluster cluster, String id, Consumer<WorkerContext> action) {
-    var _ =
-        words
-            .call(
-                cluster.worker(type, id),
-                turn -> {
-                  action.accept(turn.worker());
-                  Scripted.replyWords(turn);
-                })
-            .orElseThrow();
+    words.run(cluster.worker(type, id), action);
   }
 
   /** Adds the time since {@code start} at which it is handled. */

@@ -49,16 +49,16 @@ class FreezeTest {
     return ((NodeFleet) node.fleet()).exportAccess().orElseThrow();
   }
 
-  private static void setFrozen(TestCluster cluster, boolean isOn) throws InterruptedException {
+  static void setFrozen(TestCluster cluster, boolean isOn) throws InterruptedException {
     access(cluster.node()).setFrozen(isOn);
     assertThat(access(cluster.node()).awaitAgreement().isFrozen()).isEqualTo(isOn);
   }
 
-  private static Exporter exporter(TestCluster cluster) throws Exception {
+  static Exporter exporter(TestCluster cluster) throws Exception {
     return new Exporter(access(cluster.node()), true);
   }
 
-  private static Importer.Report copy(Exporter from, TestCluster to) throws Exception {
+  static Importer.Report copy(Exporter from, TestCluster to) throws Exception {
     var file = new ByteArrayOutputStream();
     from.writeTo(file, "test");
     return new Importer(access(to.node()))

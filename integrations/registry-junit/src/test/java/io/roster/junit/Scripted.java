@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /** Workers whose state is a mutable list of words, and whose handlers a test writes as lambdas. */
 final class Scripted {
@@ -160,6 +161,18 @@ final class Scripted {
                 worker,
                 turn -> {
                   turn.words().add(word);
+                  replyWords(turn);
+                })
+            .orElseThrow();
+  }
+
+  /** Runs an action in a handler, and waits until that is stored. */
+  void run(WorkerRef<Message> worker, Consumer<WorkerContext> action) {
+    var _ =
+        call(
+                worker,
+                turn -> {
+                  action.accept(turn.worker());
                   replyWords(turn);
                 })
             .orElseThrow();

@@ -12,6 +12,7 @@ import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.mail.StoredOutbox;
 import io.roster.node.fleet.internal.mail.StoredTimer;
+import io.roster.node.fleet.internal.mail.TickRule;
 import io.roster.node.fleet.internal.query.StoredWorker;
 import io.roster.node.fleet.internal.query.WorkerInspector;
 import io.roster.node.internal.json.JsonMessages;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -60,8 +62,21 @@ record WorkerReports(WorkerInspector inspector, JsonMessages messages) {
   /** The first {@code rows} of {@code count}. */
   record Listing<T>(int count, List<T> rows) {}
 
-  /** {@code periodMs} is zero unless the timer repeats. */
-  record TimerRow(String key, long dueMs, long periodMs, int failures, Content message) {}
+  /**
+   * A timer.
+   *
+   * @param periodMs zero unless it repeats with a period
+   * @param cron empty, like {@code zone}, unless it is a calendar timer
+   */
+  record TimerRow(
+      String key,
+      long dueMs,
+      long periodMs,
+      String cron,
+      String zone,
+      boolean latestOnly,
+      int failures,
+      Content message) {}
 
   record SendRow(String id, String to, long sentMs, Content message) {}
 
@@ -125,8 +140,16 @@ record WorkerReports(WorkerInspector inspector, JsonMessages messages) {
   }
 
   private TimerRow timer(StoredTimer it) {
+    Optional<TickRule> calendar = it.rule().filter(_ -> it.isCron());
     return new TimerRow(
-        it.key(), it.dueMillis(), it.periodMillis(), it.failures(), listed(it.message()));
+        it.key(),
+        it.dueMillis(),
+        it.periodMillis(),
+        calendar.map(TickRule::cron).orElse(""),
+        calendar.map(rule -> rule.zone().getId()).orElse(""),
+        it.rule().filter(TickRule::skipsMissed).isPresent(),
+        it.failures(),
+        listed(it.message()));
   }
 
   private SendRow send(StoredOutbox outbox, StoredOutbox.Entry it) {

@@ -108,7 +108,13 @@ record WorkerText(PrintWriter out) {
 
   private static String period(JsonObject timer) {
     long millis = timer.get("periodMs").getAsLong();
-    return millis == 0 ? "-" : Duration.ofMillis(millis).toString();
+    String period = millis == 0 ? "-" : Duration.ofMillis(millis).toString();
+    if (!timer.has("cron")) {
+      return period; // an older node
+    }
+    String cron = text(timer, "cron");
+    return (cron.isEmpty() ? period : cron + " " + text(timer, "zone"))
+        + (timer.get("latestOnly").getAsBoolean() ? ", latest only" : "");
   }
 
   private static String joined(JsonObject object, String key) {

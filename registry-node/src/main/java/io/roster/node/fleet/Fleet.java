@@ -120,6 +120,24 @@ public interface Fleet extends Workers, AutoCloseable {
         .toList();
   }
 
+  /**
+   * Gives each dead letter that the workers of a type keep one more attempt. It waits until the
+   * workers have stored that, but not for the attempts. A letter that fails is kept again.
+   *
+   * @return the number of letters
+   * @throws IllegalArgumentException if the cluster has no such type
+   * @throws IllegalStateException if the cluster is frozen or the store does not reply; or, after
+   *     all others are done, if a worker has not confirmed
+   */
+  default long retryDeadLetters(WorkerType<?, ?, ?> type) {
+    throw new UnsupportedOperationException("expected the fleet of a node, got: " + this);
+  }
+
+  /** Like {@link #retryDeadLetters}, but deletes the letters. */
+  default long discardDeadLetters(WorkerType<?, ?, ?> type) {
+    throw new UnsupportedOperationException("expected the fleet of a node, got: " + this);
+  }
+
   /** The current and recent moves to and from this node. */
   List<MoveView> moves();
 

@@ -20,6 +20,7 @@ import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.ShardFleet;
 import io.roster.node.fleet.internal.ShardSetup;
 import io.roster.node.fleet.internal.codec.MessageCodec;
+import io.roster.node.fleet.internal.mail.JobMessage;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.internal.registry.RegistryService;
@@ -45,6 +46,9 @@ public record NodeServices(
       NodePorts ports, ModuleSetup modules, NodeOptions options, StopStack stops) {
     ProcessSystem system = ports.system();
     Transport transport = ports.transport();
+    if (!modules.jobTypes().isEmpty()) {
+      modules.addInternalMessages(JobMessage.ALIAS, JobMessage.class);
+    }
     MessageTypes types = modules.messageTypes();
     var _ = Leases.create(system, options.quorumVoters());
     RemoteSignals.connect(system, transport, types);
@@ -77,6 +81,8 @@ public record NodeServices(
             ports.clock());
 
     NodeFleet fleet = stops.push("workers", startFleet(ports, fleetPorts, options));
+    // First, because a worker may start a job at once.
+    modules.jobTypes().forEach(fleet::register);
     modules.workerTypes().forEach(fleet::register);
     stops.push(
         "registry",

@@ -182,6 +182,7 @@ class ArrowsTest {
           Map.entry("host.routing", hostAnd()),
           Map.entry("host.delivery", hostAnd("host.routing")),
           Map.entry("host.process", hostAnd("host.routing")),
+          Map.entry("host.job", hostAnd("host.routing", "host.process")),
           Map.entry("host.cluster", hostAnd("host.routing", "wire")),
           Map.entry("query", hostAnd("host.routing", "host.delivery")),
           Map.entry("upgrade.format", Set.of("store")),

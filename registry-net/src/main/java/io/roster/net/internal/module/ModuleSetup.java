@@ -7,6 +7,7 @@ import io.roster.net.rpc.Exports;
 import io.roster.net.rpc.ProcessType;
 import io.roster.net.rpc.RemoteFunction;
 import io.roster.net.rpc.Rpc;
+import io.roster.worker.JobType;
 import io.roster.worker.ModuleContext;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerType;
@@ -29,6 +30,7 @@ public final class ModuleSetup implements ModuleContext {
   private final Exports exports = new Exports();
   private final Map<String, Class<?>> classes = new LinkedHashMap<>();
   private final Set<WorkerType<?, ?, ?>> workers = new LinkedHashSet<>();
+  private final Set<JobType<?, ?>> jobs = new LinkedHashSet<>();
   private final Map<Class<?>, Object> provided = new HashMap<>();
 
   /** Messages wait until all modules have added their codecs. */
@@ -106,6 +108,12 @@ public final class ModuleSetup implements ModuleContext {
   }
 
   @Override
+  public ModuleContext job(JobType<?, ?> type) {
+    jobs.add(type);
+    return this;
+  }
+
+  @Override
   public <A, R> ModuleContext function(
       RemoteFunction<A, R> function, RemoteFunction.Body<A, R> body) {
     exports.function(function, body);
@@ -131,6 +139,11 @@ public final class ModuleSetup implements ModuleContext {
     return exports;
   }
 
+  /** Adds messages of a part of the node. Call it before {@link #messageTypes}. */
+  public void addInternalMessages(String alias, Class<?> type) {
+    types.register(alias, type);
+  }
+
   public MessageTypes messageTypes() {
     return built.get();
   }
@@ -141,6 +154,10 @@ public final class ModuleSetup implements ModuleContext {
 
   public Map<Class<?>, Object> provided() {
     return Map.copyOf(provided);
+  }
+
+  public List<JobType<?, ?>> jobTypes() {
+    return List.copyOf(jobs);
   }
 
   public List<WorkerType<?, ?, ?>> workerTypes() {

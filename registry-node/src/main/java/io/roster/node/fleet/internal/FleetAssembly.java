@@ -41,6 +41,7 @@ import io.roster.node.fleet.internal.host.cluster.TrafficReceiver;
 import io.roster.node.fleet.internal.host.delivery.Alarms;
 import io.roster.node.fleet.internal.host.delivery.MailTransport;
 import io.roster.node.fleet.internal.host.delivery.StoredTopics;
+import io.roster.node.fleet.internal.host.job.JobQueue;
 import io.roster.node.fleet.internal.host.limit.ChangeLimits;
 import io.roster.node.fleet.internal.host.limit.Freeze;
 import io.roster.node.fleet.internal.host.limit.HeapWatch;
@@ -101,6 +102,7 @@ import io.roster.node.internal.listeners.Inline;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.names.NameEvent;
 import io.roster.node.quorum.internal.Leases;
+import io.roster.worker.JobType;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.Collection;
@@ -109,6 +111,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Creates the parts of a fleet from the bottom up, and starts, ticks and closes them. Only here are
@@ -168,6 +171,7 @@ final class FleetAssembly {
   private final SideAdmission admission;
   private final TrafficReceiver traffic;
   private final WorkerProcess.Shared processes;
+  private final List<JobQueue> jobs = new CopyOnWriteArrayList<>();
 
   FleetAssembly(Fleet api, FleetPorts ports, ShardSetup setup, FleetOptions options) {
     this.ports = ports;
@@ -336,13 +340,36 @@ final class FleetAssembly {
     freeze.tick();
     outage.tick();
     standing.tick();
-    if (node.side.standing() == Standing.WORKING
-        && outage.reason().isEmpty()
-        && freeze.refusal().isEmpty()) {
+    if (canStore()) {
       alarms.tick(types);
     }
+    jobs.forEach(JobQueue::tick);
     heap.relieve(system, node::activations, setup.partitions().localBytes());
     return isBusy;
+  }
+
+  private boolean canStore() {
+    return node.side.standing() == Standing.WORKING
+        && outage.reason().isEmpty()
+        && freeze.refusal().isEmpty();
+  }
+
+  /** Returns the type of the workers that keep these jobs, which has to be registered. */
+  WorkerType<?, ?, ?> addJobs(JobType<?, ?> type) {
+    var queue =
+        new JobQueue(
+            type,
+            new JobQueue.Ports(
+                system,
+                node,
+                loop,
+                lanes,
+                envelopes,
+                addresses,
+                processes.services(),
+                this::canStore));
+    jobs.add(queue);
+    return queue.workers();
   }
 
   void close(boolean isPartAlive) {

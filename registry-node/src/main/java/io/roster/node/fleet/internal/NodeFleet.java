@@ -15,6 +15,7 @@ import io.roster.node.fleet.internal.query.WorkerInspector;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Database;
+import io.roster.worker.JobType;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import io.roster.worker.Workers;
@@ -29,6 +30,9 @@ import java.util.function.Predicate;
  * unless they say so.
  */
 public interface NodeFleet extends Fleet {
+
+  /** Lets this node start and run jobs of a type. */
+  void register(JobType<?, ?> type);
 
   /** A reference to any owner of a global name. It waits if the name is a worker's. */
   <M> WorkerRef<M> ref(ProcessName name);

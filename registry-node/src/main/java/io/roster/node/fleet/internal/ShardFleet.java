@@ -30,6 +30,7 @@ import io.roster.node.fleet.internal.host.storage.DatabaseHost;
 import io.roster.node.fleet.internal.host.storage.MemoryHost;
 import io.roster.node.fleet.internal.host.storage.MemoryStatus;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
+import io.roster.node.fleet.internal.query.DeadLetterSweep;
 import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.query.StoreReader;
 import io.roster.node.fleet.internal.query.StoredKeptStates;
@@ -45,6 +46,7 @@ import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.internal.text.Words;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.toolbox.Toolbox;
+import io.roster.worker.JobType;
 import io.roster.worker.TopicSubscription;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
@@ -127,6 +129,11 @@ public final class ShardFleet implements NodeFleet {
     parts.types.register(type);
     parts.topics.onRegistered(type);
     parts.loop.execute(() -> parts.node.setTypes(types()));
+  }
+
+  @Override
+  public void register(JobType<?, ?> type) {
+    register(parts.addJobs(type));
   }
 
   @Override
@@ -386,6 +393,21 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public Optional<NodeName> placeOf(ProcessName name) {
     return stored.placeOf(name);
+  }
+
+  @Override
+  public long retryDeadLetters(WorkerType<?, ?, ?> type) {
+    return sweep(type, true);
+  }
+
+  @Override
+  public long discardDeadLetters(WorkerType<?, ?, ?> type) {
+    return sweep(type, false);
+  }
+
+  private long sweep(WorkerType<?, ?, ?> type, boolean isRetry) {
+    parts.freeze.requireOff("change the dead letters of " + type);
+    return new DeadLetterSweep(inspector, type.alias(), isRetry).all();
   }
 
   @Override

@@ -23,7 +23,8 @@ function item(title, facts, { type, bytes, value, problem }) {
 }
 
 const timer = it => item(it.key, [
-  `due ${date(it.dueMs)}`, it.periodMs && `every ${Number(it.periodMs.rawJSON ?? it.periodMs) / 1000} s`, it.failures && count(it.failures, 'failure'),
+  `due ${date(it.dueMs)}`, it.periodMs && `every ${Number(it.periodMs.rawJSON ?? it.periodMs) / 1000} s`,
+  it.cron && `${it.cron} ${it.zone}`, it.latestOnly && 'latest only', it.failures && count(it.failures, 'failure'),
 ], it.message);
 
 const send = it => item(`to ${it.to}`, [`sent ${date(it.sentMs)}`, it.id], it.message);

@@ -246,7 +246,7 @@ public final class MessageCodec {
     }
   }
 
-  private void requireEncodable(Type type, String problem) {
+  public void requireEncodable(Type type, String problem) {
     try {
       var _ = types.codecOf(type);
     } catch (IllegalArgumentException e) {

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.codec.CodecException;
+import io.roster.net.internal.mail.Packed;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.store.StoredArgs;
 import io.roster.node.internal.metrics.NodeMeters;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * The worker types that are registered on a node, and the encoding of their values. Thread-safe.
  */
 public final class WorkerTypes {
+
+  private static final int STORED_BYTES_MAX = 1 << 20;
 
   private final Membership membership;
   private final MessageCodec codec;
@@ -90,6 +93,23 @@ public final class WorkerTypes {
         bytesMax,
         bytes);
     return encoded;
+  }
+
+  /** Throws {@link IllegalArgumentException} if the message cannot be stored in a worker's row. */
+  public Packed packStored(Object message) {
+    try {
+      Packed packed = codec.pack(message);
+      int bytes = packed.bytes() - packed.layouts().length;
+      int bytesMax = Math.min(STORED_BYTES_MAX, messageBytesMax / 2);
+      checkArgument(
+          bytes <= bytesMax,
+          "expected a stored message of at most %s bytes, got: %s",
+          bytesMax,
+          bytes);
+      return packed;
+    } catch (CodecException e) {
+      throw new IllegalArgumentException("the message cannot be stored: " + e.getMessage(), e);
+    }
   }
 
   public MessageCodec codec() {

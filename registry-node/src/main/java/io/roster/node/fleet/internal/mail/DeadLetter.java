@@ -1,7 +1,9 @@
 package io.roster.node.fleet.internal.mail;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Comparator.comparing;
 
+import com.google.common.base.Ascii;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.mail.IndexedList.Index;
 import java.time.Instant;
@@ -40,6 +42,13 @@ public record DeadLetter(
   static final IndexedList.Kind<DeadLetter> LETTERS =
       new IndexedList.Kind<>(
           it -> it.reason.length() + it.message.bytes(), List.of(BY_ID, RETRIED));
+
+  private static final int REASON_CHARS_MAX = 1_000;
+
+  /** Shortens a reason, and replaces a surrogate without its partner, which cannot be encoded. */
+  public static String storable(String reason) {
+    return new String(Ascii.truncate(reason, REASON_CHARS_MAX, "…").getBytes(UTF_8), UTF_8);
+  }
 
   /** The time for which its timer was set, which is part of {@link StoredTimer#messageId}. */
   Optional<Instant> dueTime() {

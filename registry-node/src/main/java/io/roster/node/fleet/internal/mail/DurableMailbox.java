@@ -3,7 +3,6 @@ package io.roster.node.fleet.internal.mail;
 import static com.google.common.base.Preconditions.checkState;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.base.Ascii;
 import io.roster.core.identity.Alias;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.internal.call.FailureCode;
@@ -93,7 +92,6 @@ public final class DurableMailbox {
   static final int TIMERS_MAX = 10_000;
   static final int SENDS_MAX = 100_000;
   private static final long BYTES_MAX = 32 << 20;
-  private static final int REASON_CHARS_MAX = 1_000;
 
   private static final OnceCall.Failed NO_REPLY =
       new OnceCall.Failed(
@@ -215,6 +213,11 @@ public final class DurableMailbox {
       var _ = begin(mail.replacing(letter, Optional.empty()), letter);
       return Optional.of(letter.message());
     }
+    Optional<StoredTimer> later = timer.laterTick(host.nowMillis());
+    if (later.isPresent()) {
+      mail = mail.replacing(timer, later);
+      timer = later.get();
+    }
     Optional<StoredTimer> next = turns().nextTick(timer, host.nowMillis(), host.elapsedMillis());
     var _ = begin(mail.replacing(timer, next), timer);
     return Optional.of(timer.message());
@@ -274,14 +277,32 @@ public final class DurableMailbox {
     current.hasGrown = true;
   }
 
+  /**
+   * The key for a job that the running handler starts next. A tick that is handled again, after a
+   * restore or on both sides of a split, gives its jobs the same keys.
+   */
+  public UUID nextJobKey() {
+    return dueTime()
+        .map(
+            due ->
+                StoredJob.key(due.toEpochMilli(), messageId().orElseThrow(), step().sends.size()))
+        .orElseGet(
+            () -> StoredJob.key(host.nowMillis(), new UUID(host.random(), host.random()), 0));
+  }
+
   public Optional<StoredTimer> timer(String key) {
     return (step == null ? mail : step.draft)
         .timerEntries()
         .find(StoredTimer.BY_KEY, it -> it.key().compareTo(key));
   }
 
-  /** Sets a timer. One that repeats skips the time that the timer with this key has handled. */
   public void schedule(String key, long firstMillis, long periodMillis, Packed message) {
+    schedule(key, firstMillis, periodMillis, Optional.empty(), message);
+  }
+
+  /** Sets a timer. One that repeats skips the time that the timer with this key has handled. */
+  public void schedule(
+      String key, long firstMillis, long periodMillis, Optional<TickRule> rule, Packed message) {
     StoredTimer known = timer(key).orElse(null);
     long handled =
         known == null || periodMillis == 0
@@ -289,7 +310,33 @@ public final class DurableMailbox {
             : known.lastHandledMillis(host.nowMillis());
     long skipped = firstMillis > handled ? 0 : (handled - firstMillis) / periodMillis + 1;
     long due = firstMillis + skipped * periodMillis;
-    var timer = new StoredTimer(key, host.random(), due, periodMillis, message, 0, 0, handled);
+    put(
+        known,
+        new StoredTimer(key, host.random(), due, periodMillis, message, 0, 0, handled, rule));
+  }
+
+  /**
+   * Sets a calendar timer. It covers the time for which a repeating one with this key is overdue.
+   */
+  public void scheduleCron(String key, TickRule rule, Packed message) {
+    StoredTimer known = timer(key).orElse(null);
+    if (known != null && known.rule().filter(rule::hasTimesOf).isPresent()) {
+      update(known, message, Optional.of(rule));
+      return;
+    }
+    long start = host.nowMillis();
+    long handled = StoredTimer.NONE_HANDLED;
+    if (known != null && known.repeats()) {
+      handled = known.lastHandledMillis(start);
+      start = Math.max(handled, Math.min(start, known.dueMillis() - 1));
+    }
+    long due = rule.tickAfter(start);
+    put(
+        known,
+        new StoredTimer(key, host.random(), due, 0, message, 0, 0, handled, Optional.of(rule)));
+  }
+
+  private void put(@Nullable StoredTimer known, StoredTimer timer) {
     if (known == null) {
       Step current = step();
       IndexedList<StoredTimer> timers = current.draft.timerEntries();
@@ -297,7 +344,7 @@ public final class DurableMailbox {
       current.draft = current.draft.withTimers(timers.plus(timer));
       current.hasGrown |= timers.size() >= mail.timers().size();
     } else if (isSame(known, timer)) {
-      setMessage(known, message);
+      update(known, timer.message(), timer.rule());
     } else {
       replace(known, Optional.of(timer));
     }
@@ -306,18 +353,21 @@ public final class DurableMailbox {
   /**
    * Sets a repeating timer in a start. If that continues one, its tick keeps its id and retries.
    */
-  public void scheduleAtStart(String key, long firstMillis, long periodMillis, Packed message) {
+  public void scheduleAtStart(
+      String key, long firstMillis, long periodMillis, Optional<TickRule> rule, Packed message) {
     timer(key)
         .filter(known -> known.isContinuedBy(firstMillis, periodMillis, host.nowMillis()))
         .ifPresentOrElse(
-            known -> setMessage(known, message),
-            () -> schedule(key, firstMillis, periodMillis, message));
+            known -> update(known, message, rule),
+            () -> schedule(key, firstMillis, periodMillis, rule, message));
   }
 
-  private void setMessage(StoredTimer known, Packed message) {
+  private void update(StoredTimer known, Packed message, Optional<TickRule> rule) {
     Packed old = known.message();
-    if (!old.hasValueOf(message) || !Arrays.equals(old.layouts(), message.layouts())) {
-      replace(known, Optional.of(known.with(message)));
+    if (!old.hasValueOf(message)
+        || !Arrays.equals(old.layouts(), message.layouts())
+        || !known.rule().equals(rule)) {
+      replace(known, Optional.of(known.with(message, rule)));
     }
   }
 
@@ -330,6 +380,7 @@ public final class DurableMailbox {
   private static boolean isSame(StoredTimer one, StoredTimer other) {
     return one.dueMillis() == other.dueMillis()
         && one.periodMillis() == other.periodMillis()
+        && one.isCron() == other.isCron()
         && one.message().hasValueOf(other.message());
   }
 
@@ -514,9 +565,7 @@ public final class DurableMailbox {
    * answer.
    */
   public boolean fail(String thrown) {
-    // The round trip replaces a surrogate without its partner, which cannot be encoded.
-    String reason =
-        new String(Ascii.truncate(thrown, REASON_CHARS_MAX, "…").getBytes(UTF_8), UTF_8);
+    String reason = DeadLetter.storable(thrown);
     long now = host.nowMillis();
     switch (undo()) {
       case OnceCall call -> fail(call, reason, now);

@@ -43,14 +43,21 @@ public record Mail(
   /** How early an idle worker is started. That is enough for some ten thousand of them. */
   public static final long AHEAD_MILLIS = 3_000;
 
+  /**
+   * Precedes mail with a {@link TickRule}. It is no valid tag, so a node that would drop the rule
+   * refuses the row instead.
+   */
+  private static final ByteString RULES_MARK = ByteString.copyFrom(new byte[] {0});
+
   static final MessageTypes TYPES = MessageTypes.standard();
   private static final TypeCodec CODEC = TYPES.codecOf(Mail.class);
   private static final LocalCodec<?> LOCAL = TYPES.unwrap(LocalCodec.class);
 
   /** Throws {@link IllegalArgumentException} if the bytes are damaged. */
   public static Mail decode(ByteString bytes) {
+    ByteString fields = bytes.startsWith(RULES_MARK) ? bytes.substring(RULES_MARK.size()) : bytes;
     try {
-      return bytes.isEmpty() ? NONE : (Mail) LOCAL.loadValue(Mail.class, bytes, Mail::noHandle);
+      return bytes.isEmpty() ? NONE : (Mail) LOCAL.loadValue(Mail.class, fields, Mail::noHandle);
     } catch (Exception e) {
       throw new IllegalArgumentException("its stored messages are damaged: " + e.getMessage(), e);
     }
@@ -63,10 +70,17 @@ public record Mail(
   @SuppressWarnings("ReferenceEquality") // most workers have this instance
   public ByteString encode() {
     try {
-      return this == NONE ? ByteString.EMPTY : CODEC.encode(plain());
+      return this == NONE ? ByteString.EMPTY : mark().concat(CODEC.encode(plain()));
     } catch (CodecException e) {
       throw new IllegalStateException("invariant: all parts of mail were checked", e);
     }
+  }
+
+  /** What comes before its fields. */
+  ByteString mark() {
+    return timers.isEmpty() || timerEntries().by(StoredTimer.WITH_RULE).isEmpty()
+        ? ByteString.EMPTY
+        : RULES_MARK;
   }
 
   /** With {@link IndexedList} as its lists. Otherwise each search has to sort one. */

@@ -66,7 +66,7 @@ public final class MailPatch {
     ByteString bound = numbers(2, mail.receipts().boundMillis());
     ByteString counters = numbers(1, outbox.origin(), outbox.lastNumber(), outbox.stampMillis());
     return List.of(
-        start(1, CALLS.size(mail) + MARKS.size(mail)),
+        mail.mark().concat(start(1, CALLS.size(mail) + MARKS.size(mail))),
         ByteString.EMPTY,
         start(2, RECEIPTS.size(mail) + bound.size()),
         bound.concat(start(3, counters.size() + SENDS.size(mail))).concat(counters),

@@ -13,7 +13,7 @@ import java.util.UUID;
  * A durable timer.
  *
  * @param id random
- * @param periodMillis zero unless it repeats
+ * @param periodMillis zero unless it repeats with a period
  * @param failures of the current tick
  * @param retryMillis the time of the next attempt after a failure, or after it has yielded
  * @param handledMillis the due time of the last tick that was handled; negative if there is none,
@@ -27,14 +27,21 @@ public record StoredTimer(
     Packed message,
     int failures,
     long retryMillis,
-    long handledMillis) {
+    long handledMillis,
+    Optional<TickRule> rule) {
 
   static final long NONE_HANDLED = -1;
 
   static final Index<StoredTimer> BY_KEY = new Index<>(comparing(StoredTimer::key));
   static final Index<StoredTimer> BY_TIME = new Index<>(comparingLong(StoredTimer::nextMillis));
+  static final Index<StoredTimer> WITH_RULE = new Index<>(it -> it.rule.isPresent(), (_, _) -> 0);
   static final IndexedList.Kind<StoredTimer> TIMERS =
-      new IndexedList.Kind<>(it -> it.key.length() + it.message.bytes(), List.of(BY_KEY, BY_TIME));
+      new IndexedList.Kind<>(
+          it ->
+              it.key.length()
+                  + it.message.bytes()
+                  + it.rule.map(rule -> rule.cron().length()).orElse(0),
+          List.of(BY_KEY, BY_TIME, WITH_RULE));
 
   long nextMillis() {
     return Math.max(1, Math.max(dueMillis, retryMillis));
@@ -44,28 +51,59 @@ public record StoredTimer(
     return new UUID(id, dueMillis);
   }
 
+  public boolean isCron() {
+    return periodMillis == 0 && rule.isPresent();
+  }
+
+  boolean repeats() {
+    return periodMillis != 0 || isCron();
+  }
+
   Optional<StoredTimer> nextTick() {
-    return periodMillis == 0
-        ? Optional.empty()
-        : Optional.of(
-            new StoredTimer(
-                key, id, dueMillis + periodMillis, periodMillis, message, 0, 0, dueMillis));
+    if (!repeats()) {
+      return Optional.empty();
+    }
+    long next = isCron() ? rule.orElseThrow().tickAfter(dueMillis) : dueMillis + periodMillis;
+    return Optional.of(
+        new StoredTimer(key, id, next, periodMillis, message, 0, 0, dueMillis, rule));
+  }
+
+  /** The tick that takes the place of this one, if the timer skips missed ticks. */
+  Optional<StoredTimer> laterTick(long nowMillis) {
+    return rule.filter(TickRule::skipsMissed)
+        .map(
+            it ->
+                isCron()
+                    ? it.latestTick(dueMillis, nowMillis)
+                    : nowMillis - (nowMillis - dueMillis) % periodMillis)
+        .filter(latest -> latest > dueMillis)
+        .map(
+            latest ->
+                new StoredTimer(key, id, latest, periodMillis, message, 0, 0, handledMillis, rule));
   }
 
   StoredTimer failed(long nextAttemptMillis) {
     return new StoredTimer(
-        key, id, dueMillis, periodMillis, message, failures + 1, nextAttemptMillis, handledMillis);
+        key,
+        id,
+        dueMillis,
+        periodMillis,
+        message,
+        failures + 1,
+        nextAttemptMillis,
+        handledMillis,
+        rule);
   }
 
   /** Lets the timers that are due by now go first. */
   StoredTimer yielding(long nowMillis) {
     return new StoredTimer(
-        key, id, dueMillis, periodMillis, message, failures, nowMillis, handledMillis);
+        key, id, dueMillis, periodMillis, message, failures, nowMillis, handledMillis, rule);
   }
 
-  StoredTimer with(Packed next) {
+  StoredTimer with(Packed next, Optional<TickRule> nextRule) {
     return new StoredTimer(
-        key, id, dueMillis, periodMillis, next, failures, retryMillis, handledMillis);
+        key, id, dueMillis, periodMillis, next, failures, retryMillis, handledMillis, nextRule);
   }
 
   /** If that is not recorded, the tick before the next one counts as handled once it is past. */

@@ -69,7 +69,8 @@ final class TimerTurns {
       return next;
     }
     int slowTicks =
-        last != null && elapsedMillis - last.elapsedMillis >= timer.periodMillis()
+        last != null
+                && elapsedMillis - last.elapsedMillis >= next.get().dueMillis() - timer.dueMillis()
             ? Math.min(SLOW_TICKS, last.slowTicks + 1)
             : 0;
     lags.put(timer.key(), new Lag(elapsedMillis, slowTicks));

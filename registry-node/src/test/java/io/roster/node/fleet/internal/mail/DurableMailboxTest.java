@@ -293,7 +293,7 @@ class DurableMailboxTest {
 
   @Test
   void a_retried_dead_letter_of_a_timer_has_its_due_time() {
-    var timer = new StoredTimer("k", 1, START - 5, 0, TEXT, 100, 0, 0);
+    var timer = new StoredTimer("k", 1, START - 5, 0, TEXT, 100, 0, 0, Optional.empty());
     mailbox.load(Mail.NONE.withTimers(List.of(timer)));
     assertThat(mailbox.takeDue()).isPresent();
     assertThat(mailbox.fail("thrown")).isTrue();
@@ -306,7 +306,7 @@ class DurableMailboxTest {
 
   @Test
   void at_the_limit_of_timers_only_a_known_key_can_be_set() {
-    var timer = new StoredTimer("known", 1, START, 0, TEXT, 0, 0, 0);
+    var timer = new StoredTimer("known", 1, START, 0, TEXT, 0, 0, 0, Optional.empty());
     mailbox.load(Mail.NONE.withTimers(Collections.nCopies(DurableMailbox.TIMERS_MAX, timer)));
 
     mailbox.schedule("known", START + 1, 0, TEXT);
@@ -365,8 +365,8 @@ class DurableMailboxTest {
 
   @Test
   void a_timer_that_does_not_record_its_last_tick_repeats_none_and_skips_no_future_one() {
-    var running = new StoredTimer("running", 1, START + 20, 30, TEXT, 0, 0, 0);
-    var future = new StoredTimer("future", 2, START + 900, 30, TEXT, 0, 0, 0);
+    var running = new StoredTimer("running", 1, START + 20, 30, TEXT, 0, 0, 0, Optional.empty());
+    var future = new StoredTimer("future", 2, START + 900, 30, TEXT, 0, 0, 0, Optional.empty());
     mailbox.load(Mail.NONE.withTimers(List.of(running, future)));
 
     mailbox.schedule("running", START - 100, 45, TEXT);

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.mail;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
@@ -9,6 +10,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.StateChange;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -31,7 +33,7 @@ class StoredMailTest {
               List.of(new RememberedCalls.Mark(9, 10, List.of(11L, 12L), 13))),
           new Receipts(List.of(new Receipts.Receipt(14, 15, 16, 17, 18, 19)), 20),
           new StoredOutbox(21, 22, 23, List.of(new StoredOutbox.Entry(24, TO, 25, MESSAGE))),
-          List.of(new StoredTimer("m", 26, 27, 28, MESSAGE, 29, 30, 0)),
+          List.of(new StoredTimer("m", 26, 27, 28, MESSAGE, 29, 30, 0, Optional.empty())),
           List.of(
               new DeadLetter(new UUID(31, 32), "s", Optional.of(TO), MESSAGE, "r", 33, 34, true)),
           35,
@@ -61,6 +63,24 @@ class StoredMailTest {
   void mail_keeps_its_format() {
     assertThat(MAIL.encode().toByteArray()).isEqualTo(MAIL_BYTES.toByteArray());
     assertThat(Mail.decode(MAIL_BYTES)).usingRecursiveComparison().isEqualTo(MAIL);
+  }
+
+  /** The second release reads the bytes as the record, and would drop the rule. */
+  @Test
+  void mail_with_a_calendar_timer_keeps_its_format_and_is_no_plain_record() {
+    var rule = Optional.of(new TickRule("c", ZoneOffset.UTC, true));
+    Mail mail =
+        Mail.NONE.withTimers(List.of(new StoredTimer("m", 1, 2, 0, MESSAGE, 0, 0, 0, rule)));
+    var bytes =
+        ByteString.fromHex(
+            "00"
+                + "0a0012001a00"
+                + "221a0a016d100218042a070a017412020102"
+                + "4a080a016312015a1801");
+
+    assertThat(mail.encode().toByteArray()).isEqualTo(bytes.toByteArray());
+    assertThat(Mail.decode(bytes).timers().getFirst().rule()).isEqualTo(rule);
+    assertThatIOException().isThrownBy(() -> bytes.newCodedInput().readTag());
   }
 
   @Test

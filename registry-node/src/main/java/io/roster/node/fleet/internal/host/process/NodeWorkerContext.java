@@ -18,10 +18,15 @@ import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.DurableMailbox;
+import io.roster.node.fleet.internal.mail.JobMessage;
+import io.roster.node.fleet.internal.mail.StoredJob;
+import io.roster.node.fleet.internal.mail.TickRule;
 import io.roster.node.groups.PublishResult;
 import io.roster.node.groups.Topics;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.toolbox.Toolbox;
+import io.roster.worker.JobType;
+import io.roster.worker.MissedTicks;
 import io.roster.worker.ObjectSource;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerRef;
@@ -30,6 +35,7 @@ import io.roster.worker.Workers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +45,6 @@ import java.util.UUID;
 public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessContext self)
     implements WorkerContext {
 
-  private static final int MESSAGE_BYTES_MAX = 1 << 20;
   private static final int KEY_CHARS_MAX = 255;
   private static final Duration PERIOD_MIN = Duration.ofMillis(10);
   private static final Duration PERIOD_MAX = Duration.ofDays(36_500);
@@ -51,7 +56,22 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
       GlobalNames names,
       WorkerTypes types,
       Map<Class<?>, Object> provided,
-      InstantSource clock) {}
+      InstantSource clock) {
+
+    /** See {@link WorkerContext#provided}. {@code user} is for the error. */
+    public <T> T find(Class<T> type, String user) {
+      Object found = type == GlobalNames.class ? names : provided.get(type);
+      if (found == null && provided.get(ObjectSource.class) instanceof ObjectSource source) {
+        found = source.find(type).orElse(null);
+      }
+      if (found == null) {
+        throw new IllegalArgumentException(
+            "%s: expected a module that provides a %s, got: %s"
+                .formatted(user, type.getName(), provided.keySet()));
+      }
+      return type.cast(found);
+    }
+  }
 
   /** Whether this thread runs code of the server whose changes are stored. */
   private boolean isInHandler() {
@@ -115,7 +135,36 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
         "expected a receiver with the default durability, got: %s with %s",
         type,
         type.durability());
-    mailbox.enqueue(to, pack(type, message));
+    mailbox.enqueue(to, pack(type, message).withTrace(self.system().tracing().current()));
+  }
+
+  @Override
+  public <I> String startJob(JobType<I, ?> type, I input) {
+    DurableMailbox mailbox = mailbox("startJob");
+    WorkerType<?, ?, ?> keepers = services.types.get(type.name());
+    if (keepers == null || keepers.messages() != JobMessage.class) {
+      throw new IllegalArgumentException(
+          "expected a module of node %s to register %s, got: %s"
+              .formatted(node(), type, services.types.aliases()));
+    }
+    checkArgument(
+        loop.type().messages().isAssignableFrom(type.messages()),
+        "expected a job that ends with a message of %s, got: %s with %s",
+        loop.type(),
+        type,
+        type.messages().getName());
+    var owner =
+        new Addressee(name().value(), loop.activation().isDeclared() ? loop.type().alias() : "");
+    try {
+      byte[] encoded = services.types.codec().encodeValue(type.input(), input).toByteArray();
+      var job = new StoredJob(owner, encoded, self.system().tracing().current());
+      String key = mailbox.nextJobKey().toString();
+      mailbox.enqueue(
+          new Addressee(keepers.nameOf(key).value(), ""), pack(keepers, new JobMessage.Begin(job)));
+      return key;
+    } catch (CodecException e) {
+      throw new IllegalArgumentException("the input cannot be stored: " + e.getMessage(), e);
+    }
   }
 
   @Override
@@ -135,29 +184,52 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
 
   @Override
   public void scheduleEvery(String key, Instant first, Duration period, Object message) {
+    scheduleEvery(key, first, period, MissedTicks.ALL, message);
+  }
+
+  @Override
+  public void scheduleEvery(
+      String key, Instant first, Duration period, MissedTicks missed, Object message) {
     checkArgument(
         period.compareTo(PERIOD_MIN) >= 0 && period.compareTo(PERIOD_MAX) <= 0,
         "expected a period from 10 ms to 100 years, got: %s",
         period);
     long firstMillis = millisOf(first);
     long periodMillis = period.toMillis();
+    Optional<TickRule> rule = TickRule.ofPeriod(missed);
     DurableMailbox mailbox = mailbox("schedule");
     if (loop.handlers().isStarting()) {
-      mailbox.scheduleAtStart(checked(key), firstMillis, periodMillis, pack(loop.type(), message));
+      mailbox.scheduleAtStart(
+          checked(key), firstMillis, periodMillis, rule, pack(loop.type(), message));
     } else {
-      mailbox.schedule(checked(key), firstMillis, periodMillis, pack(loop.type(), message));
+      mailbox.schedule(checked(key), firstMillis, periodMillis, rule, pack(loop.type(), message));
     }
   }
 
   @Override
   public void scheduleEvery(String key, Duration period, Object message) {
-    scheduleEvery(key, dueOf(key, period).orElseGet(() -> now().plus(period)), period, message);
+    scheduleEvery(key, period, MissedTicks.ALL, message);
+  }
+
+  @Override
+  public void scheduleEvery(String key, Duration period, MissedTicks missed, Object message) {
+    Instant first = dueOf(key, period).orElseGet(() -> now().plus(period));
+    scheduleEvery(key, first, period, missed, message);
+  }
+
+  @Override
+  public void scheduleCron(
+      String key, String expression, ZoneId zone, MissedTicks missed, Object message) {
+    mailbox("schedule")
+        .scheduleCron(
+            checked(key), TickRule.ofCron(expression, zone, missed), pack(loop.type(), message));
   }
 
   /** When the timer with this key and period is next due. One that does not repeat has zero. */
   private Optional<Instant> dueOf(String key, Duration period) {
     return mailbox("schedule")
         .timer(key)
+        .filter(known -> !known.isCron())
         .filter(known -> Duration.ofMillis(known.periodMillis()).equals(period.truncatedTo(MILLIS)))
         .map(known -> Instant.ofEpochMilli(known.dueMillis()));
   }
@@ -203,19 +275,7 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
         "expected a message of %s, got: %s",
         receiver,
         message.getClass().getName());
-    try {
-      Packed packed = services.types.codec().pack(message);
-      int bytes = packed.bytes() - packed.layouts().length;
-      int bytesMax = Math.min(MESSAGE_BYTES_MAX, services.types.messageBytesMax() / 2);
-      checkArgument(
-          bytes <= bytesMax,
-          "expected a stored message of at most %s bytes, got: %s",
-          bytesMax,
-          bytes);
-      return packed;
-    } catch (CodecException e) {
-      throw new IllegalArgumentException("the message cannot be stored: " + e.getMessage(), e);
-    }
+    return services.types.packStored(message);
   }
 
   @Override
@@ -277,16 +337,6 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
 
   @Override
   public <T> T provided(Class<T> type) {
-    var objects = services.provided;
-    Object found = type == GlobalNames.class ? names() : objects.get(type);
-    if (found == null && objects.get(ObjectSource.class) instanceof ObjectSource source) {
-      found = source.find(type).orElse(null);
-    }
-    if (found == null) {
-      throw new IllegalArgumentException(
-          "worker %s: expected a module that provides a %s, got: %s"
-              .formatted(name(), type.getName(), objects.keySet()));
-    }
-    return type.cast(found);
+    return services.find(type, "worker " + name());
   }
 }

@@ -1,0 +1,32 @@
+package io.roster.node.fleet.internal.mail;
+
+import com.google.common.hash.Hashing;
+import java.nio.ByteBuffer;
+import java.util.UUID;
+
+/**
+ * A job as its worker has started it. A stored format: append only.
+ *
+ * @param owner the worker that gets the result
+ * @param input encoded like the arguments of a worker; never changed
+ * @param traceparent of the handler that has started it, or empty
+ */
+@SuppressWarnings("ArrayRecordComponent") // the codec has no other type for bytes
+public record StoredJob(Addressee owner, byte[] input, String traceparent) {
+
+  /** A UUID of version 7. It begins with the time, so a store lists the oldest jobs first. */
+  static UUID key(long millis, UUID cause, int position) {
+    var hash =
+        ByteBuffer.wrap(
+            Hashing.murmur3_128()
+                .newHasher()
+                .putLong(cause.getMostSignificantBits())
+                .putLong(cause.getLeastSignificantBits())
+                .putInt(position)
+                .hash()
+                .asBytes());
+    return new UUID(
+        (millis << 16) | 0x7000 | (hash.getLong() & 0xFFF),
+        Long.MIN_VALUE | (hash.getLong() >>> 2));
+  }
+}
