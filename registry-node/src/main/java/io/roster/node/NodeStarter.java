@@ -1,6 +1,7 @@
 package io.roster.node;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
@@ -59,6 +60,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     var gossipSetup = stops.push("seeds", new GossipSetup(options, database.map(Database::nodes)));
     var system = stops.push("processes", processes(gossipSetup.chooseId()));
     var transport = stops.push("link port", MemberLinks.bind(system.node(), options));
+    transport.drawFrom(ByteBudget.of(system));
     var replacedBy = new CompletableFuture<NodeId>();
 
     // gossip

@@ -2,6 +2,7 @@ package io.roster.core.registry;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.HeldKeys;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.process.ProcessSystem;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -233,7 +234,7 @@ public final class DuplicateRegistry<K, V> {
           key,
           (pid, _) -> {
             if (!pid.equals(except)) {
-              var _ = system.send(pid, message);
+              ProcessRuntime.of(system).onUnseen(system.send(pid, message));
               sent[0]++;
             }
           });

@@ -4,6 +4,9 @@ import com.google.common.base.Strings;
 import com.google.common.base.Throwables;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.budget.Charge;
+import io.roster.core.internal.budget.Weight;
 import io.roster.core.internal.process.FailureLog;
 import io.roster.core.internal.process.Request;
 import io.roster.core.internal.process.SignalGateway;
@@ -36,6 +39,7 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
   static final ProcessName NAME = new ProcessName("$rpc");
 
   private static final Logger LOG = LoggerFactory.getLogger(RpcServer.class);
+  private static final int PROCESS_BYTES = 2 << 10;
 
   @Override
   public Init<Boolean> init(ProcessContext self) {
@@ -45,19 +49,42 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
   @Override
   public Next<Boolean> handle(RpcMessage message, Boolean state) {
     switch (message) {
-      case RpcMessage.Call call -> run(call.name(), call.argument(), call.replyTo()::reply);
-      case RpcMessage.Cast cast -> run(cast.name(), cast.argument(), answer -> log(cast, answer));
+      case RpcMessage.Call call -> {
+        if (!run(call.name(), call.argument(), call.replyTo()::reply)) {
+          var _ =
+              call.replyTo()
+                  .reply(
+                      new RpcMessage.Refused(
+                          "overloaded: no memory for more calls of " + call.name()));
+        }
+      }
+      case RpcMessage.Cast cast -> {
+        if (!run(cast.name(), cast.argument(), answer -> log(cast, answer))) {
+          ByteBudget.of(system).onDropped("function " + cast.name());
+        }
+      }
       // Started outside any process, so it has no local parent and a node shutdown stops it.
       case RpcMessage.Start start -> Thread.startVirtualThread(() -> start(start));
     }
     return Next.proceed(state);
   }
 
-  private void run(String name, byte[] argument, Consumer<Answer> reply) {
+  /**
+   * Returns false if the budget has no room for the process and the argument, encoded and decoded.
+   */
+  private boolean run(String name, byte[] argument, Consumer<Answer> reply) {
+    Charge charge =
+        ByteBudget.of(system)
+            .named("function", name)
+            .tryCharge(Weight.ofBytes(PROCESS_BYTES + 2L * argument.length));
+    if (charge == null) {
+      return false;
+    }
     String traceparent = system.tracing().current();
     Request running = Request.of(system);
     running.whenDone(
         outcome -> {
+          charge.release();
           if (outcome instanceof Request.Outcome.ServerEnded(var _, ExitReason reason)) {
             reply.accept(exited(reason));
           }
@@ -80,8 +107,10 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
     try {
       var _ = running.spawn(work, false);
     } catch (IllegalStateException e) {
+      charge.release();
       reply.accept(new RpcMessage.Refused(String.valueOf(e.getMessage())));
     }
+    return true;
   }
 
   private void start(RpcMessage.Start start) {

@@ -35,6 +35,11 @@ public interface Transport {
     return send(peer, lane, frame);
   }
 
+  /** The used share of a lane's buffer; zero without a link. */
+  default double fill(NodeName peer, Lane lane) {
+    return 0;
+  }
+
   /** Registers the only listener for a feature. */
   void onFrames(Feature feature, FrameListener listener);
 

@@ -1,9 +1,12 @@
 package io.roster.node.groups;
 
+import static java.util.Objects.requireNonNull;
+
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.registry.DuplicateRegistry;
 import io.roster.core.server.ReplyTo;
@@ -29,6 +32,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes messages to the subscribers of a topic on all connected nodes. Thread-safe and
@@ -117,10 +121,7 @@ public final class Topics {
 
   /** Sends {@code message}, whose type need not be registered, to the subscribers on this node. */
   public void publishLocally(String topic, Object message) {
-    system
-        .sendsThrough()
-        .orElse(Runnable::run)
-        .execute(() -> listeners.publishLocally(topic, message));
+    ProcessRuntime.of(system).sendOrHold(message, () -> listeners.publishLocally(topic, message));
     var _ = subscribers.publish(topic, message);
   }
 
@@ -133,14 +134,28 @@ public final class Topics {
       return new PublishResult.NotEncodable(String.valueOf(e.getMessage()));
     }
     var lane = Lane.data(system.self().serial());
-    var result = new AtomicReference<PublishResult>(new PublishResult.Published());
+    var result = new AtomicReference<@Nullable PublishResult>();
     // A worker delays all its output until its state is stored.
-    system
-        .sendsThrough()
-        .orElse(Runnable::run)
-        .execute(() -> result.set(sendToPeers(lane, topic, encoded)));
+    ProcessRuntime.of(system)
+        .sendOrHold(
+            encoded,
+            () -> {
+              PublishResult sent = sendToPeers(lane, topic, encoded);
+              if (!result.compareAndSet(null, sent)) {
+                onUnseen(topic, sent);
+              }
+            });
     var _ = subscribers.publish(topic, message, except);
-    return result.get();
+    result.compareAndSet(null, new PublishResult.Published());
+    return requireNonNull(result.get());
+  }
+
+  private void onUnseen(String topic, PublishResult result) {
+    if (result instanceof PublishResult.Partial(var missed)) {
+      missed.values().stream()
+          .filter(Sent.Overloaded.class::isInstance)
+          .forEach(_ -> listeners.budget().onDropped("topic " + topic));
+    }
   }
 
   private PublishResult sendToPeers(Lane lane, String topic, Encoded encoded) {

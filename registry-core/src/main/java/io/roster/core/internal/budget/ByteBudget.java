@@ -4,6 +4,7 @@ import io.roster.core.process.ProcessSystem;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -51,15 +52,20 @@ public final class ByteBudget {
   /** One backlog, and how many messages it has refused. */
   public record Entry(String kind, String name, long bytes, long refused) {}
 
-  final Set<Backlog> listed = ConcurrentHashMap.newKeySet();
+  private record Key(String kind, Object name) {}
 
+  final Set<Backlog> listed = ConcurrentHashMap.newKeySet();
+  final SharedBytes shared = new SharedBytes(this);
+
+  private final Map<Key, Backlog> named = new ConcurrentHashMap<>();
   private final String node;
   private final BooleanSupplier isHeapFull;
   private final AtomicLong admitted = new AtomicLong();
   private final AtomicLong overdraft = new AtomicLong();
   private final LongAdder refused = new LongAdder();
   private final LongAdder dropped = new LongAdder();
-  private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_NANOS);
+  private final LongAdder disconnected = new LongAdder();
+  private final Map<String, AtomicLong> loggedNanos = new ConcurrentHashMap<>();
   private volatile long fullLimit = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
   private volatile long limit = fullLimit;
 
@@ -81,7 +87,14 @@ public final class ByteBudget {
    * @param name called only for operators, on any thread
    */
   public Backlog open(String kind, Supplier<String> name) {
-    return new Backlog(this, kind, name);
+    return new Backlog(this, kind, name, _ -> {});
+  }
+
+  /** The backlog with this name, which exists while it is not empty. Charge it at once. */
+  public Backlog named(String kind, Object name) {
+    return named.computeIfAbsent(
+        new Key(kind, name),
+        key -> new Backlog(this, kind, name::toString, it -> named.remove(key, it)));
   }
 
   public long limitBytes() {
@@ -98,6 +111,21 @@ public final class ByteBudget {
     return admitted.get() + overdraft.get();
   }
 
+  /** Whether overdrafts have raised the use above {@code factor} times the limit. */
+  public boolean exceeds(double factor) {
+    return usedBytes() > factor * fullLimit;
+  }
+
+  /** Whether further overdrafts would endanger the node. */
+  public boolean isExhausted() {
+    return exceeds(2);
+  }
+
+  /** Garbage counts too, so this only confirms estimates that have filled the budget. */
+  boolean isHeapTight() {
+    return HeapGauge.usedBytes() > HEAP_DIVISOR * fullLimit / 2;
+  }
+
   /** Counts a refusal that no {@link Backlog#tryAdd} has counted. */
   public void onRefused() {
     refused.increment();
@@ -105,15 +133,34 @@ public final class ByteBudget {
 
   /** Counts and logs that the sender of a refused message is not told. */
   public void onDropped(Object receiver) {
+    countDropped();
+    warn(
+        "dropped a message for",
+        () -> "%s (%d on this node so far)".formatted(receiver, dropped.sum()));
+  }
+
+  /** Like {@link #onDropped}, for a caller that logs. */
+  public void countDropped() {
     dropped.increment();
-    long last = loggedNanos.get();
+  }
+
+  public void onDisconnected(String client) {
+    disconnected.increment();
+    warn("disconnected the slow client", () -> client);
+  }
+
+  /** How many clients were disconnected because they did not read. */
+  public long disconnected() {
+    return disconnected.sum();
+  }
+
+  /** Logs each {@code event}, which must be a constant, at most once in ten seconds. */
+  public void warn(String event, Supplier<String> subject) {
     long now = System.nanoTime();
-    if (now - last >= LOG_NANOS && loggedNanos.compareAndSet(last, now)) {
-      LOG.warn(
-          "{}: dropped a message for {}, which is overloaded ({} on this node so far)",
-          node,
-          receiver,
-          dropped.sum());
+    AtomicLong logged = loggedNanos.computeIfAbsent(event, _ -> new AtomicLong(now - LOG_NANOS));
+    long last = logged.get();
+    if (now - last >= LOG_NANOS && logged.compareAndSet(last, now)) {
+      LOG.warn("{}: overloaded: {} {}", node, event, subject.get());
     }
   }
 
@@ -150,6 +197,10 @@ public final class ByteBudget {
             : fullLimit;
     limit = next;
     return next;
+  }
+
+  long overdraftBytes() {
+    return overdraft.get();
   }
 
   void count(long bytes, boolean isOverdraft) {

@@ -23,6 +23,9 @@ public interface Boundary {
   /** Marks a message that the process sends to itself. Thread-safe. */
   Own wrapOwn(Object message, boolean isTimer);
 
+  /** The serial of the sender of all messages that follow a move of the worker. Thread-safe. */
+  long forwardingSerial();
+
   /** Whether a delayed send reports an exited or full local receiver. Thread-safe. */
   boolean checksReceivers();
 

@@ -140,11 +140,14 @@ final class Exits {
   }
 
   private Optional<Relations> handOver(ProcessCell cell, ExitReason reason, Successor successor) {
+    MailboxBacklog backlog = cell.backlog();
     ForwardingTable.Move move = system.forwards.begin(cell.pid());
     try {
       Optional<Relations> relations = cell.die(reason);
       if (relations.isPresent()) {
         cell.markInherited();
+        backlog.owner = successor.cell();
+        successor.cell().mailbox().backlog = backlog;
         successor.inherit(cell, relations.get());
         system.forwards.add(cell.pid(), successor.cell().pid());
       }
@@ -169,6 +172,10 @@ final class Exits {
     }
     if (!cell.isInherited()) {
       failOpenRequests(cell, reason);
+      MailboxBacklog backlog = cell.mailbox().backlog;
+      if (backlog != null) {
+        backlog.bytes.close();
+      }
     }
     if (cell.isTraced()) {
       cell.trace(new TraceEvent.Ended(pid, reason));
@@ -274,10 +281,22 @@ final class Exits {
         case Request request -> request.follow(to);
         case Signal.Down _, Signal.Exit _, Signal.Stop _, SystemTask _, MonitorEvent _ -> {}
         // The monitor ends with this process; the caller then monitors the new one.
-        case Signal.Message call -> system.sender.sendNow(cell.pid(), to, call.withMonitor(null));
-        case Boundary.Own own -> system.sender.sendNow(cell.pid(), to, own.body());
-        default -> system.sender.sendNow(cell.pid(), to, item);
+        case Signal.Message call -> forward(cell, to, call.withMonitor(null));
+        case Boundary.Own own -> forward(cell, to, own.body());
+        default -> forward(cell, to, item);
       }
+    }
+  }
+
+  /** It cannot wait for a link, because other senders wait for the move. */
+  private void forward(ProcessCell cell, Pid to, Object message) {
+    if (system.isHere(to)) {
+      system.onUnseen(system.sender.sendNow(to, to, message));
+    } else {
+      Boundary boundary = cell.boundary();
+      Pid from =
+          boundary == null ? cell.pid() : new Pid(system.node(), boundary.forwardingSerial());
+      system.onUnseen(system.router.forward(from, to, Signal.Message.of(message), 1));
     }
   }
 

@@ -3,6 +3,7 @@ package io.roster.core.internal.process;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.budget.Charge;
 import io.roster.core.internal.scheduler.ThreadContext;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the host of a worker can do with its process, beyond {@link ProcessContext}. Confined to the
@@ -56,6 +58,13 @@ public final class HostedProcess {
 
   public boolean isMailboxEmpty() {
     return cell.mailbox().isEmpty();
+  }
+
+  /**
+   * The charge of the current message, if any. The caller or the exit of the process releases it.
+   */
+  public @Nullable Charge takeCharge() {
+    return cell.mailbox().takeCharge();
   }
 
   /** Whether this call waits in the mailbox. */

@@ -3,6 +3,8 @@ package io.roster.core.internal.process;
 import static java.lang.invoke.ConstantBootstraps.fieldVarHandle;
 import static java.lang.invoke.MethodHandles.lookup;
 
+import io.roster.core.internal.budget.Charge;
+import io.roster.core.internal.budget.MessageSampler;
 import java.lang.invoke.VarHandle;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -29,17 +31,28 @@ final class Mailbox {
   enum Offer {
     TAKEN,
     FULL,
-    CLOSED
+    CLOSED,
+    /** It is a sample for the budget, and needs {@link #offerWeighed}. */
+    UNWEIGHED
   }
 
   /** {@code next == this} marks a node that the consumer has passed. */
-  private static final class Node {
+  private static class Node {
     private @Nullable Object body;
     private int index;
     private volatile @Nullable Node next;
 
     private Node(@Nullable Object body) {
       this.body = body;
+    }
+  }
+
+  private static final class ChargedNode extends Node {
+    private @Nullable Charge charge;
+
+    private ChargedNode(Object body, Charge charge) {
+      super(body);
+      this.charge = charge;
     }
   }
 
@@ -67,6 +80,12 @@ final class Mailbox {
    */
   private volatile int released;
 
+  /** The index of the next sample. Producers race for it, which only shifts a sample. */
+  private int weighAt;
+
+  /** Null until a message is weighed. */
+  volatile @Nullable MailboxBacklog backlog;
+
   Mailbox(int lengthMax) {
     this.lengthMax = lengthMax;
     var stub = new Node(null);
@@ -76,12 +95,71 @@ final class Mailbox {
 
   /** Appends a system message, ignoring the limit. */
   Offer offer(Object body) {
-    return append(body, Integer.MAX_VALUE);
+    return append(new Node(body), Integer.MAX_VALUE, Integer.MAX_VALUE);
   }
 
-  /** Appends a user message unless the mailbox is full. */
-  Offer offerBounded(Object body) {
-    return append(body, lengthMax);
+  /**
+   * Appends a user message unless the mailbox is full. Samples begin at a length of {@code
+   * weighFrom}.
+   */
+  Offer offerBounded(Object body, int weighFrom) {
+    return append(new Node(body), lengthMax, weighFrom);
+  }
+
+  /** Takes over the charge, also if it rejects the message. */
+  Offer offerWeighed(Object body, @Nullable Charge charge, boolean ignoresLimit) {
+    Node node = charge == null ? new Node(body) : new ChargedNode(body, charge);
+    Offer offer = append(node, ignoresLimit ? Integer.MAX_VALUE : lengthMax, Integer.MAX_VALUE);
+    if (offer != Offer.TAKEN && charge != null) {
+      charge.release();
+    }
+    return offer;
+  }
+
+  int nextIndex() {
+    return tail.index + 1;
+  }
+
+  void weighAt(int index) {
+    weighAt = index;
+  }
+
+  /** Removes the charge of the message that was taken last. Only the consumer may call it. */
+  @Nullable Charge takeCharge() {
+    return takeCharge(head);
+  }
+
+  private static @Nullable Charge takeCharge(Node node) {
+    if (!(node instanceof ChargedNode charged)) {
+      return null;
+    }
+    Charge charge = charged.charge;
+    charged.charge = null;
+    return charge;
+  }
+
+  /** The consumer is done with the message that it took last. Call it before taking another. */
+  void releaseCharge() {
+    Charge charge = takeCharge();
+    if (charge != null) {
+      charge.release();
+    }
+  }
+
+  /**
+   * Moves the matching messages of a closed mailbox, ignoring the limit. Only the consumer may call
+   * it.
+   */
+  void moveTo(Mailbox other, Predicate<Object> wanted) {
+    releaseCharge();
+    for (Node at = awaitNext(head); at.body != CLOSED; at = awaitNext(at)) {
+      Charge charge = takeCharge(at);
+      if (at.body != null && wanted.test(at.body)) {
+        var _ = other.offerWeighed(at.body, charge, true);
+      } else if (charge != null) {
+        charge.release();
+      }
+    }
   }
 
   int lengthMax() {
@@ -102,17 +180,21 @@ final class Mailbox {
     return length() < lengthMax;
   }
 
-  private Offer append(Object body, int max) {
-    var node = new Node(body);
+  private Offer append(Node node, int max, int weighFrom) {
     while (true) {
       Node last = tail;
       if (last.body == CLOSED) {
         return Offer.CLOSED;
       }
-      if (last.index - released >= max) {
+      int length = last.index - released;
+      if (length >= max) {
         return Offer.FULL;
       }
       node.index = last.index + 1;
+      int untilSample = weighAt - node.index;
+      if (length >= weighFrom && (untilSample <= 0 || untilSample > MessageSampler.STRIDE_MAX)) {
+        return Offer.UNWEIGHED;
+      }
       if (TAIL.compareAndSet(this, last, node)) {
         last.next = node;
         return Offer.TAKEN;

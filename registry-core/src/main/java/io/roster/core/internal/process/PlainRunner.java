@@ -1,6 +1,7 @@
 package io.roster.core.internal.process;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.budget.Charge;
 import io.roster.core.internal.collection.PidChain;
 import io.roster.core.internal.process.Mailbox.SystemTask;
 import io.roster.core.internal.scheduler.Deadlines;
@@ -194,7 +195,9 @@ final class PlainRunner implements Runner {
       if (wanted.test(message)) {
         return message;
       }
-      save(item instanceof MonitorEvent ? item : message);
+      Object skipped = item instanceof MonitorEvent ? item : message;
+      Charge charge = cell.mailbox().takeCharge();
+      save(charge == null ? skipped : new Charged(skipped, charge));
       isSaved = true;
       return null;
     } finally {
@@ -205,6 +208,7 @@ final class PlainRunner implements Runner {
   }
 
   private static @Nullable Object next(ProcessCell cell) {
+    cell.mailbox().releaseCharge();
     return cell.mayTakeMessage() ? cell.mailbox().take() : null;
   }
 
@@ -257,6 +261,8 @@ final class PlainRunner implements Runner {
     return takeSaved(cell, unwanted).isPresent() || cell.mailbox().remove(unwanted);
   }
 
+  private record Charged(Object message, Charge charge) {}
+
   /** Messages that selective receives have skipped. Other threads read only the length. */
   private static final class SaveQueue {
     private final ArrayDeque<Object> messages = new ArrayDeque<>();
@@ -269,7 +275,8 @@ final class PlainRunner implements Runner {
 
     Optional<Object> take(Mailbox mailbox, Predicate<Object> wanted) {
       for (Iterator<Object> each = messages.iterator(); each.hasNext(); ) {
-        Object message = each.next();
+        Object item = each.next();
+        Object message = item instanceof Charged charged ? charged.message : item;
         if (message instanceof MonitorEvent event) {
           message = event.isFlushed() ? null : event.body();
         }
@@ -277,6 +284,9 @@ final class PlainRunner implements Runner {
           each.remove();
           length = messages.size();
           mailbox.release();
+          if (item instanceof Charged charged) {
+            charged.charge.release();
+          }
           if (message != null) {
             return Optional.of(message);
           }

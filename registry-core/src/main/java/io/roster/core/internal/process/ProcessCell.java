@@ -8,6 +8,7 @@ import io.roster.core.identity.Destination;
 import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.collection.PidChain;
 import io.roster.core.internal.process.Relations.MonitorTarget;
 import io.roster.core.internal.scheduler.AdaptiveSpin;
@@ -45,6 +46,11 @@ final class ProcessCell implements Schedulable {
   static final int IDLE = 0;
   static final int ACTIVE = 1;
   static final int SUSPENDED = 2;
+
+  /**
+   * A shorter mailbox is no backlog. A worker's always is, because senders can start many workers.
+   */
+  private static final int BACKLOG_MIN = 2;
 
   private static final VarHandle PHASE =
       fieldVarHandle(lookup(), "phase", VarHandle.class, ProcessCell.class, int.class);
@@ -181,7 +187,43 @@ final class ProcessCell implements Schedulable {
 
   /** Appends a user message unless the mailbox is full. */
   Mailbox.Offer offerUser(Object body, boolean callerParks) {
-    return offered(mailbox.offerBounded(body), callerParks);
+    return offerUser(body, callerParks, 0);
+  }
+
+  /** {@code encodedBytes} is zero for a local message. Never returns {@code UNWEIGHED}. */
+  Mailbox.Offer offerUser(Object body, boolean callerParks, int encodedBytes) {
+    Mailbox.Offer offer =
+        encodedBytes >= ByteBudget.SMALL_BYTES
+            ? Mailbox.Offer.UNWEIGHED
+            : mailbox.offerBounded(body, boundary == null || encodedBytes > 0 ? BACKLOG_MIN : 0);
+    if (offer == Mailbox.Offer.UNWEIGHED) {
+      offer =
+          isAlive() ? backlog().offer(mailbox, body, encodedBytes, false) : Mailbox.Offer.CLOSED;
+    }
+    return offered(offer, callerParks);
+  }
+
+  /** Appends a user message that must not be refused. Returns false if the process is dead. */
+  boolean offerAdmitted(Object body, int encodedBytes) {
+    return offered(backlog().offer(mailbox, body, encodedBytes, true), false)
+        == Mailbox.Offer.TAKEN;
+  }
+
+  MailboxBacklog backlog() {
+    MailboxBacklog known = mailbox.backlog;
+    return known == null ? createBacklog() : known;
+  }
+
+  private synchronized MailboxBacklog createBacklog() {
+    MailboxBacklog known = mailbox.backlog;
+    if (known == null) {
+      known = new MailboxBacklog(this);
+      mailbox.backlog = known;
+      if (!isAlive()) {
+        known.bytes.close();
+      }
+    }
+    return known;
   }
 
   private Mailbox.Offer offered(Mailbox.Offer offer, boolean callerParks) {
@@ -201,7 +243,11 @@ final class ProcessCell implements Schedulable {
   /** Rejects a message. Reports once each time the mailbox becomes full. */
   SendResult refuse(Destination to) {
     system.refused.increment();
-    if (isNewlyFull()) {
+    MailboxBacklog backlog = backlog();
+    backlog.bytes.onRefused();
+    if (backlog.isRefusing && mailbox.hasRoom()) {
+      system.budget.warn("no memory for more messages to", backlog::name);
+    } else if (isNewlyFull()) {
       system.report(new ProcessReport.MailboxFull(pid, label(), mailbox.lengthMax()));
     }
     return new SendResult.Overloaded(to, mailbox.length());
@@ -213,6 +259,7 @@ final class ProcessCell implements Schedulable {
   }
 
   SendResult refuseLate(Destination to) {
+    system.budget.onRefused();
     system.refused.increment();
     return new SendResult.Overloaded(to, mailbox.length());
   }
@@ -231,7 +278,7 @@ final class ProcessCell implements Schedulable {
     context.setProcess(null);
   }
 
-  private void wake(boolean callerParks) {
+  void wake(boolean callerParks) {
     if (phase == IDLE && PHASE.compareAndSet(this, IDLE, ACTIVE)) {
       runner.schedule(this, callerParks);
     }
@@ -514,7 +561,11 @@ final class ProcessCell implements Schedulable {
       if (once) {
         relations.aliases().remove(alias);
       }
-      offer = mailbox.offerBounded(body);
+      // An alias for one message waits for a reply, which is never refused.
+      offer = once ? mailbox.offer(body) : mailbox.offerBounded(body, BACKLOG_MIN);
+      if (offer == Mailbox.Offer.UNWEIGHED) {
+        offer = backlog().offer(mailbox, body, 0, false);
+      }
     }
     return offered(offer, false);
   }

@@ -10,6 +10,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.internal.collection.ForwardingTable;
 import io.roster.core.internal.collection.PidChain;
@@ -61,6 +62,7 @@ public final class ProcessRuntime implements ProcessSystem {
   final Dispatcher dispatcher;
   final ProcessTable<ProcessCell> processes;
   final ForwardingTable forwards;
+  final ByteBudget budget;
   final LocalNames names = new LocalNames(this, new ConcurrentHashMap<>());
   final Aliases aliases = new Aliases();
   final SignalGateway gateway = new SignalGateway(this);
@@ -105,6 +107,7 @@ public final class ProcessRuntime implements ProcessSystem {
     dispatcher = new Dispatcher(node.name());
     processes = new ProcessTable<>(node, limits.processesMax());
     forwards = new ForwardingTable(ticker);
+    budget = ByteBudget.of(this);
   }
 
   public static ProcessRuntime of(ProcessSystem system) {
@@ -494,6 +497,27 @@ public final class ProcessRuntime implements ProcessSystem {
     return ThreadContext.currentProcess() instanceof ProcessCell cell && equals(cell.system())
         ? cell
         : null;
+  }
+
+  /** Takes the result of a send that its sender does not see. */
+  public void onUnseen(SendResult result) {
+    if (result instanceof SendResult.Overloaded refusal) {
+      budget.onDropped(refusal.destination());
+    }
+  }
+
+  /**
+   * Runs {@code send} through {@link #sendsThrough}. Until then, {@code message} draws from the
+   * budget.
+   */
+  public void sendOrHold(Object message, Runnable send) {
+    ProcessCell cell = liveCurrentCell();
+    Executor executor = cell == null ? null : cell.executor();
+    if (cell == null || executor == null) {
+      send.run();
+    } else {
+      SignalSender.hold(cell, executor, message, send);
+    }
   }
 
   /** Whether the calling process is a worker's. */

@@ -241,6 +241,7 @@ final class ReactorRunner implements Runner {
   }
 
   private static @Nullable Object next(ProcessCell cell) {
+    cell.mailbox().releaseCharge();
     return cell.isAlive() && cell.mayTakeMessage() ? cell.mailbox().poll() : null;
   }
 

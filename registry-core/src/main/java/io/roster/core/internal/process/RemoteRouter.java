@@ -29,6 +29,14 @@ public interface RemoteRouter {
 
   SendResult route(Pid from, Destination to, Signal signal);
 
+  /**
+   * Sends a message that follows its receiver's move. It is refused only while more than the share
+   * {@code fillMax} of the link's buffer is used.
+   */
+  default SendResult forward(Pid from, Pid to, Signal.Message message, double fillMax) {
+    return route(from, to, message);
+  }
+
   /** Sends a call together with the caller's monitor of {@code to}. */
   default SendResult call(Pid from, Destination to, Ref monitor, Signal.Message call) {
     SendResult watched = route(from, to, new Signal.Monitor(monitor));

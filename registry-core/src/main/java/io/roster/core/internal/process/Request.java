@@ -371,7 +371,7 @@ public final class Request {
         caller != null && caller.runsOn(Thread.currentThread()) && !maySpin(caller);
     switch (cell.offerUser(this, callerParks)) {
       case TAKEN -> {}
-      case FULL -> complete(new Outcome.Refused(cell.refuse(to)));
+      case FULL, UNWEIGHED -> complete(new Outcome.Refused(cell.refuse(to)));
       case CLOSED -> sendToMoved(to);
     }
   }

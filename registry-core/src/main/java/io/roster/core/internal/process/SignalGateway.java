@@ -5,6 +5,7 @@ import io.roster.core.identity.Destination;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.carrier.Carriers;
 import io.roster.core.internal.process.Relations.Watcher;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
@@ -48,7 +49,7 @@ public final class SignalGateway {
   public SendResult deliver(Pid from, Destination to, Signal signal) {
     switch (signal) {
       case Signal.Message message -> {
-        return system.sender.sendNow(from, to, content(to, message));
+        return deliver(from, to, message, 0);
       }
       case Signal.Link(Pid peer) -> {
         return system.remoteLinks.linkArrived(peer, to);
@@ -71,12 +72,27 @@ public final class SignalGateway {
 
   /** Like {@link #deliver} for a message, but it never yields, so a lock may be held. */
   public SendResult offer(Destination to, Signal.Message message) {
-    return system.sender.sendAtOnce(system.outside, to, content(to, message), false);
+    return offer(to, message, 0, false);
+  }
+
+  /**
+   * A message that {@code isAdmitted} passes the limits of a local process, like one of its own.
+   */
+  public SendResult offer(
+      Destination to, Signal.Message message, int encodedBytes, boolean isAdmitted) {
+    Pid from = isAdmitted && to instanceof Pid pid ? pid : system.outside;
+    return system.sender.sendAtOnce(from, to, content(to, message), false, encodedBytes);
+  }
+
+  /** See {@link RemoteRouter#forward}. The caller's monitor stays behind. */
+  public SendResult forward(Pid from, Pid to, Signal.Message message, double fillMax) {
+    Carriers.step();
+    return system.router.forward(from, to, message.withMonitor(null), fillMax);
   }
 
   /** Queues a message that the host of a local process sends to it. It never yields either. */
   public void inform(Pid to, Object message) {
-    var _ = system.sender.sendAtOnce(to, to, message, false);
+    var _ = system.sender.sendAtOnce(to, to, message, false, 0);
   }
 
   /** Ends a local process with {@code reason}, even if it traps exits. */
@@ -95,6 +111,12 @@ public final class SignalGateway {
    */
   public void acceptCall(Ref monitor, Destination to) {
     var _ = acceptMonitor(monitor, to, true);
+  }
+
+  /** Delivers a message that had this size on the network; zero if it is local. */
+  public SendResult deliver(Pid from, Destination to, Signal.Message message, int encodedBytes) {
+    Carriers.step();
+    return system.sender.sendAtOnce(from, to, content(to, message), false, encodedBytes);
   }
 
   public void deliver(Signal.Down down) {

@@ -3,6 +3,7 @@ package io.roster.core.internal.process;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Destination;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.budget.Weight;
 import io.roster.core.internal.carrier.Carriers;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.SendResult;
@@ -22,6 +23,9 @@ final class SignalSender {
   /** A mailbox cannot hold null. A reply to a request may be null. */
   private static final SendResult NO_MESSAGE =
       new SendResult.NotEncodable("expected a message, got: null");
+
+  /** Smaller output is limited by the number of messages that can wait for a write. */
+  private static final int HELD_BYTES_MIN = 512;
 
   private final ProcessRuntime system;
 
@@ -46,8 +50,19 @@ final class SignalSender {
     if (refusal != null) {
       return refusal;
     }
-    executor.execute(() -> sendNow(from.pid(), to, taken));
+    hold(from, executor, taken, () -> system.onUnseen(sendNow(from.pid(), to, taken)));
     return SendResult.delivered();
+  }
+
+  static void hold(ProcessCell from, Executor executor, @Nullable Object message, Runnable send) {
+    if (message != null && executor instanceof SteppedOutput output && output.waitsForWrite()) {
+      Weight weight = Weight.of(message);
+      if (weight.bytes() >= HELD_BYTES_MIN) {
+        output.execute(send, from.backlog().bytes.charge(weight));
+        return;
+      }
+    }
+    executor.execute(send);
   }
 
   /** The message as it is now, for a later send across a {@link Boundary}. */
@@ -99,8 +114,8 @@ final class SignalSender {
     Boundary boundary = request.boundary() == null ? boundaryOf(from) : request.boundary();
     Object value = reply == null ? null : isolate(boundary, reply);
     Executor executor = from == null ? null : from.executor();
-    if (executor != null) {
-      executor.execute(() -> request.reply(value));
+    if (from != null && executor != null) {
+      hold(from, executor, value, () -> request.reply(value));
       return SendResult.delivered();
     }
     return request.reply(value)
@@ -158,10 +173,12 @@ final class SignalSender {
 
   private SendResult sendNow(Pid from, Destination to, Object message, boolean isShared) {
     Carriers.step();
-    return sendAtOnce(from, to, message, isShared);
+    return sendAtOnce(from, to, message, isShared, 0);
   }
 
-  SendResult sendAtOnce(Pid from, Destination to, Object message, boolean isShared) {
+  /** {@code encodedBytes} is zero unless the message came over the network. */
+  SendResult sendAtOnce(
+      Pid from, Destination to, Object message, boolean isShared, int encodedBytes) {
     if (!system.isHere(to)) {
       Object body = message instanceof Boundary.Own own ? own.body() : message;
       return system.router.route(from, to, Signal.Message.of(body));
@@ -179,19 +196,14 @@ final class SignalSender {
           && cell.wouldBeLate(message)) {
         return cell.refuseLate(to);
       }
-      switch (cell.offerUser(isShared ? isolate(cell.boundary(), message) : message, false)) {
-        case TAKEN -> {
-          return SendResult.delivered();
-        }
-        case FULL -> {
-          if (!from.equals(cell.pid())) {
-            return cell.refuse(to);
-          }
-          // Never reject a message from a process to itself: it would lose its timers.
-          cell.offerSystem(message);
-          return SendResult.delivered();
-        }
-        case CLOSED -> {}
+      Object body = isShared ? isolate(cell.boundary(), message) : message;
+      Mailbox.Offer offer = cell.offerUser(body, false, encodedBytes);
+      if (offer == Mailbox.Offer.FULL && !isExempt(from, cell)) {
+        return cell.refuse(to);
+      }
+      if (offer == Mailbox.Offer.TAKEN
+          || (offer == Mailbox.Offer.FULL && cell.offerAdmitted(body, encodedBytes))) {
+        return SendResult.delivered();
       }
     }
     return system
@@ -203,8 +215,20 @@ final class SignalSender {
                     from.equals(to) && system.isHere(moved) ? moved : from,
                     moved,
                     message,
-                    isShared))
+                    isShared,
+                    encodedBytes))
         .orElseGet(() -> new SendResult.NoSuchProcess(to));
+  }
+
+  /**
+   * A process needs its own messages for its timers. Those that follow a move were admitted before.
+   */
+  private boolean isExempt(Pid from, ProcessCell to) {
+    Boundary boundary = to.boundary();
+    return from.equals(to.pid())
+        || (boundary != null
+            && from.serial() == boundary.forwardingSerial()
+            && !system.budget.isExhausted());
   }
 
   private SendResult sendToAlias(Alias alias, Object message, boolean isShared) {
@@ -218,7 +242,7 @@ final class SignalSender {
       case Aliases.ToProcess(ProcessCell cell, boolean once) ->
           switch (cell.offerBy(alias, once, isolate(isShared ? cell.boundary() : null, message))) {
             case TAKEN -> SendResult.delivered();
-            case FULL -> cell.refuse(alias);
+            case FULL, UNWEIGHED -> cell.refuse(alias);
             case CLOSED -> new SendResult.NoSuchProcess(alias);
           };
       case null, default -> new SendResult.NoSuchProcess(alias);

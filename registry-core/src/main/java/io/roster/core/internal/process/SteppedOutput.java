@@ -1,5 +1,6 @@
 package io.roster.core.internal.process;
 
+import io.roster.core.internal.budget.Charge;
 import java.util.concurrent.Executor;
 
 /** Holds the output of a worker's process, which leaves or is dropped step by step. Thread-safe. */
@@ -10,4 +11,10 @@ public interface SteppedOutput extends Executor {
 
   /** The number of the running step. The output of earlier steps leaves without waiting for it. */
   long current();
+
+  /** Whether output can wait for longer than its handler runs. */
+  boolean waitsForWrite();
+
+  /** Like {@link #execute}, and releases the charge when the output leaves or is dropped. */
+  void execute(Runnable send, Charge charge);
 }

@@ -31,7 +31,8 @@ record Successor(ProcessCell cell, Predicate<Ref> isCall) {
     if (current != null) {
       current.watch(cell);
     }
-    exited.mailbox().peekClosed(this::inheritMessage);
+    exited.mailbox().moveTo(cell.mailbox(), Successor::isInherited);
+    cell.wake(false);
   }
 
   private boolean inheritCall(ProcessCell exited, Object key, Object watcher) {
@@ -45,11 +46,10 @@ record Successor(ProcessCell cell, Predicate<Ref> isCall) {
         && cell.system().gateway.moveCall((Ref) key, remote, exited, cell);
   }
 
-  /** Ignores the limit, because these messages have been accepted. */
-  private void inheritMessage(Object item) {
-    switch (item) {
-      case Signal.Down _, Signal.Exit _, Signal.Stop _, SystemTask _, MonitorEvent _ -> {}
-      default -> cell.offerSystem(item);
-    }
+  private static boolean isInherited(Object item) {
+    return switch (item) {
+      case Signal.Down _, Signal.Exit _, Signal.Stop _, SystemTask _, MonitorEvent _ -> false;
+      default -> true;
+    };
   }
 }

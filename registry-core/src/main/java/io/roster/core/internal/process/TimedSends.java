@@ -85,7 +85,7 @@ final class TimedSends {
     private void fire() {
       if (!OVER.equals(timer.getAndSet(OVER))) {
         forget();
-        var _ = system.sender.sendNow(from, to, message);
+        system.onUnseen(system.sender.sendNow(from, to, message));
       }
     }
 

@@ -2,6 +2,9 @@ package io.roster.net.internal.entry;
 
 import com.google.common.base.Ascii;
 import com.google.protobuf.ByteString;
+import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.budget.Charge;
+import io.roster.core.internal.budget.Weight;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
 import io.roster.net.internal.call.FailureCode;
@@ -19,6 +22,8 @@ import io.roster.net.wire.WireException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The pending requests of one client. Thread-safe.
@@ -35,19 +40,38 @@ final class ClientConversation {
   /** A few replies of this size fill the send buffer although the client reads them promptly. */
   private static final int LARGE_REPLY_BYTES = 1 << 20;
 
+  /** What a pending request takes besides its message. */
+  private static final int REQUEST_BYTES = 1 << 10;
+
+  /** One small request is charged for this many, and none while fewer are pending. */
+  private static final int SAMPLE = 32;
+
   final ClientFeed feed;
   final RegistryDoor registry;
+  private final ByteBudget memory;
+  private final AtomicBoolean isTooSlow = new AtomicBoolean();
   private final ClientSession session;
   private final ClientAcceptor node;
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
   private final SendOrder<Recipient> order;
 
-  private record Pending(Delivery delivery, Timers.Scheduled expiry) {}
+  /** Small requests since the last charge. Confined to the connection's I/O. */
+  private int uncharged;
+
+  private record Pending(Delivery delivery, Timers.Scheduled expiry, @Nullable Charge charge) {
+    void end() {
+      expiry.cancel();
+      if (charge != null) {
+        charge.release();
+      }
+    }
+  }
 
   ClientConversation(ClientSession session, ClientAcceptor node) {
     this.session = session;
     this.node = node;
     this.registry = node.registry.get();
+    this.memory = ByteBudget.of(node.system);
     this.feed = new ClientFeed(session, TopicListeners.of(node.system));
     this.order = new SendOrder<>(node.part);
   }
@@ -57,7 +81,8 @@ final class ClientConversation {
   }
 
   private void closeIfSlow(Sent sent) {
-    if (sent instanceof Sent.Overloaded(long bufferedBytes)) {
+    if (sent instanceof Sent.Overloaded(long bufferedBytes) && !isTooSlow.getAndSet(true)) {
+      memory.onDisconnected(session.toString());
       session.close("client is too slow: " + bufferedBytes + " bytes are buffered");
     }
   }
@@ -102,25 +127,54 @@ final class ClientConversation {
   }
 
   private void deliver(long id, Operation.Deliver message, Duration budget, String traceparent) {
-    if (pending.size() >= PENDING_MAX) {
+    if (pending.containsKey(id)) {
+      // Replacing the entry would leave a timer that retains the earlier message.
+      session.close("duplicate request id: " + id);
+      return;
+    }
+    long bytes = bytesToCharge(message);
+    Charge charge = bytes == 0 ? null : charge(message.to(), bytes);
+    if (bytes > 0 && charge == null) {
       respond(id, new Result.Failure(new CallFailure.Overloaded(null, pending.size())));
       return;
     }
     var delivery = new Delivery(node, message, budget, traceparent, result -> respond(id, result));
     var expiry = node.system.timers().after(budget, delivery::cancel);
-    if (pending.putIfAbsent(id, new Pending(delivery, expiry)) != null) {
-      // Replacing the entry would leave a timer that retains the earlier message.
-      expiry.cancel();
-      session.close("duplicate request id: " + id);
-      return;
-    }
+    pending.put(id, new Pending(delivery, expiry, charge));
     delivery.start(order.add(message.to()));
+  }
+
+  private long bytesToCharge(Operation.Deliver message) {
+    long bytes = (long) REQUEST_BYTES + message.value().size();
+    if (bytes >= 2 * REQUEST_BYTES || pending.size() >= PENDING_MAX) {
+      return bytes;
+    }
+    uncharged = pending.size() < SAMPLE ? 0 : Math.min(SAMPLE, uncharged + 1);
+    return uncharged == SAMPLE ? SAMPLE * bytes : 0;
+  }
+
+  /** By recipient, so that a client's requests to others go on. */
+  private @Nullable Charge charge(Recipient to, long bytes) {
+    if (pending.size() >= PENDING_MAX) {
+      memory.onRefused();
+      return null;
+    }
+    Object name =
+        switch (to) {
+          case Recipient.Global(var global) -> global;
+          case Recipient.At(var destination) -> destination;
+        };
+    Charge charge = memory.named("requests", name).tryCharge(Weight.ofBytes(bytes));
+    if (charge != null && uncharged == SAMPLE) {
+      uncharged = 0;
+    }
+    return charge;
   }
 
   private void respond(long id, Result result) {
     var done = pending.remove(id);
     if (done != null) {
-      done.expiry.cancel();
+      done.end();
       result.endSpan(done.delivery.span);
     }
     ByteString frame = ClientWire.encode(new Response(id, result));

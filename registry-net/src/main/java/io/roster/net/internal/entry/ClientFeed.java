@@ -48,6 +48,7 @@ final class ClientFeed implements TopicListeners.Listener {
   public void onPublished(Result.Published publication) {
     Sent sent = session.sendLeavingRoom(ClientWire.encode(new Response(0, publication)));
     if (sent instanceof Sent.Overloaded) {
+      listeners.budget().countDropped();
       listeners.warn(
           publication.topic(), "dropped a publication: the send buffer of a client is full", null);
     } else if (sent instanceof Sent.TooLarge) {

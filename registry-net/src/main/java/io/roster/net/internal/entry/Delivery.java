@@ -162,7 +162,9 @@ final class Delivery {
       byName.send(signal).ifPresentOrElse(this::fail, () -> finish(new Result.Delivered()));
       return;
     }
-    var result = SignalGateway.of(system).deliver(Pid.outside(system.node()), to, signal);
+    var result =
+        SignalGateway.of(system)
+            .deliver(Pid.outside(system.node()), to, signal, message.value().size());
     if (result instanceof SendResult.Delivered) {
       finish(new Result.Delivered());
     } else {

@@ -6,6 +6,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.process.RemoteRouter;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
@@ -51,6 +52,8 @@ public final class RemoteSignals implements RemoteRouter {
   private final MessageTypes types;
   private final CrashDetails details;
   private final FullMailboxes full;
+  private final ByteBudget budget;
+  private final Object forwarding = new Object();
   private final ReplyAddresses replies;
 
   private RemoteSignals(ProcessSystem system, Transport transport, MessageTypes types) {
@@ -58,6 +61,7 @@ public final class RemoteSignals implements RemoteRouter {
     this.gateway = SignalGateway.of(system);
     this.transport = transport;
     this.types = types;
+    this.budget = ByteBudget.of(system);
     this.full = new FullMailboxes(system.timers());
     this.replies = alias -> ReplyTo.of(system, alias);
     this.details = new CrashDetails(system, types);
@@ -79,15 +83,25 @@ public final class RemoteSignals implements RemoteRouter {
   @Override
   public SendResult route(Pid from, Destination to, Signal signal) {
     return signal instanceof Signal.Message message
-        ? routeMessage(from, to, message, monitorOfReply(to))
+        ? routeMessage(from, to, message, monitorOfReply(to), false)
         : send(from, to.nodeName(), Optional.of(to), plain(signal), true);
   }
 
   @Override
   public SendResult call(Pid from, Destination to, Ref monitor, Signal.Message call) {
     return callsCarryMonitors(to)
-        ? routeMessage(from, to, call, CallMonitor.BEGINS)
+        ? routeMessage(from, to, call, CallMonitor.BEGINS, false)
         : RemoteRouter.super.call(from, to, monitor, call);
+  }
+
+  @Override
+  public SendResult forward(Pid from, Pid to, Signal.Message message, double fillMax) {
+    // One at a time: several large messages could exceed the buffer's reserve and close the link.
+    synchronized (forwarding) {
+      return transport.fill(to.nodeName(), Lane.data(from.serial())) > fillMax
+          ? new SendResult.Overloaded(to, 0)
+          : routeMessage(from, to, message, CallMonitor.NONE, true);
+    }
   }
 
   private boolean callsCarryMonitors(Destination to) {
@@ -116,7 +130,7 @@ public final class RemoteSignals implements RemoteRouter {
   }
 
   private SendResult routeMessage(
-      Pid from, Destination to, Signal.Message message, CallMonitor monitor) {
+      Pid from, Destination to, Signal.Message message, CallMonitor monitor, boolean isAdmitted) {
     Content.Body body;
     try {
       Object content = message.body();
@@ -137,8 +151,9 @@ public final class RemoteSignals implements RemoteRouter {
       notifyCaller(from, to, why, typeOf(message.body()));
       return why;
     }
-    SendResult refused = body.replyTo().isEmpty() ? full.check(to) : null;
+    SendResult refused = body.replyTo().isEmpty() && !isAdmitted ? full.check(to) : null;
     if (refused != null) {
+      budget.onRefused();
       return refused;
     }
     boolean isReply = to instanceof Alias;
@@ -148,7 +163,7 @@ public final class RemoteSignals implements RemoteRouter {
         send(
             to.nodeName(),
             new SignalEnvelope(from.serial(), Optional.of(to), body, traceparent),
-            isReply);
+            isReply || isAdmitted);
     if (result instanceof SendResult.TooLarge) {
       notifyCaller(from, to, result, body.type());
     }
@@ -292,13 +307,16 @@ public final class RemoteSignals implements RemoteRouter {
         Signal.Message.withBudget(message, body.budgetMillis())
             .withMonitor(monitor)
             .withTrace(traceparent);
-    switch (gateway.deliver(from, to, arrived)) {
+    switch (gateway.deliver(from, to, arrived, body.value().size())) {
       case SendResult.Delivered _ -> {}
       // Dropped silently. A caller is notified by its monitor.
       case SendResult.NoSuchProcess _ -> {}
       // The process has moved to an unreachable node. The message counts as lost in transit.
       case SendResult.ConnectionLost _ -> {}
       case SendResult.Overloaded overloaded -> {
+        if (monitor == null) {
+          budget.onDropped(to);
+        }
         if (monitor != null || full.shouldNotify(from.node(), to)) {
           refuse(from, to, body, overloaded);
         }

@@ -1,6 +1,9 @@
 package io.roster.net.internal.topic;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.core.internal.budget.Backlog;
+import io.roster.core.internal.budget.Charge;
+import io.roster.core.internal.budget.Weight;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
@@ -30,6 +33,7 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
 
   private final TopicListeners listeners;
   private final String topic;
+  private final Backlog backlog;
   private final MessageTypes types;
   private final Class<T> type;
   private final Consumer<? super T> callback;
@@ -48,7 +52,7 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
     Object get() throws CodecException;
   }
 
-  private record Waiting(Source message, int bytes) {}
+  private record Waiting(Source message, int bytes, Charge charge) {}
 
   CallbackQueue(
       TopicListeners listeners,
@@ -58,6 +62,7 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
       Consumer<? super T> callback) {
     this.listeners = listeners;
     this.topic = topic;
+    backlog = listeners.budget().open("subscriber", () -> topic);
     this.types = types;
     this.type = type;
     this.callback = callback;
@@ -65,7 +70,7 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
 
   @Override
   public void onPublished(Published publication) {
-    offer(new Waiting(() -> decode(publication), publication.value().size()));
+    offer(() -> decode(publication), publication.value().size(), Weight.of(publication.value()));
   }
 
   private Object decode(Published publication) throws CodecException {
@@ -75,21 +80,25 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
 
   @Override
   public void onLocal(Object message) {
-    offer(new Waiting(() -> message, 0));
+    offer(() -> message, 0, Weight.ofMessage(message, 0));
   }
 
-  private void offer(Waiting next) {
-    if (!add(next)) {
+  private void offer(Source message, int size, Weight weight) {
+    if (!add(message, size, weight)) {
+      backlog.onRefused();
+      listeners.budget().countDropped();
       listeners.warn(topic, "dropped a publication: the queue of a slow callback is full", null);
     }
   }
 
-  private synchronized boolean add(Waiting next) {
-    if (queue.size() >= MESSAGES_MAX || bytes >= BYTES_MAX) {
+  private synchronized boolean add(Source message, int size, Weight weight) {
+    Charge charge =
+        queue.size() >= MESSAGES_MAX || bytes >= BYTES_MAX ? null : backlog.offer(weight);
+    if (charge == null) {
       return false;
     }
-    queue.add(next);
-    bytes += next.bytes;
+    queue.add(new Waiting(message, size, charge));
+    bytes += size;
     if (!hasThread) {
       THREADS.newThread(() -> listeners.system.guarded("subscriber", this::drain)).start();
       hasThread = true;
@@ -106,6 +115,7 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
       } catch (Throwable e) {
         listeners.warn(topic, "a callback threw an exception", e);
       }
+      next.charge.release();
       var _ = Thread.interrupted(); // must not reach the next callback
     }
   }
@@ -113,6 +123,7 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
   private synchronized @Nullable Waiting poll() {
     if (isClosed || listeners.isClosed()) {
       queue.clear();
+      backlog.close();
     }
     Waiting next = queue.poll();
     hasThread = next != null;
@@ -137,6 +148,7 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
     listeners.remove(topic, this);
     synchronized (this) {
       queue.clear();
+      backlog.close();
     }
     if (Uninterruptibles.tryLockUninterruptibly(calling, CLOSE_WAIT)) {
       calling.unlock();

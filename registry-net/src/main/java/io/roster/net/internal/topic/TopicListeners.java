@@ -7,6 +7,7 @@ import com.google.common.collect.Maps;
 import com.google.common.primitives.Primitives;
 import com.google.common.util.concurrent.RateLimiter;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.wire.ClientMessage.Result.Published;
@@ -65,6 +66,10 @@ public final class TopicListeners implements AutoCloseable {
     var queue = new CallbackQueue<>(this, topic, types, Primitives.wrap(type), callback);
     add(topic, queue);
     return queue;
+  }
+
+  public ByteBudget budget() {
+    return ByteBudget.of(system);
   }
 
   /** Idempotent. */

@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.process.FailureLog;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
@@ -221,7 +222,7 @@ final class FleetAssembly {
     calls = new RoutedCalls(system, envelopes, codec, meter, part);
     casts = new RoutedCasts(system, envelopes, types, locator, checks);
     mailTransport = new MailTransport(system, envelopes, addresses, loop, store);
-    topics = new StoredTopics(loop, lanes, mailTransport);
+    topics = new StoredTopics(loop, lanes, mailTransport, ByteBudget.of(system));
     alarms = new Alarms(node, loop, lanes, mailTransport, ports.clock(), system.timers());
     starts =
         new Declarations(

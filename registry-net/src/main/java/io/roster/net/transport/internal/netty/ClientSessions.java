@@ -2,6 +2,7 @@ package io.roster.net.transport.internal.netty;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.net.options.LinkTimes;
 import io.roster.net.transport.ClientPort.ClientListener;
 import io.roster.net.transport.ClientPort.ClientSession;
@@ -30,6 +31,8 @@ final class ClientSessions {
 
   private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
   private volatile boolean isClosing;
+  private volatile @Nullable ByteBudget budget;
+  private volatile @Nullable PartialFrames turns;
 
   private record Session(String label, LaneConnection lane) implements ClientSession {
     @Override
@@ -46,11 +49,21 @@ final class ClientSessions {
     public void close(String reason) {
       lane.close(reason);
     }
+
+    @Override
+    public String toString() {
+      return label;
+    }
   }
 
   ClientSessions(NodeId self, LinkTimes times) {
     this.self = self;
     this.times = times;
+  }
+
+  void drawFrom(ByteBudget budget) {
+    this.budget = budget;
+    turns = new PartialFrames(budget);
   }
 
   void listen(ClientListener listener) {
@@ -79,6 +92,8 @@ final class ClientSessions {
   private void open(Session session, ClientListener listener) {
     var lane = session.lane;
     sessions.add(session);
+    FrameDecoder decoder = lane.channel.pipeline().get(FrameDecoder.class);
+    limitMemory(session, decoder);
     lane.attach(
         data -> {
           if (data.feature() == Feature.CLIENT.number()) {
@@ -96,7 +111,10 @@ final class ClientSessions {
     lane.every(
         times.heartbeat(),
         () -> {
-          if (lane.pollActivity()) {
+          if (decoder != null && decoder.isInLargeFrame()) {
+            lane.sendHeartbeat(); // the client's heartbeats wait behind that frame
+          }
+          if (lane.pollActivity() || (decoder != null && decoder.isPaused())) {
             missed.set(0);
           } else if (missed.incrementAndGet() > times.missedHeartbeatsMax()) {
             lane.close("no heartbeat for " + missed + " intervals");
@@ -106,6 +124,28 @@ final class ClientSessions {
     if (isClosing) {
       lane.close(self + " is closing");
     }
+  }
+
+  /** {@code decoder} is null if the connection has closed. */
+  private void limitMemory(Session session, @Nullable FrameDecoder decoder) {
+    ByteBudget known = budget;
+    PartialFrames frames = turns;
+    if (known == null || frames == null || decoder == null) {
+      return;
+    }
+    decoder.takeTurns(frames);
+    session.lane.drawFrom(known, "client", session.label);
+    var stalled = new AtomicInteger();
+    session.lane.every(
+        times.heartbeat(),
+        () -> {
+          if (!session.lane.pollStalled()) {
+            stalled.set(0);
+          } else if (stalled.incrementAndGet() == Math.ceilDiv(times.missedHeartbeatsMax(), 2)) {
+            known.onDisconnected(session.label);
+            session.close("client is too slow: it has stopped reading");
+          }
+        });
   }
 
   private void guard(Session session, Runnable callback) {

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.CorruptedFrameException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Splits the stream into frames with a four-byte length. The size limit is low until the peer has
@@ -20,6 +21,14 @@ final class FrameDecoder extends ByteToMessageDecoder {
 
   private int bytesMax = HANDSHAKE_BYTES_MAX;
 
+  /** Null unless the peer is a client. */
+  private @Nullable PartialFrames turns;
+
+  /** The length of the frame that has or awaits a turn, or zero. */
+  private int turnBytes;
+
+  private boolean isPaused;
+
   FrameDecoder() {
     // By default the buffer grows for 16 reads and becomes too large for the allocator's pool.
     setDiscardAfterReads(1);
@@ -28,6 +37,59 @@ final class FrameDecoder extends ByteToMessageDecoder {
   /** Sets the size limit, starting with the next frame. */
   void allow(int bytesMax) {
     this.bytesMax = bytesMax;
+  }
+
+  void takeTurns(PartialFrames turns) {
+    this.turns = turns;
+  }
+
+  /** Whether it reads nothing because a large frame awaits its turn. */
+  boolean isPaused() {
+    return isPaused;
+  }
+
+  boolean isInLargeFrame() {
+    return turnBytes > 0;
+  }
+
+  private void beginTurn(ChannelHandlerContext context, int length) {
+    if (turns != null && turnBytes == 0 && length > PartialFrames.LARGE_BYTES) {
+      turnBytes = length;
+      if (!turns.begin(length, () -> context.executor().execute(() -> resume(context)))) {
+        isPaused = true;
+        context.channel().config().setAutoRead(false);
+      }
+    }
+  }
+
+  private void resume(ChannelHandlerContext context) {
+    isPaused = false;
+    if (context.isRemoved() || actualReadableBytes() == 0) {
+      endTurn();
+    }
+    context.channel().config().setAutoRead(true);
+  }
+
+  private void endTurn() {
+    if (turns != null && turnBytes > 0 && !isPaused) {
+      turns.end(turnBytes);
+      turnBytes = 0;
+    }
+  }
+
+  /** The superclass would ask for the rest of the frame. */
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+    if (isPaused) {
+      context.fireChannelReadComplete();
+    } else {
+      super.channelReadComplete(context);
+    }
+  }
+
+  @Override
+  protected void handlerRemoved0(ChannelHandlerContext context) {
+    endTurn();
   }
 
   @Override
@@ -49,8 +111,10 @@ final class FrameDecoder extends ByteToMessageDecoder {
               + ")");
     }
     if (in.readableBytes() < LENGTH_BYTES + length) {
+      beginTurn(context, length);
       return;
     }
+    endTurn();
     in.skipBytes(LENGTH_BYTES);
     var frame = new byte[length];
     in.readBytes(frame);

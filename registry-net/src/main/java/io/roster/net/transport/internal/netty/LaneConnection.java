@@ -9,10 +9,12 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.internal.link.Link;
+import io.roster.net.transport.internal.netty.SendBacklog.Urgency;
 import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Goodbye;
@@ -69,6 +71,13 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   private Runnable onHeartbeat = () -> {};
   private volatile @Nullable String closeReason;
 
+  /** Whether a frame was refused since the peer last took some bytes. */
+  private volatile boolean hasRefused;
+
+  // Confined to the event loop.
+  private long writtenBytes;
+  private long polledBytes;
+
   LaneConnection(Channel channel, LinkOptions.Limits limits, int protocol) {
     this.channel = channel;
     this.limits = limits;
@@ -87,10 +96,15 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     var _ = channel.closeFuture().addListener(_ -> reportClose(onClosed));
   }
 
+  /** Makes the send buffer draw from a budget. Call it before {@link #attach}. */
+  void drawFrom(ByteBudget budget, String kind, String name) {
+    buffer.backlog = new SendBacklog(budget, kind, name, buffer::bytes);
+  }
+
   private void reportClose(Consumer<String> onClosed) {
     boolean isReplaced = switched.isDone() && !isWriter;
     if (!isReplaced) {
-      buffer.close();
+      buffer.discard();
       onClosed.accept(Objects.requireNonNullElse(closeReason, "the connection was lost"));
     }
   }
@@ -192,6 +206,27 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     return hasActivity.getAndSet(false);
   }
 
+  /**
+   * Whether the peer has taken nothing since the last call, although room is short. Call it on the
+   * event loop.
+   */
+  boolean pollStalled() {
+    buffer.trim();
+    var writing = channel.unsafe().outboundBuffer();
+    long taken = writtenBytes + (writing == null ? 0 : writing.currentProgress());
+    if (taken != polledBytes || buffer.bytes() == 0) {
+      polledBytes = taken;
+      hasRefused = false;
+      return false;
+    }
+    SendBacklog backlog = buffer.backlog;
+    return hasRefused || (backlog != null && backlog.isShort());
+  }
+
+  double fill() {
+    return (double) buffer.bytes() / limits.bufferBytesMax();
+  }
+
   boolean isSilentFor(Duration time) {
     return System.nanoTime() - readNanos > time.toNanos();
   }
@@ -202,15 +237,28 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
 
   /** Queues a frame, which may exceed the buffer limit by {@code reserveBytes}. */
   Sent send(Feature feature, ByteString payload, long reserveBytes) {
+    return send(feature, payload, reserveBytes, Urgency.PREFERRED);
+  }
+
+  Sent send(Feature feature, ByteString payload, long reserveBytes, Urgency urgency) {
     if (payload.size() > limits.frameBytesMax()) {
       return new Sent.TooLarge(payload.size(), limits.frameBytesMax());
     }
-    return buffer.offer(feature.number(), payload, limits.bufferBytesMax() + reserveBytes);
+    SendBacklog backlog = buffer.backlog;
+    boolean hasRoom = backlog == null || backlog.admits(payload.size(), urgency);
+    Sent sent =
+        buffer.offer(
+            feature.number(), payload, hasRoom ? limits.bufferBytesMax() + reserveBytes : 0);
+    if (backlog != null && sent instanceof Sent.Overloaded) {
+      hasRefused = true;
+      backlog.onRefused();
+    }
+    return sent;
   }
 
   /** Queues a frame only if a quarter of the buffer stays free. */
   Sent sendLeavingRoom(Feature feature, ByteString payload) {
-    return send(feature, payload, -limits.bufferBytesMax() / 4);
+    return send(feature, payload, -limits.bufferBytesMax() / 4, Urgency.MESSAGE);
   }
 
   void execute(Runnable task) {
@@ -252,6 +300,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
             .write(frames)
             .addListener(
                 done -> {
+                  writtenBytes += bytes;
                   buffer.written(bytes);
                   if (!done.isSuccess()) {
                     closeNow();

@@ -3,6 +3,7 @@ package io.roster.net.transport.internal.netty;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.machine.Host;
 import io.roster.net.internal.EventLoopScheduler;
 import io.roster.net.options.LinkOptions;
@@ -25,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +46,8 @@ final class LinkHost {
   final Map<NodeName, OpenLink> open = new ConcurrentHashMap<>();
   final Map<NodeName, LinkProblem> problems = new ConcurrentHashMap<>();
   final List<LinkListener> listeners = new CopyOnWriteArrayList<>();
+
+  volatile @Nullable ByteBudget budget;
 
   private final CompletableFuture<Boolean> terminated = new CompletableFuture<>();
   private final DefaultEventExecutor thread;
@@ -137,6 +141,10 @@ final class LinkHost {
 
   private void attach(Link link, LaneConnection lane) {
     var peer = link.peer();
+    ByteBudget known = budget;
+    if (known != null) {
+      lane.drawFrom(known, "link", peer.name().value());
+    }
     lane.attach(
         data -> receiver.accept(peer, data),
         () -> {},

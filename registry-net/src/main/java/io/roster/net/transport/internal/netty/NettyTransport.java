@@ -3,6 +3,7 @@ package io.roster.net.transport.internal.netty;
 import io.netty.channel.Channel;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.ClientPort;
@@ -14,6 +15,7 @@ import io.roster.net.transport.RefusalLog;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.net.transport.internal.link.LinkInput;
+import io.roster.net.transport.internal.netty.SendBacklog.Urgency;
 import io.roster.net.wire.LinkMessage.Data;
 import io.roster.net.wire.LinkMessage.Dialler;
 import io.roster.net.wire.LinkMessage.Hello;
@@ -45,6 +47,9 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   private static final int IO_THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
 
   private static final int HANDSHAKES_MAX = 1024;
+
+  /** Small messages may exceed the limit of a buffer by this part of it. */
+  private static final int SMALL_RESERVE_DIVISOR = 32;
 
   /** High, because all clients behind one address may reconnect together. */
   private static final int HANDSHAKES_PER_ADDRESS_MAX = 256;
@@ -85,6 +90,12 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   public static NettyTransport bind(NodeId self, InetSocketAddress address, LinkOptions options)
       throws BindException {
     return new NettyTransport(self, address, options);
+  }
+
+  /** Makes the buffers of later connections draw from a budget. */
+  public void drawFrom(ByteBudget budget) {
+    links.budget = budget;
+    clients.drawFrom(budget);
   }
 
   public void open() {
@@ -217,9 +228,27 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   @Override
   public Sent send(NodeName peer, Lane lane, Frame frame) {
     var open = links.open.get(peer);
-    return open == null
-        ? new Sent.NotConnected()
-        : open.connection(lane).send(frame.feature(), frame.payload(), 0);
+    if (open == null) {
+      return new Sent.NotConnected();
+    }
+    if (lane instanceof Lane.Control) {
+      return open.connection(lane).send(frame.feature(), frame.payload(), 0, Urgency.VITAL);
+    }
+    // A flood of large messages leaves room for the small ones of other senders.
+    boolean isSmall = frame.payload().size() <= ByteBudget.SMALL_BYTES;
+    long reserve = isSmall ? options.limits().bufferBytesMax() / SMALL_RESERVE_DIVISOR : 0;
+    return open.connection(lane)
+        .send(
+            frame.feature(),
+            frame.payload(),
+            reserve,
+            isSmall ? Urgency.PREFERRED : Urgency.MESSAGE);
+  }
+
+  @Override
+  public double fill(NodeName peer, Lane lane) {
+    var open = links.open.get(peer);
+    return open == null ? 0 : open.connection(lane).fill() / (1 + 1.0 / SMALL_RESERVE_DIVISOR);
   }
 
   @Override
@@ -229,7 +258,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
       return new Sent.NotConnected();
     }
     long reserve = options.limits().bufferBytesMax();
-    var sent = open.connection(lane).send(frame.feature(), frame.payload(), reserve);
+    var sent = open.connection(lane).send(frame.feature(), frame.payload(), reserve, Urgency.VITAL);
     if (sent instanceof Sent.Overloaded(long bytes)) {
       links.send(new LinkInput.Broken(open.link(), "send buffer full: " + bytes + " bytes"));
       return new Sent.NotConnected();

@@ -14,6 +14,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** The encoded frames that wait to be written to one connection. Thread-safe. */
@@ -44,7 +45,10 @@ final class SendBuffer {
   private int size;
 
   /** Includes bytes that were taken but are not yet written. */
-  private long bufferedBytes;
+  private final AtomicLong bufferedBytes = new AtomicLong();
+
+  /** Null on a client. */
+  volatile @Nullable SendBacklog backlog;
 
   /** Whether the next frame must wake the writer. */
   private boolean isIdle = true;
@@ -71,8 +75,8 @@ final class SendBuffer {
       if (closed) {
         return new Sent.NotConnected();
       }
-      if (bufferedBytes + payload.size() > bytesMax) {
-        return new Sent.Overloaded(bufferedBytes);
+      if (bytes() + payload.size() > bytesMax) {
+        return new Sent.Overloaded(bytes());
       }
       makeRoom(payload);
       wasIdle =
@@ -85,6 +89,7 @@ final class SendBuffer {
     if (wasIdle) {
       writer.run();
     }
+    updateBacklog();
     return new Sent.Queued();
   }
 
@@ -127,7 +132,7 @@ final class SendBuffer {
       payload.copyTo(tail, at);
       size += frameBytes;
     }
-    bufferedBytes += frameBytes;
+    bufferedBytes.setRelease(bytes() + frameBytes);
     boolean wasIdle = isIdle;
     isIdle = false;
     return wasIdle;
@@ -151,8 +156,44 @@ final class SendBuffer {
 
   void written(int bytes) {
     lock();
-    bufferedBytes -= bytes;
+    bufferedBytes.setRelease(bytes() - bytes);
     unlock();
+    updateBacklog();
+  }
+
+  long bytes() {
+    return bufferedBytes.get();
+  }
+
+  private void updateBacklog() {
+    SendBacklog known = backlog;
+    if (known != null) {
+      known.update();
+    }
+  }
+
+  /** Frees the space of an earlier burst. */
+  void trim() {
+    lock();
+    try {
+      if (size == 0 && tail.length > CHUNK_BYTES_MIN) {
+        tail = new byte[CHUNK_BYTES_MIN];
+      }
+    } finally {
+      unlock();
+    }
+  }
+
+  /** Closes it, and frees the frames that will never be written. */
+  void discard() {
+    lock();
+    closed = true;
+    chunks.clear();
+    unlock();
+    SendBacklog known = backlog;
+    if (known != null) {
+      known.close();
+    }
   }
 
   /** Refuses new frames. Queued frames can still be taken. */

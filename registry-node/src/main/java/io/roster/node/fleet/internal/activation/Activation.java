@@ -107,6 +107,11 @@ public final class Activation {
     return hasMoved;
   }
 
+  /** Roughly how many messages its process has received but not handled. */
+  public int heldMessages() {
+    return loop.held.size();
+  }
+
   /** When it last handled a message. */
   public long usedNanos() {
     return loop.usedNanos;
@@ -166,8 +171,8 @@ public final class Activation {
     if (waiting == null) {
       waiting = new ArrayList<>(1);
     }
-    if (waiting.size() >= WAITING_MAX) {
-      envelope.fail(new CallFailure.Overloaded(pid(), WAITING_MAX));
+    if (waiting.size() >= WAITING_MAX || !envelope.reserve()) {
+      envelope.fail(new CallFailure.Overloaded(pid(), waiting.size()));
     } else {
       waiting.add(envelope);
       advance();
@@ -377,6 +382,7 @@ public final class Activation {
     return writer.isLoaded()
         && shard.isRunning()
         && (stop != null || !shard.holdsBack(this))
+        && (writer.unreleased() == 0 || !loop.output.isFull())
         && (!shard.holdsAnswers() || (writer.unreleased() < WAITING_MAX && !shard.isStoreAway()));
   }
 

@@ -30,7 +30,7 @@ public interface CallerPort {
   /** Like {@link #fail}, if the message's caller still monitors this process. */
   void failIfAwaited(Signal.Message message, ExitReason reason);
 
-  /** Sends a message to the successor of a worker that moves. */
+  /** Sends a message to the successor of a worker that moves. It may wait for the link. */
   void forward(Signal.Message message, Pid successor);
 
   /** Detaches a message from the process, for the next activation. Empty if nobody waits. */

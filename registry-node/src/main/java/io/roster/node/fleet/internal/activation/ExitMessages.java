@@ -14,9 +14,13 @@ final class ExitMessages {
   private static final ExitReason WRITE_UNCERTAIN =
       new ExitReason.Shutdown("replaced during a write that may have been stored");
 
+  /** Senders that use the pid can keep a moving process busy for only so many rounds. */
+  private static final int ROUNDS_MAX = 8;
+
   private final WorkerLoop<?> loop;
   private final CallerPort callers;
   private final NextStep last;
+  private int rounds;
 
   /** Null until the messages are passed on. */
   private volatile @Nullable List<ShardEnvelope> unhandled;
@@ -30,7 +34,17 @@ final class ExitMessages {
   /** Runs in the process, which then exits. */
   void passOnMessages() {
     if (last instanceof NextStep.Move(Pid to)) {
-      loop.held.drain().forEach(message -> callers.forward(message, to));
+      boolean mayHaveWaited = loop.held.hasCharges();
+      for (Object item = loop.held.next(callers); item != null; item = loop.held.next(callers)) {
+        if (item instanceof Signal.Message message) {
+          callers.forward(message, to);
+        }
+      }
+      // The exit forwards the mailbox too, but cannot wait for the link.
+      if (mayHaveWaited && !loop.process.isMailboxEmpty() && ++rounds < ROUNDS_MAX) {
+        loop.send(this::passOnMessages);
+        return;
+      }
       unhandled = List.of();
       loop.process.exit(new ExitReason.Moved(to), loop.handlers.thrown());
     } else if (last instanceof NextStep.Exit exit) {

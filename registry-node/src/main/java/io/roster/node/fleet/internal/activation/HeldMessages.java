@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal.activation;
 
 import com.google.common.collect.Iterables;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.budget.Charge;
 import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.Signal;
 import java.util.ArrayDeque;
@@ -22,7 +23,53 @@ public final class HeldMessages {
   /** The origins other than {@code OTHERS}. Null until there is one. */
   private @Nullable IdentityHashMap<Object, Origin> origins;
 
+  /** Null while no held message has a charge. */
+  private @Nullable IdentityHashMap<Object, Charge> charges;
+
+  /** That of the item which {@link #next} has returned. */
+  private @Nullable Charge current;
+
   HeldMessages() {}
+
+  /** Keeps the charge until the held item is handled or removed. */
+  public void setCharge(Object item, @Nullable Charge charge) {
+    if (charge != null) {
+      charges = charges == null ? new IdentityHashMap<>(2) : charges;
+      release(charges.put(item, charge));
+    }
+  }
+
+  private @Nullable Charge removeCharge(@Nullable Object item) {
+    if (charges == null) {
+      return null;
+    }
+    Charge charge = charges.remove(item);
+    charges = charges.isEmpty() ? null : charges;
+    return charge;
+  }
+
+  private static void release(@Nullable Charge charge) {
+    if (charge != null) {
+      charge.release();
+    }
+  }
+
+  /** Takes over the charge of the item that {@link #next} has returned. */
+  @Nullable Charge takeCharge() {
+    Charge charge = current;
+    current = null;
+    return charge;
+  }
+
+  /** The item that {@link #next} has returned needs no more memory. */
+  void releaseCharge() {
+    release(takeCharge());
+  }
+
+  /** Whether the messages are large or many enough to draw from the budget. */
+  boolean hasCharges() {
+    return charges != null;
+  }
 
   public void add(Object item, Origin origin) {
     items.add(item);
@@ -34,6 +81,7 @@ public final class HeldMessages {
   /** Makes the item that {@link #next} has returned the next one again. */
   void putBack(Object item) {
     items.addFirst(item);
+    setCharge(item, takeCharge());
   }
 
   private void setOrigin(Object item, Origin origin) {
@@ -52,7 +100,9 @@ public final class HeldMessages {
   /** Removes the next signal or unexpired message. */
   @Nullable Object next(CallerPort callers) {
     while (true) {
+      releaseCharge();
       Object item = items.poll();
+      current = removeCharge(item);
       if (!(item instanceof Signal.Message message) || !callers.dropIfExpired(message)) {
         return item;
       }
@@ -73,6 +123,7 @@ public final class HeldMessages {
     var removed = new ArrayList<Signal.Message>();
     items.removeIf(
         it -> it instanceof Signal.Message one && isUnwanted.test(one) && removed.add(one));
+    removed.forEach(it -> release(removeCharge(it)));
     return removed;
   }
 
@@ -87,6 +138,7 @@ public final class HeldMessages {
     var dropped = new ArrayList<Object>();
     if (origins != null && !origins.isEmpty()) {
       items.removeIf(origins::containsKey);
+      origins.keySet().forEach(it -> release(removeCharge(it)));
       Iterables.filter(origins.keySet(), Signal.Message.class)
           .forEach(it -> dropped.add(it.body()));
     }
@@ -97,6 +149,7 @@ public final class HeldMessages {
   /** Removes everything. Returns the messages, even expired ones. */
   List<Signal.Message> drain() {
     List<Signal.Message> messages = messages().toList();
+    items.forEach(it -> release(removeCharge(it)));
     items.clear();
     origins = null;
     return messages;

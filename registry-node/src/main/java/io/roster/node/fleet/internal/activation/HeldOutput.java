@@ -1,11 +1,14 @@
 package io.roster.node.fleet.internal.activation;
 
+import io.roster.core.internal.budget.Charge;
 import io.roster.core.internal.process.SteppedOutput;
 import io.roster.core.signal.Signal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,13 +20,19 @@ public final class HeldOutput implements SteppedOutput {
   /** How many sends of one handler wait for its end, if they need not wait for a write. */
   private static final int BRIEFLY_HELD_MAX = 10_000;
 
-  private record Numbered<T>(long number, T value) {}
+  /** All output of a write leaves at once, and has to fit into the buffer of a connection. */
+  private static final int BYTES_MAX = 16 << 20;
+
+  private record Numbered<T>(long number, T value, @Nullable Charge charge) {}
 
   // Guarded by this.
   private final Deque<Numbered<Signal.Message>> handled = new ArrayDeque<>(1);
   private final Deque<Numbered<Runnable>> sends = new ArrayDeque<>(0);
   private long current;
   private long released;
+
+  /** Of the sends. One that the budget had no room for counts as {@link #BYTES_MAX}. */
+  private final AtomicLong bytes = new AtomicLong();
 
   /** Whether output of the current message has left before the end of its handler. */
   private volatile boolean hasSentEarly;
@@ -40,6 +49,36 @@ public final class HeldOutput implements SteppedOutput {
     if (hasSentEarly) {
       hasSentEarly = false;
     }
+  }
+
+  @Override
+  public boolean waitsForWrite() {
+    return sendsMax == Integer.MAX_VALUE;
+  }
+
+  /** Whether further handlers should wait for the write. */
+  boolean isFull() {
+    return bytes.get() >= BYTES_MAX;
+  }
+
+  private static long bytesOf(Charge charge) {
+    return charge.isOverdraft() ? BYTES_MAX : charge.bytes();
+  }
+
+  /** Releases the charge of a removed entry. */
+  private <T> T settle(Numbered<T> entry) {
+    if (entry.charge != null) {
+      entry.charge.release();
+      if (entry.value instanceof Runnable) {
+        bytes.addAndGet(-bytesOf(entry.charge));
+      }
+    }
+    return entry.value;
+  }
+
+  private void dropSends(Predicate<Numbered<Runnable>> isDropped) {
+    sends.stream().filter(isDropped).forEach(this::settle);
+    sends.removeIf(isDropped);
   }
 
   boolean hasSentEarly() {
@@ -62,14 +101,14 @@ public final class HeldOutput implements SteppedOutput {
 
   /** Drops what the current message has sent so far. */
   synchronized void dropCurrent() {
-    sends.removeIf(send -> send.number == current && !(send.value instanceof Cleanup));
+    dropSends(send -> send.number == current && !(send.value instanceof Cleanup));
   }
 
   /** Sends what is held, and keeps holding. Only for output that does not wait for a write. */
   synchronized void flush() {
     while (!sends.isEmpty()) {
       hasSentEarly = true;
-      sends.remove().value.run();
+      settle(sends.remove()).run();
     }
   }
 
@@ -81,21 +120,32 @@ public final class HeldOutput implements SteppedOutput {
   }
 
   /** Keeps the current message in case another process has to handle it again. */
-  public synchronized void remember(Signal.Message message) {
-    handled.add(new Numbered<>(current, message));
+  public synchronized void remember(Signal.Message message, @Nullable Charge charge) {
+    handled.add(new Numbered<>(current, message, charge));
   }
 
   /** Runs {@code send} as soon as the output of the current message is released. */
   @Override
   public void execute(Runnable send) {
+    execute(send, null);
+  }
+
+  @Override
+  public void execute(Runnable send, @Nullable Charge charge) {
     synchronized (this) {
       if (current > released) {
-        sends.add(new Numbered<>(current, send));
+        sends.add(new Numbered<>(current, send, charge));
+        if (charge != null) {
+          bytes.addAndGet(bytesOf(charge));
+        }
         if (sends.size() >= sendsMax) {
           flush();
         }
         return;
       }
+    }
+    if (charge != null) {
+      charge.release();
     }
     send.run();
   }
@@ -109,11 +159,11 @@ public final class HeldOutput implements SteppedOutput {
 
   private synchronized @Nullable Runnable next(long count) {
     if (!sends.isEmpty() && sends.element().number <= count) {
-      return sends.remove().value;
+      return settle(sends.remove());
     }
     released = Math.max(released, count);
     while (!handled.isEmpty() && handled.element().number <= count) {
-      handled.remove();
+      settle(handled.remove());
     }
     return null;
   }
@@ -122,7 +172,7 @@ public final class HeldOutput implements SteppedOutput {
   public synchronized List<Signal.Message> forget(long count) {
     var messages = new ArrayList<Signal.Message>();
     while (!handled.isEmpty() && handled.element().number <= count) {
-      messages.add(handled.remove().value);
+      messages.add(settle(handled.remove()));
     }
     return messages;
   }
@@ -130,8 +180,9 @@ public final class HeldOutput implements SteppedOutput {
   /** Drops the output of all but the first {@code kept} messages, and returns all messages. */
   public synchronized List<Signal.Message> drop(long kept) {
     var messages = messages();
+    handled.forEach(this::settle);
     handled.clear();
-    sends.removeIf(send -> send.number > kept);
+    dropSends(send -> send.number > kept);
     return messages;
   }
 

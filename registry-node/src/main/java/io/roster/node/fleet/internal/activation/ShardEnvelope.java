@@ -33,6 +33,14 @@ public interface ShardEnvelope {
   /** The alias that the worker's type must have; empty for any. */
   String type();
 
+  /**
+   * Draws from the node's budget until the envelope is passed on or fails. Returns false if there
+   * is no room; the caller then fails it. Idempotent.
+   */
+  default boolean reserve() {
+    return true;
+  }
+
   /** Whether the sender is about to stop waiting, or has stopped. */
   boolean isDue();
 

@@ -182,7 +182,10 @@ public final class WorkerLoop<S> {
       }
       case NextStep.Start start -> starter.start(start);
       case NextStep.Serve() when server.isTerminated() -> starter.restart();
-      case NextStep.Serve() -> serveNext(arrived);
+      case NextStep.Serve() -> {
+        serveNext(arrived);
+        held.releaseCharge();
+      }
       case NextStep.Merge(List<Kept> states) -> starter.merge(states);
       case NextStep.Move _, NextStep.Exit _ -> {
         var leaving = new ExitMessages(this, step);
@@ -259,7 +262,7 @@ public final class WorkerLoop<S> {
     if (item instanceof Signal.Message message
         && type.durability().holdsAnswers()
         && !(message.body() instanceof WorkerMail.Due)) {
-      output.remember(message);
+      output.remember(message, held.takeCharge());
     }
     WorkerMail mail = row.mailIfAny();
     if (mail != null) {

@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.transport.Sent;
+import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.time.Duration;
@@ -55,6 +56,8 @@ final class Handovers {
   /** Also covers the time that the old processes may take to end. */
   private static final long ARRIVE_NANOS = Duration.ofSeconds(5).toNanos();
 
+  private static final long ARRIVE_NANOS_MAX = Duration.ofSeconds(25).toNanos();
+
   private enum Stage {
     PAUSING,
     /** Between two pauses on a leaving node. */
@@ -78,6 +81,9 @@ final class Handovers {
 
     /** Its share of the window. Zero once it has had to wait for its workers. */
     int weight = 1;
+
+    /** On the target: the messages that had arrived at the last deadline. */
+    long arrived;
 
     final Stragglers stragglers;
 
@@ -380,9 +386,22 @@ final class Handovers {
       pauseAgain(move);
     } else if (move.stage == Stage.FORWARDING && isDraining()) {
       leaveWindow(move);
+    } else if (move.stage == Stage.ARRIVING && isStillReceiving(move)) {
+      enter(move, Stage.ARRIVING, FORWARD_NANOS);
     } else {
       giveUp(move);
     }
+  }
+
+  /** Later messages must not overtake a backlog that takes long to arrive. */
+  private boolean isStillReceiving(Move move) {
+    long before = move.arrived;
+    move.arrived =
+        node.find(move.ownership.shard()).stream()
+            .flatMap(shard -> shard.activations().stream())
+            .mapToLong(Activation::heldMessages)
+            .sum();
+    return move.arrived > before && host.nowNanos() - move.startNanos < ARRIVE_NANOS_MAX;
   }
 
   private List<Move> all() {

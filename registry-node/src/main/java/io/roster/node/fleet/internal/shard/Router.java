@@ -213,8 +213,8 @@ public final class Router {
       if (returned.isEmpty() && waiting.isEmpty() && trySend(envelope)) {
         return;
       }
-      if (held.get() >= HELD_MAX) {
-        envelope.fail(new CallFailure.Overloaded(null, HELD_MAX));
+      if (held.get() >= HELD_MAX || !envelope.reserve()) {
+        envelope.fail(new CallFailure.Overloaded(null, held.get()));
       } else {
         hold(waiting, envelope);
       }
@@ -256,7 +256,11 @@ public final class Router {
         target = null;
         beginFlush();
       }
-      hold(returned, envelope);
+      if (envelope.reserve()) {
+        hold(returned, envelope);
+      } else {
+        envelope.fail(new CallFailure.Overloaded(null, held.get()));
+      }
       drain();
     }
 

@@ -83,8 +83,8 @@ final class Forwarder {
 
   /** Returns false after the switch. */
   boolean offer(ShardId shard, ShardEnvelope envelope) {
-    if (!isOver && size.get() >= Router.HELD_MAX) {
-      envelope.fail(new CallFailure.Overloaded(null, Router.HELD_MAX));
+    if (!isOver && (size.get() >= Router.HELD_MAX || !envelope.reserve())) {
+      envelope.fail(new CallFailure.Overloaded(null, size.get()));
       return true;
     }
     return offer(new Sending(shard, envelope));

@@ -2,6 +2,8 @@ package io.roster.node.fleet.internal.host.delivery;
 
 import com.google.common.util.concurrent.RateLimiter;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.Backlog;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.host.ShardLoop;
@@ -30,6 +32,8 @@ public final class StoredTopics {
   private static final long WAITING_BYTES_MAX = 64 << 20;
   private static final int PAGE = 1_000;
 
+  private final ByteBudget budget;
+  private final Backlog backlog;
   private final ShardLoop loop;
   private final StoreLanes lanes;
   private final MailTransport mailTransport;
@@ -44,7 +48,10 @@ public final class StoredTopics {
   private long bytes;
   private boolean isBusy;
 
-  public StoredTopics(ShardLoop loop, StoreLanes lanes, MailTransport mailTransport) {
+  public StoredTopics(
+      ShardLoop loop, StoreLanes lanes, MailTransport mailTransport, ByteBudget budget) {
+    this.budget = budget;
+    backlog = budget.open("subscriber", () -> "stored subscriptions");
     this.loop = loop;
     this.lanes = lanes;
     this.mailTransport = mailTransport;
@@ -62,7 +69,9 @@ public final class StoredTopics {
     }
     var message = new Packed(publication.type(), publication.value().toByteArray());
     synchronized (this) {
-      if (count >= WAITING_MAX || bytes >= WAITING_BYTES_MAX) {
+      if (count >= WAITING_MAX || bytes >= WAITING_BYTES_MAX || !backlog.hasRoom(message.bytes())) {
+        backlog.onRefused();
+        budget.countDropped();
         if (warnings.tryAcquire()) {
           LOG.warn(
               "topic {}: dropped a publication for stored subscribers: {} wait",
@@ -73,6 +82,7 @@ public final class StoredTopics {
       }
       waiting.computeIfAbsent(publication.topic(), _ -> new ArrayList<>()).add(message);
       count++;
+      backlog.add(message.bytes());
       bytes += message.bytes();
       if (isBusy) {
         return;
@@ -121,6 +131,7 @@ public final class StoredTopics {
     if (hasMore) {
       mailTransport.poke(ids, () -> search(topic, messages, page.getLast().value()));
     } else {
+      backlog.release(messages.stream().mapToLong(Packed::bytes).sum());
       next();
     }
   }

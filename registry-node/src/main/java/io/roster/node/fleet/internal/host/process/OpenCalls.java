@@ -14,6 +14,7 @@ import io.roster.node.fleet.internal.activation.Handlers;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.host.routing.CallProbes;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
+import io.roster.node.fleet.internal.host.routing.MovePace;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +44,8 @@ final class OpenCalls implements CallerPort {
   private @Nullable List<Ref> deferred;
 
   private int pruneAt = 16;
+
+  private @Nullable MovePace pace;
 
   OpenCalls(WorkerProcess process) {
     this.process = process;
@@ -177,7 +180,11 @@ final class OpenCalls implements CallerPort {
 
   @Override
   public void forward(Signal.Message message, Pid successor) {
-    process.shared.envelopes().forward(process.loop.activation().ownership(), successor, message);
+    pace = pace == null ? new MovePace() : pace;
+    process
+        .shared
+        .envelopes()
+        .forward(process.loop.activation().ownership(), successor, message, pace);
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.roster.node.fleet.internal.activation.CodeRun;
 import io.roster.node.fleet.internal.activation.Handlers;
 import io.roster.node.fleet.internal.activation.Origin;
 import io.roster.node.fleet.internal.codec.MessageCodec;
+import io.roster.node.fleet.internal.host.ShardLinks;
 import io.roster.node.fleet.internal.host.routing.CallProbes;
 import io.roster.node.fleet.internal.mail.DurableMailbox;
 import java.util.Optional;
@@ -77,6 +78,11 @@ final class WorkerBoundary implements Boundary {
   public void onSpawn(Pid child) {
     onEffect();
     process.onSpawn(child);
+  }
+
+  @Override
+  public long forwardingSerial() {
+    return ShardLinks.laneKey(process.loop.activation().ownership().shard());
   }
 
   @Override

@@ -179,6 +179,7 @@ public final class WorkerProcess
 
   private Next<Object> receive(Object item, Origin origin) throws Exception {
     loop.held().add(item, origin);
+    loop.held().setCharge(item, hosted.takeCharge());
     return work(item);
   }
 

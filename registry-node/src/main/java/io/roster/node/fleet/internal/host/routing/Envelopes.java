@@ -10,6 +10,10 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.budget.Backlog;
+import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.budget.Charge;
+import io.roster.core.internal.budget.Weight;
 import io.roster.core.internal.process.Request;
 import io.roster.core.internal.process.Request.Outcome;
 import io.roster.core.internal.process.SignalGateway;
@@ -24,6 +28,7 @@ import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.ReplyAddresses;
+import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.activation.Activation;
@@ -79,6 +84,7 @@ public final class Envelopes {
   private final ProcessSystem system;
   private final SignalGateway gateway;
   private final WorkerNames names;
+  private final ByteBudget memory;
   private final MessageTypes types;
   private final ReplyAddresses replies;
   private final Map<ProcessName, CallFailure> full = new ConcurrentHashMap<>();
@@ -99,6 +105,7 @@ public final class Envelopes {
     this.standIn = standIn;
     this.system = system;
     names = WorkerNames.of(system);
+    memory = ByteBudget.of(system);
     gateway = SignalGateway.of(system);
     this.types = types;
     replies = alias -> ReplyTo.of(system, alias);
@@ -127,6 +134,7 @@ public final class Envelopes {
   public Optional<CallFailure> cast(Address to, Signal.Message message) {
     CallFailure refusal = full.isEmpty() ? null : full.get(to.worker);
     if (refusal != null) {
+      memory.onRefused();
       return Optional.of(refusal);
     }
     var envelope = new Outgoing(to, ShardEnvelope.Kind.MESSAGE, null, message);
@@ -142,19 +150,27 @@ public final class Envelopes {
     }
   }
 
-  /** Sends a message of a worker that moves to its successor, on the lane of their shard. */
-  public void forward(Header ownership, Pid to, Signal.Message message) {
+  /**
+   * Sends a message of a worker that moves to its successor, on the lane of their shard. It blocks
+   * while that is busy.
+   */
+  public void forward(Header ownership, Pid to, Signal.Message message, MovePace pace) {
     if (system.dropIfExpired(message)) {
       return;
     }
     var from = new Pid(system.node(), ShardLinks.laneKey(ownership.shard()));
-    SendResult result = gateway.deliver(from, to, message);
+    SendResult result = pace.send(fillMax -> gateway.forward(from, to, message, fillMax));
     Ref call = message.monitor();
     if (!(result instanceof SendResult.Delivered)) {
       String reason = "worker %s moved, and the message cannot follow: %s".formatted(to, result);
-      LOG.warn("{}", reason);
+      if (warnings.tryAcquire()) {
+        LOG.warn("{}", reason);
+      }
       if (call != null) {
         probes.refuse(CallProbes.addressOf(call), reason);
+      } else {
+        memory.onRefused();
+        memory.countDropped();
       }
     }
   }
@@ -167,7 +183,7 @@ public final class Envelopes {
             activation.ownership().shard(), activation.name(), activation.ownership().type());
     Ref monitor = message.monitor();
     if (monitor == null) {
-      return Optional.of(new Outgoing(to, ShardEnvelope.Kind.MESSAGE, null, message));
+      return Optional.of(accepted(to, message));
     }
     Alias call = CallProbes.addressOf(monitor);
     if (call.node().equals(system.node())) {
@@ -184,6 +200,13 @@ public final class Envelopes {
     var envelope = new Incoming(call.node(), letter, message);
     envelope.wasHandled = wasHandled;
     return Optional.of(envelope);
+  }
+
+  /** A cast whose sender has been told {@code Delivered}. */
+  private ShardEnvelope accepted(Address to, Signal.Message cast) {
+    var envelope = new Outgoing(to, ShardEnvelope.Kind.MESSAGE, null, cast);
+    envelope.isAccepted = true;
+    return envelope;
   }
 
   private ShardEnvelope recall(
@@ -239,6 +262,9 @@ public final class Envelopes {
 
   /** The refusal of a cast may be dropped: a flood of casts must not close the link. */
   private void refuse(NodeId to, Letter letter, CallFailure failure) {
+    if (letter.call() == 0) {
+      countDropped(failure);
+    }
     var refusal = new ShardTraffic.Refusal(letter.worker(), letter.call(), failure);
     var _ = letter.call() == 0 ? links.offer(to, Lane.data(0), refusal) : links.send(to, refusal);
   }
@@ -262,7 +288,7 @@ public final class Envelopes {
       var message =
           Signal.Message.withBudget(body, contents.budgetMillis())
               .withTrace(contents.traceparent());
-      return Optional.of(new Outgoing(to, ShardEnvelope.Kind.MESSAGE, null, message));
+      return Optional.of(accepted(to, message));
     } catch (CodecException e) {
       warn(to.worker, new CallFailure.NotEncodable(String.valueOf(e.getMessage())));
       return Optional.empty();
@@ -284,7 +310,7 @@ public final class Envelopes {
       request(refusal.call()).ifPresent(request -> refuse(request, worker, refusal.failure()));
       return;
     }
-    warn(worker, refusal.failure());
+    log(worker, refusal.failure()); // the other node has counted it
     if (refusal.failure() instanceof CallFailure.Overloaded
         && full.put(worker, refusal.failure()) == null) {
       var _ = timers.after(FULL_PAUSE, () -> full.remove(worker));
@@ -313,18 +339,72 @@ public final class Envelopes {
         });
   }
 
+  /** Counts and logs a cast that has failed without its sender's knowledge. */
   public void warn(ProcessName worker, CallFailure failure) {
+    countDropped(failure);
+    log(worker, failure);
+  }
+
+  private void countDropped(CallFailure failure) {
+    if (!(failure instanceof CallFailure.Overloaded)) {
+      memory.onRefused();
+    }
+    memory.countDropped();
+  }
+
+  private void log(ProcessName worker, CallFailure failure) {
     if (warnings.tryAcquire()) {
       LOG.warn("worker {}: dropped a message: {}", worker, Words.of(failure));
     }
   }
 
+  /** Draws from the budget while it waits for a node or a process. One thread at a time has it. */
+  private abstract class Budgeted implements ShardEnvelope {
+    final Signal.Message message;
+
+    /** Zero for a local message. */
+    final int encodedBytes;
+
+    /** This node has made room for it before, so a full mailbox takes it. */
+    boolean isAccepted;
+
+    private @Nullable Charge charge;
+
+    Budgeted(Signal.Message message, int encodedBytes) {
+      this.message = message;
+      this.encodedBytes = encodedBytes;
+    }
+
+    /** A release is the confirmation of reliable sends. */
+    boolean isExempt() {
+      return message.body() instanceof MailMessage.Release || (isAccepted && !memory.isExhausted());
+    }
+
+    @Override
+    public boolean reserve() {
+      if (charge != null || kind() != Kind.MESSAGE) {
+        return true;
+      }
+      Weight weight = Weight.ofMessage(message.body(), encodedBytes);
+      Backlog backlog = memory.named("held", worker());
+      charge = isExempt() ? backlog.charge(weight) : backlog.tryCharge(weight);
+      isAccepted = charge != null && !message.hasDeadline();
+      return charge != null;
+    }
+
+    void release() {
+      if (charge != null) {
+        charge.release();
+        charge = null;
+      }
+    }
+  }
+
   /** An envelope on the node of its sender. */
-  private final class Outgoing implements ShardEnvelope {
+  private final class Outgoing extends Budgeted {
     private final Address to;
     private final Kind kind;
     private final @Nullable Request request;
-    private final Signal.Message message;
 
     /** Set when a cast is first found waiting. */
     private long dueNanos;
@@ -335,10 +415,10 @@ public final class Envelopes {
     private @Nullable CallFailure failure;
 
     Outgoing(Address to, Kind kind, @Nullable Request request, Signal.Message message) {
+      super(message, message.body() instanceof Encoded bytes ? bytes.value().size() : 0);
       this.to = to;
       this.kind = kind;
       this.request = request;
-      this.message = message;
     }
 
     @Override
@@ -368,6 +448,7 @@ public final class Envelopes {
     @Override
     public boolean transmit(Header ownership) {
       if (request != null && request.isDone()) {
+        release();
         return true;
       }
       Letter letter;
@@ -392,6 +473,7 @@ public final class Envelopes {
       if (!(result instanceof SendResult.Delivered)) {
         fail(CallFailure.of(result));
       }
+      release();
       return true;
     }
 
@@ -422,6 +504,7 @@ public final class Envelopes {
         var _ = requireNonNull(request).reply(process);
         return;
       }
+      release();
       boolean isHere = process.node().equals(system.node());
       Object body;
       try {
@@ -440,7 +523,7 @@ public final class Envelopes {
       var cast = new Signal.Message(body, message.deadlineNanos(), null, message.traceparent());
       SendResult result =
           isHere
-              ? gateway.offer(process, cast)
+              ? gateway.offer(process, cast, encodedBytes, isExempt())
               : gateway.deliver(Pid.outside(system.node()), process, cast);
       if (!(result instanceof SendResult.Delivered)) {
         fail(CallFailure.of(result));
@@ -454,6 +537,7 @@ public final class Envelopes {
 
     @Override
     public void fail(CallFailure why) {
+      release();
       if (request != null) {
         refuse(request, to.worker, why);
       } else if (Thread.currentThread().equals(sender)) {
@@ -465,18 +549,17 @@ public final class Envelopes {
   }
 
   /** An envelope from the router of another node. */
-  private final class Incoming implements ShardEnvelope {
+  private final class Incoming extends Budgeted {
     private final NodeId from;
     private final Letter letter;
-    private final Signal.Message message;
 
     /** A process that has handled it has lost its shard, so it can only be given back. */
     private boolean wasHandled;
 
     Incoming(NodeId from, Letter letter, Signal.Message message) {
+      super(message, letter.contents().value().size());
       this.from = from;
       this.letter = letter;
-      this.message = message;
     }
 
     @Override
@@ -514,18 +597,22 @@ public final class Envelopes {
       if (monitor != null) {
         gateway.acceptCall(monitor, process);
       }
-      if (gateway.offer(process, message) instanceof SendResult.Overloaded full) {
+      release();
+      if (gateway.offer(process, message, encodedBytes, isExempt())
+          instanceof SendResult.Overloaded full) {
         fail(CallFailure.of(full));
       }
     }
 
     @Override
     public void giveBack(Header ownership) {
+      release();
       Envelopes.this.giveBack(from, letter, ownership.term(), wasHandled);
     }
 
     @Override
     public void fail(CallFailure failure) {
+      release();
       refuse(from, letter, failure);
     }
   }

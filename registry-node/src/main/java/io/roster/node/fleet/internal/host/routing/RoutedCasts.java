@@ -67,7 +67,9 @@ public final class RoutedCasts {
               ? Optional.empty()
               : codec.refusalOf(message, types.messageBytesMax(), _ -> true).map(CallFailure::of);
       if (failure.isEmpty()) {
-        held.get().execute(() -> send(to, taken).ifPresent(it -> envelopes.warn(to.worker(), it)));
+        ProcessRuntime.of(system)
+            .sendOrHold(
+                taken, () -> send(to, taken).ifPresent(it -> envelopes.warn(to.worker(), it)));
       }
     }
     return failure.isPresent()

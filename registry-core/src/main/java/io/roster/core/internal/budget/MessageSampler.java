@@ -1,0 +1,54 @@
+package io.roster.core.internal.budget;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses which messages of a mailbox are weighed, and lets each stand for those before it. Only
+ * small or repeated messages in quick succession are skipped. Senders share it without a lock,
+ * because a race only shifts a sample.
+ */
+public final class MessageSampler {
+  public static final int STRIDE_MAX = 64;
+
+  /** Messages that are further apart are all weighed: that costs them under a hundredth. */
+  private static final long QUICK_NANOS = 20_000;
+
+  private static final long STRIDE_BYTES_MAX = 64 << 10;
+
+  private int stride = 1;
+  private int chargedIndex;
+  private long lastNanos;
+  private long lastBytes;
+  private long lastKey;
+
+  /**
+   * What to charge for the message with this index, which has {@code ahead} others before it. Null
+   * while the uncharged ones are too light to matter.
+   */
+  public @Nullable Weight sample(Weight weight, int index, int ahead) {
+    long now = System.nanoTime();
+    long fresh = weight.bytes() - (weight.key() == lastKey ? weight.sharedBytes() : 0);
+    boolean isQuick = now - lastNanos < stride * QUICK_NANOS;
+    stride =
+        isQuick
+            ? Math.clamp(STRIDE_BYTES_MAX / (fresh + 1), 1, Math.min(STRIDE_MAX, 2 * stride))
+            : 1;
+    int uncharged = Math.clamp(index - chargedIndex, 0, Math.max(0, ahead));
+    long total = weight.bytes() + uncharged * Math.min(weight.bytes(), lastBytes);
+    lastNanos = now;
+    lastBytes = Math.min(fresh, ByteBudget.SMALL_BYTES);
+    lastKey = weight.key();
+    return total < ByteBudget.SMALL_BYTES * Math.max(1L, stride / 8)
+        ? null
+        : weight.scaledTo(total);
+  }
+
+  public void onCharged(int index) {
+    chargedIndex = index + 1;
+  }
+
+  /** The distance to the next message that is weighed. */
+  public int stride() {
+    return stride;
+  }
+}

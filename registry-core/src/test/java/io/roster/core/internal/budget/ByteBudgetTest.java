@@ -1,0 +1,117 @@
+package io.roster.core.internal.budget;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class ByteBudgetTest {
+  private static final int MIB = 1 << 20;
+
+  private final AtomicBoolean isHeapFull = new AtomicBoolean();
+  private final ByteBudget budget = new ByteBudget("a", isHeapFull::get);
+
+  record Box(Object content) {}
+
+  ByteBudgetTest() {
+    budget.setLimit(100 * MIB);
+  }
+
+  private Backlog open(String name) {
+    return budget.open("test", () -> name);
+  }
+
+  private Backlog fill(String name) {
+    Backlog backlog = open(name);
+    while (backlog.tryAdd(100_000)) {
+      assertThat(budget.isExhausted()).isFalse();
+    }
+    return backlog;
+  }
+
+  @Test
+  void the_largest_backlog_is_refused_first() {
+    Backlog large = fill("large");
+    Backlog next = fill("next");
+
+    assertThat(large.bytes()).isBetween(70L * MIB, 72L * MIB);
+    assertThat(next.bytes()).isGreaterThan(5L * MIB);
+    assertThat(budget.usage(1).largest())
+        .containsExactly(new ByteBudget.Entry("test", "large", large.bytes(), 1));
+  }
+
+  @Test
+  void any_number_of_backlogs_stays_within_the_limit_and_leaves_room_for_a_small_one() {
+    for (int i = 0; i < 5_000; i++) {
+      var _ = fill("slow");
+    }
+
+    assertThat(budget.usedBytes()).isLessThan(budget.limitBytes());
+    assertThat(open("small").tryAdd(10_000)).isTrue();
+  }
+
+  @Test
+  void one_message_of_any_size_fits_beside_a_full_backlog() {
+    var _ = fill("large");
+    Backlog other = open("other");
+
+    assertThat(other.tryAdd(200 * MIB)).isTrue();
+    assertThat(other.tryAdd(1)).isFalse();
+  }
+
+  @Test
+  void an_overdraft_takes_no_room_from_others() {
+    Backlog large = fill("large");
+    large.add(60 * MIB);
+
+    assertThat(fill("other").bytes()).isGreaterThan(5L * MIB);
+  }
+
+  @Test
+  void a_full_heap_stops_the_growth_until_it_has_room_again() {
+    Backlog large = open("large");
+    large.add(30 * MIB);
+
+    isHeapFull.set(true);
+    assertThat(large.hasRoom(MIB)).isFalse();
+    assertThat(open("other").hasRoom(MIB)).isTrue();
+    isHeapFull.set(false);
+    assertThat(large.hasRoom(MIB)).isTrue();
+  }
+
+  @Test
+  void a_shared_object_counts_once_until_its_last_message_is_gone() {
+    var shared = new byte[MIB];
+    Charge first = open("first").charge(Weight.of(new Box(shared)));
+    Backlog second = open("second");
+    var _ = second.charge(Weight.of(new Box(shared)));
+
+    assertThat(budget.usedBytes() / MIB).isOne();
+    first.release();
+    assertThat(budget.usedBytes() / MIB).isOne();
+    second.close();
+    assertThat(budget.usedBytes()).isZero();
+    assertThat(budget.usage(9).largest()).isEmpty();
+  }
+
+  @Test
+  void the_estimate_follows_records_and_collections() {
+    List<Box> many = Stream.generate(() -> new Box("x".repeat(1_000))).limit(1_000).toList();
+
+    assertThat(Weight.of(new Box(Map.of("key", many))).bytes()).isBetween(1_000_000L, 1_200_000L);
+  }
+
+  @Test
+  void cycles_and_repetitions_do_not_inflate_the_estimate() {
+    var cycle = new ArrayList<Object>();
+    Stream.generate(() -> new Box(cycle)).limit(1_000).forEach(cycle::add);
+
+    assertThat(Weight.of(cycle).bytes()).isLessThan(100_000);
+    assertThat(Weight.of(Collections.nCopies(1_000, new byte[50_000])).bytes()).isLessThan(100_000);
+  }
+}
