@@ -20,6 +20,7 @@ public record ResultRow(
       @Nullable Double theirs) {
     Peer peer = comparison.peer();
     Double ratio = ours == null || theirs == null ? null : work.unit().ratio(ours, theirs);
+    ratio = ratio != null && Double.isFinite(ratio) ? ratio : null; // JSON has no infinity
     return new ResultRow(
         work.title(),
         work.unit().symbol(),

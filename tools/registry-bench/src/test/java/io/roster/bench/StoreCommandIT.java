@@ -45,9 +45,9 @@ class StoreCommandIT {
       var rows = quickRun(logs, "--store=" + server.url());
 
       assertThat(rows)
-          .hasSize(23)
+          .hasSize(27)
           .allMatch(row -> has(row, "ours") && has(row, "peer") == has(row, "theirs"));
-      assertThat(rows).filteredOn(row -> has(row, "met")).hasSize(17);
+      assertThat(rows).filteredOn(row -> has(row, "met")).hasSize(18);
       assertThat(err.toString() + out).doesNotContain(server.password());
       try (var connection = DriverManager.getConnection(server.url());
           var statement = connection.createStatement();
@@ -77,7 +77,7 @@ class StoreCommandIT {
   void the_memory_store_has_a_figure_in_every_row_for_ids(@TempDir Path logs) {
     var rows = quickRun(logs, "--only=running", "--only=idle", "--peers=none");
 
-    assertThat(rows).hasSize(13).allMatch(row -> has(row, "ours") && !has(row, "theirs"));
+    assertThat(rows).hasSize(11).allMatch(row -> has(row, "ours") && !has(row, "theirs"));
   }
 
   @ParameterizedTest

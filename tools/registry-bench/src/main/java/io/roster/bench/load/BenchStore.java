@@ -6,6 +6,8 @@ import io.roster.node.config.internal.StoreUrl;
 import java.net.URLEncoder;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 
 /** The store of a run. */
@@ -33,6 +35,30 @@ public final class BenchStore {
 
   public boolean isPostgres() {
     return isPostgres;
+  }
+
+  String url() {
+    return url;
+  }
+
+  /** The processes of PostgreSQL; empty unless it runs on this machine. */
+  public List<ProcessHandle> serverProcesses() throws SQLException {
+    if (!isPostgres) {
+      return List.of();
+    }
+    try (var connection = DriverManager.getConnection(url);
+        var statement = connection.createStatement();
+        var pids =
+            statement.executeQuery(
+                "SELECT pid FROM pg_stat_activity WHERE pid <> pg_backend_pid()")) {
+      var processes = new ArrayList<ProcessHandle>();
+      while (pids.next()) {
+        ProcessHandle.of(pids.getLong(1))
+            .filter(it -> it.info().commandLine().orElse("").contains("postgres"))
+            .ifPresent(processes::add);
+      }
+      return processes;
+    }
   }
 
   /** Creates an empty place for one cluster or peer. */

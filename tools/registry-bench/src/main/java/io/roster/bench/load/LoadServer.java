@@ -1,7 +1,10 @@
 package io.roster.bench.load;
 
+import com.sun.management.OperatingSystemMXBean;
+import com.sun.management.ThreadMXBean;
 import io.roster.bench.Harness;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +25,9 @@ public final class LoadServer {
   private Tally latest;
   private int tallies;
 
+  /** The number of calls in the last {@link #callOwn}. */
+  private long ownCalls;
+
   public LoadServer(CounterCalls counters, int callers) {
     this.counters = counters;
     this.callers = callers;
@@ -34,6 +40,14 @@ public final class LoadServer {
     on("brief-alone", ids -> callNew(Integer.parseInt(ids), true, 1));
     on("sample", _ -> callOnce(latest, sample(latest.size())));
     on("heap", _ -> Harness.liveHeapBytes());
+    on("calls", _ -> ownCalls);
+    on(
+        "cpu",
+        _ -> ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime());
+    on(
+        "allocated",
+        _ ->
+            ManagementFactory.getPlatformMXBean(ThreadMXBean.class).getTotalThreadAllocatedBytes());
   }
 
   /** The first line of the input. A command line would show its password to other users. */
@@ -79,7 +93,8 @@ public final class LoadServer {
                     })
             .toList();
     counters.increment(tally, all);
-    return calls.sum() / LoadCluster.secondsSince(begun);
+    ownCalls = calls.sum();
+    return ownCalls / LoadCluster.secondsSince(begun);
   }
 
   /** One caller calls the ids of all callers in turn. Returns the number of calls. */

@@ -2,14 +2,17 @@ package io.roster.bench.pekko;
 
 import io.roster.bench.Effort;
 import io.roster.bench.Peer;
+import io.roster.bench.load.BenchStore;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Rig;
+import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Pekko Cluster Sharding with durable state on PostgreSQL, in three JVMs. */
-public final class DurablePeer implements Peer {
+public final class DurablePeer implements Peer, AutoCloseable {
 
   public static final String OWN_IDS = "own_ids";
   public static final String NEW_IDS = "new_ids";
@@ -38,6 +41,8 @@ public final class DurablePeer implements Peer {
   private final Rig rig;
   private final String title;
   private final String nodeName;
+  private BenchStore.@Nullable Space space;
+  private @Nullable LoadCluster started;
 
   private DurablePeer(Rig rig, String title, String nodeName) {
     this.rig = rig;
@@ -71,10 +76,8 @@ public final class DurablePeer implements Peer {
   @Override
   public Map<String, Double> measure(Set<String> keys, Effort effort) throws Exception {
     var figures = new HashMap<String, Double>();
-    try (var space = rig.store().newSpace();
-        var cluster = new LoadCluster(rig, nodeName, DurableNode.class, space)) {
-      space.execute(TABLE);
-      cluster.start();
+    try (this) {
+      var cluster = cluster();
       if (keys.contains(OWN_IDS)) {
         figures.put(OWN_IDS, cluster.ownIdsRate());
       }
@@ -87,5 +90,25 @@ public final class DurablePeer implements Peer {
       }
     }
     return figures;
+  }
+
+  /** Starts the nodes if necessary. They run until {@link #measure} or {@link #close}. */
+  public LoadCluster cluster() throws InterruptedException, SQLException {
+    if (started == null) {
+      space = rig.store().newSpace();
+      space.execute(TABLE);
+      started = new LoadCluster(rig, nodeName, DurableNode.class, space);
+      started.start();
+    }
+    return started;
+  }
+
+  @Override
+  public void close() throws SQLException {
+    try (var _ = space;
+        var _ = started) {
+      space = null;
+      started = null;
+    }
   }
 }

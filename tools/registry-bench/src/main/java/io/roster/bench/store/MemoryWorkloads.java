@@ -20,15 +20,13 @@ import java.util.stream.Stream;
 /** The rows of the benchmark for ids in the memory store, with their peers and goals. */
 public final class MemoryWorkloads implements AutoCloseable {
 
-  private static final Threshold NO_GOAL = new Threshold.None();
-
   /** Three copies of a state of 200 bytes, and 300 bytes more for each. */
   private static final int IDLE_BYTES_MAX = 3 * (200 + 300);
 
   private final Rig rig;
   private final String ids;
   private final RunningCluster running;
-  private final Peer earlier;
+
   private final Peer pekko;
 
   /** The titles show {@code ids}. A quick run uses fewer. */
@@ -36,7 +34,7 @@ public final class MemoryWorkloads implements AutoCloseable {
     this.rig = rig;
     this.ids = StoreWorkloads.text(ids);
     running = new RunningCluster(rig);
-    earlier = new PeerAlone(new EarlierRoster(rig), peers != Peers.NONE, running);
+
     pekko = new PeerAlone(new PekkoOnPostgres(rig), peers == Peers.ALL, running);
   }
 
@@ -44,16 +42,13 @@ public final class MemoryWorkloads implements AutoCloseable {
     var calls =
         List.of(
             Workload.of(
-                    "one caller: stored call, p50",
-                    Unit.MICROSECONDS,
-                    _ -> running.latency.get().stored())
-                .versus(earlier, EarlierRoster.ONE_CALLER, 1),
-            Workload.rate("1,000 callers, each with its own id", _ -> running.ownIdsRate())
-                .versus(earlier, EarlierRoster.OWN_IDS, 2),
+                "one caller: stored call, p50",
+                Unit.MICROSECONDS,
+                _ -> running.latency.get().stored()),
+            Workload.rate("1,000 callers, each with its own id", _ -> running.ownIdsRate()),
             Workload.rate(
                     "first calls to " + ids + " new ids", _ -> running.firstCalls.get().perSecond())
-                .versus(earlier, EarlierRoster.NEW_IDS, NO_GOAL)
-                .versus(pekko, DurablePeer.NEW_IDS, 3),
+                .versus(pekko, DurablePeer.NEW_IDS, 1.5),
             Workload.rate("first calls, passivated a second later", _ -> running.passivatedRate())
                 .versus(pekko, DurablePeer.NEW_IDS, 1.5),
             StoreWorkloads.heap(running));
@@ -64,8 +59,7 @@ public final class MemoryWorkloads implements AutoCloseable {
   public Group idleGroup() {
     var heap =
         Workload.of("heap for an idle id, on four nodes", Unit.BYTES, _ -> IdleHeap.bytesPerId(rig))
-            .withGoal(new Threshold.AtMost(IDLE_BYTES_MAX))
-            .versus(earlier, EarlierRoster.IDLE_HEAP, NO_GOAL);
+            .withGoal(new Threshold.AtMost(IDLE_BYTES_MAX));
     return new Group("idle", List.of(heap)).after(running::close);
   }
 

@@ -43,6 +43,10 @@ final class RunningCluster implements AutoCloseable {
     this.plan = rig.plan();
   }
 
+  LoadCluster cluster() throws Exception {
+    return started.get();
+  }
+
   private LoadCluster start() throws Exception {
     space = rig.store().newSpace();
     opened = new LoadCluster(rig, TITLE, StoreNode.class, space);

@@ -40,14 +40,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
-/**
- * A JVM with a node that has default options. It uses only the public API, and without a database
- * also runs on the jars of {@link EarlierRoster}.
- */
+/** A JVM with a node that has default options. It uses only the public API. */
 final class StoreNode implements CounterCalls {
-
-  /** A system property that is true on the earlier jars. */
-  static final String EARLIER = "roster.bench.earlier";
 
   static final WorkerType<Total, Increment, String> COUNTER = type("counter");
   static final String IDLE_PREFIX = "idle-";
@@ -84,8 +78,7 @@ final class StoreNode implements CounterCalls {
   }
 
   private static WorkerType<Total, Increment, String> type(String alias) {
-    var type = WorkerType.perId(alias, StoredCounter.class, _ -> new StoredCounter());
-    return Boolean.getBoolean(EARLIER) ? type.withIdsMax(Integer.MAX_VALUE) : type;
+    return WorkerType.perId(alias, StoredCounter.class, _ -> new StoredCounter());
   }
 
   /** Takes the arguments of a node of a load cluster. A database provides the seeds. */
@@ -123,7 +116,7 @@ final class StoreNode implements CounterCalls {
   }
 
   private void serve() throws Exception {
-    server.on("members", count -> awaitMembers(Integer.parseInt(count)));
+    server.on("members", count -> awaitRing(node, far, Integer.parseInt(count)));
     server.on("plain", time -> plainCall(Duration.parse(time)));
     server.on("stored", time -> storedCall(Duration.parse(time)));
     server.on("passivated", _ -> awaitPassivated());
@@ -177,17 +170,6 @@ final class StoreNode implements CounterCalls {
       tally.mayHaveRun(index);
     }
     return result;
-  }
-
-  private double awaitMembers(int count) throws Exception {
-    if (Boolean.getBoolean(EARLIER)) {
-      // Those jars know the place of an id only once it exists.
-      IntStream.range(0, far.size())
-          .mapToObj(i -> node.fleet().locate(name(far, i), Optional.empty(), TIMEOUT))
-          .toList()
-          .forEach(woken -> woken.join().orElseThrow());
-    }
-    return awaitRing(node, far, count);
   }
 
   /** Waits until the node is ready, and its ring spreads the counters over {@code count} nodes. */

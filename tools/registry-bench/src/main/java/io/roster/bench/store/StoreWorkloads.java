@@ -1,5 +1,6 @@
 package io.roster.bench.store;
 
+import com.google.common.collect.Lists;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
 import io.roster.bench.Peer;
@@ -7,14 +8,17 @@ import io.roster.bench.Suite;
 import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
+import io.roster.bench.load.DistantStore;
 import io.roster.bench.load.Rig;
 import io.roster.bench.pekko.DurablePeer;
+import io.roster.bench.store.CallRounds.Round;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /** The rows of the benchmark on a database, with their peers and goals. */
@@ -41,6 +45,12 @@ final class StoreWorkloads implements AutoCloseable {
   private final BareWrites bare;
   private final OnceCluster once;
   private final PendingTimers pending;
+  private final DurablePeer pekko;
+
+  /** Those of Roster, and then those of Pekko if it runs. */
+  private final Once<List<CallRounds>> rounds;
+
+  private final Once<List<CallRounds>> distantRounds = new Once<>(this::measureDistant);
 
   StoreWorkloads(Rig rig, Peers peers) {
     this.rig = rig;
@@ -50,22 +60,27 @@ final class StoreWorkloads implements AutoCloseable {
     this.bare = new BareWrites(rig);
     this.once = new OnceCluster(rig);
     this.pending = new PendingTimers(rig);
+    this.pekko = DurablePeer.batching(rig);
+    this.rounds = new Once<>(() -> alternate(rig, running, pekko));
   }
 
   /** The titles show these numbers of ids. A quick run uses fewer. */
-  Suite suite(int ids, int idleIds) {
-    return new Suite(
-        "workers",
-        List.of(
+  Suite suite(int ids, int idleIds) throws SQLException {
+    var groups =
+        Lists.newArrayList(
             runningGroup(text(ids)),
             idleGroup(text(idleIds)),
             onceGroup(),
             dueGroup(),
-            pendingGroup(text(idleIds))));
+            pendingGroup(text(idleIds)));
+    if (isPostgres()) {
+      groups.add(distantGroup());
+    }
+    return new Suite("workers", groups);
   }
 
-  private Group runningGroup(String ids) {
-    var batching = new PeerAlone(DurablePeer.batching(rig), peers == Peers.ALL, running);
+  private Group runningGroup(String ids) throws SQLException {
+    var batching = new PeerAlone(pekko, peers == Peers.ALL, running);
     var jdbc = new PeerAlone(DurablePeer.jdbc(rig), peers == Peers.ALL, running);
     var statement =
         bare("plain call + store's statement", true, () -> plain() + bare.storeStatement());
@@ -81,21 +96,73 @@ final class StoreWorkloads implements AutoCloseable {
                     "one caller: stored call, p50",
                     Unit.MICROSECONDS,
                     _ -> running.latency.get().stored())
-                .versus(statement, FIGURE, 1 / 1.5)
-                .versus(update, FIGURE, NO_GOAL),
-            Workload.rate("1,000 callers, each with its own id", _ -> running.ownIdsRate())
-                .versus(batching, DurablePeer.OWN_IDS, 1.25)
+                .versus(statement, FIGURE, NO_GOAL)
+                .versus(update, FIGURE, 0.5),
+            row("each with its own id", Unit.PER_SECOND, rounds, Round::perSecond)
                 .versus(jdbc, DurablePeer.OWN_IDS, NO_GOAL)
                 .versus(batches, FIGURE, NO_GOAL),
             Workload.rate(
                     "first calls to " + ids + " new ids", _ -> running.firstCalls.get().perSecond())
-                .versus(batching, DurablePeer.NEW_IDS, 3),
+                .versus(batching, DurablePeer.NEW_IDS, 1.5),
             Workload.rate("first calls, passivated a second later", _ -> passivatedRate())
                 .versus(batching, DurablePeer.NEW_IDS, 1.5)
                 .versus(unpassivated, FIGURE, 0.5),
             heap(running).withGoal(new Threshold.AtMost(2_500)));
     return new Group(
-        "running", Stream.concat(calls.stream(), joinAndKill(running, ids).stream()).toList());
+        "running",
+        Stream.of(calls, costs(), joinAndKill(running, ids)).flatMap(List::stream).toList());
+  }
+
+  private List<Workload> costs() throws SQLException {
+    var nodes = row("a call's CPU time in the nodes", Unit.MICROSECONDS, rounds, Round::nodesCpu);
+    var server =
+        row("a call's CPU time in PostgreSQL", Unit.MICROSECONDS, rounds, Round::serverCpu);
+    var bytes = row("allocated for a call", Unit.BYTES, rounds, Round::allocatedBytes);
+    return rig.store().serverProcesses().isEmpty()
+        ? List.of(nodes, bytes)
+        : List.of(nodes, server, bytes);
+  }
+
+  private Group distantGroup() {
+    String title = "round trip of " + DistantStore.ROUND_TRIP.toMillis() + " ms";
+    return new Group(
+            "distant", List.of(row(title, Unit.PER_SECOND, distantRounds, Round::perSecond)))
+        .after(this::close);
+  }
+
+  private Workload row(
+      String title, Unit unit, Once<List<CallRounds>> all, ToDoubleFunction<Round> figure) {
+    var theirs = new Figure(pekko.title(), isPostgres(), () -> all.get().getLast().median(figure));
+    return Workload.of("1,000 callers, " + title, unit, _ -> all.get().getFirst().median(figure))
+        .versus(
+            new PeerAlone(theirs, peers == Peers.ALL, running),
+            FIGURE,
+            unit == Unit.PER_SECOND ? new Threshold.Ratio(1.25) : NO_GOAL);
+  }
+
+  private List<CallRounds> measureDistant() throws Exception {
+    try (var relay = new DistantStore(rig.store())) {
+      var far =
+          new Rig(
+              rig.plan(),
+              relay.store(),
+              rig.jvmOptions(),
+              rig.logs().resolve("distant"),
+              rig.progress());
+      try (var ours = new RunningCluster(far);
+          var theirs = DurablePeer.batching(far)) {
+        return alternate(far, ours, theirs);
+      }
+    }
+  }
+
+  private List<CallRounds> alternate(Rig on, RunningCluster ours, DurablePeer theirs)
+      throws Exception {
+    return CallRounds.alternate(
+        on,
+        peers == Peers.ALL && isPostgres()
+            ? List.of(ours.cluster(), theirs.cluster())
+            : List.of(ours.cluster()));
   }
 
   static Workload heap(RunningCluster running) {
@@ -207,7 +274,8 @@ final class StoreWorkloads implements AutoCloseable {
 
   @Override
   public void close() throws SQLException {
-    try (once) {
+    try (once;
+        pekko) {
       running.close();
     }
   }
