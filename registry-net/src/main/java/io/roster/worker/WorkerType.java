@@ -67,6 +67,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
     Optional<Function<S, ? extends Collection<String>>> tags = Optional.empty();
     Optional<Function<S, ? extends Collection<String>>> topics = Optional.empty();
     Optional<Duration> expiry = Optional.empty();
+    Optional<Traits.View<S>> view = Optional.empty();
     boolean storesOnChange;
     boolean rollsBack = true;
     int version = 1;
@@ -93,6 +94,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
       copy.tags = tags;
       copy.topics = topics;
       copy.expiry = expiry;
+      copy.view = view;
       copy.storesOnChange = storesOnChange;
       copy.rollsBack = rollsBack;
       copy.version = version;
@@ -108,6 +110,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
           retries,
           tags,
           topics,
+          view,
           expiry,
           storesOnChange,
           rollsBack,
@@ -392,6 +395,20 @@ public final class WorkerType<S, M, A> implements RosterModule {
   public WorkerType<S, M, A> withTopics(Function<S, ? extends Collection<String>> topics) {
     requirePerId();
     return with(next -> next.topics = Optional.of(topics));
+  }
+
+  /**
+   * Derives a record from a state, which is stored as JSON in the same commit. In a database, the
+   * SQL view {@code roster_states} shows it. An id that is already stored gets it at its next
+   * start, or from {@code roster workers fill-view}.
+   *
+   * <p>The function runs after each change, and must depend only on the state. If it throws, or the
+   * JSON exceeds a million characters, the state is stored with NULL in the view, and the node
+   * warns.
+   */
+  public <V extends Record> WorkerType<S, M, A> withView(Class<V> type, Function<S, V> derive) {
+    requirePerId();
+    return with(next -> next.view = Optional.of(new Traits.View<>(type, derive)));
   }
 
   /**

@@ -34,9 +34,16 @@ public @interface RosterCluster {
   String DATABASE = "database";
 
   /**
-   * Where workers are stored: {@link #DATABASE}, or a URL as for {@code roster.store}, which needs
-   * {@code registry-sql}. Each test starts without workers, and leaves its rows in that database.
-   * Default: the system property {@code roster.test.store}, or else the memory of the nodes.
+   * The {@link #store} in a temporary SQLite file, which a test can {@linkplain
+   * TestCluster#storeUrl query}. It needs {@code registry-sql}.
+   */
+  String SQLITE = "sqlite";
+
+  /**
+   * Where workers are stored: {@link #DATABASE}, {@link #SQLITE}, or a URL as for {@code
+   * roster.store}, which needs {@code registry-sql}. Each test starts without workers, and leaves
+   * its rows in that database. Default: the system property {@code roster.test.store}, or else the
+   * memory of the nodes.
    */
   String store() default "";
 

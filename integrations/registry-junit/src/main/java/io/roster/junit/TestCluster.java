@@ -194,6 +194,19 @@ public final class TestCluster implements AutoCloseable {
                         .formatted(names.names().keySet(), globalName)));
   }
 
+  /**
+   * The JDBC URL of the store, to query the {@linkplain WorkerType#withView view} {@code
+   * roster_states}.
+   */
+  public String storeUrl() {
+    return store
+        .url()
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "expected the store RosterCluster.SQLITE or a URL, got: a store without a URL"));
+  }
+
   /** Adds a node with the first unused name of a, b, c and so on. */
   public synchronized RosterNode addNode() {
     int index = 0;
@@ -565,6 +578,7 @@ public final class TestCluster implements AutoCloseable {
       loop.executeAndWait(() -> {});
     } finally {
       topology.nodes().forEach(TestNode::stop);
+      store.close();
     }
   }
 

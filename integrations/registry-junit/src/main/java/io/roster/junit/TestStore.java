@@ -1,10 +1,16 @@
 package io.roster.junit;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.internal.Databases;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -17,11 +23,55 @@ interface TestStore {
 
   Optional<Database> open() throws StoreException;
 
+  default Optional<String> url() {
+    return Optional.empty();
+  }
+
+  /** All nodes have stopped. */
+  default void close() {}
+
+  /** A real database, with the folder that only this test uses. */
+  record Sql(NodeOptions options, Optional<Path> folder) implements TestStore {
+    static Sql temporary() {
+      try {
+        Path folder = Files.createTempDirectory("roster-test");
+        var options =
+            NodeOptions.loopback("test").withStore("jdbc:sqlite:" + folder.resolve("roster.db"));
+        return new Sql(
+            options.withStoreShards(SHARDS).withStoreTimeout(ClusterLoop.TIMEOUT),
+            Optional.of(folder));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    @Override
+    public Optional<Database> open() throws StoreException {
+      return Databases.open(options);
+    }
+
+    @Override
+    public Optional<String> url() {
+      return options.storeUrl();
+    }
+
+    @Override
+    public void close() {
+      try {
+        if (folder.isPresent()) {
+          MoreFiles.deleteRecursively(folder.get(), RecursiveDeleteOption.ALLOW_INSECURE);
+        }
+      } catch (IOException _) {
+        // The test still has the file open, which is no reason to fail it.
+      }
+    }
+  }
+
   /** The store that these options name. */
   static TestStore of(NodeOptions options) {
     return options.storeUrl().isEmpty() && options.storeDataSource().isEmpty()
         ? of("")
-        : () -> Databases.open(options);
+        : new Sql(options, Optional.empty());
   }
 
   /** See {@link RosterCluster#store}. */
@@ -29,6 +79,9 @@ interface TestStore {
     String store = chosen.isEmpty() ? System.getProperty("roster.test.store", "") : chosen;
     if (store.isEmpty()) {
       return Optional::empty;
+    }
+    if (store.equals(RosterCluster.SQLITE)) {
+      return Sql.temporary();
     }
     if (store.equals(RosterCluster.DATABASE)) {
       var database = new InMemoryDatabase(store, SHARDS);

@@ -20,6 +20,7 @@ public record Traits<S>(
     Retries retries,
     Optional<Function<S, ? extends Collection<String>>> tags,
     Optional<Function<S, ? extends Collection<String>>> topics,
+    Optional<View<S>> view,
     Optional<Duration> expiry,
     boolean storesOnChange,
     boolean rollsBack,
@@ -42,6 +43,9 @@ public record Traits<S>(
 
   /** Converts the stored form of an earlier version to a current state. */
   public record Migration<S>(Type form, Function<Object, S> upgrade) {}
+
+  /** The record that SQL shows of a state. */
+  public record View<S>(Class<?> type, Function<S, ?> derive) {}
 
   public boolean isExactlyOnce() {
     return keysKept.isPresent();

@@ -22,6 +22,7 @@ record InspectionRoutes(NodeFleet fleet, WorkerReports reports) {
 
   void install(AdminRoutes routes) {
     routes.get("/workers/{name}", this::show);
+    routes.post("/worker-types/{type}/fill-view", new FillViewRoute(fleet));
     routes.get("/dead-letters", this::list);
     routes.get("/dead-letters/{worker}/{id}", it -> withLetter(it, reports::letter));
     routes.post("/dead-letters/{worker}/{id}/retry", it -> decide(it, true));

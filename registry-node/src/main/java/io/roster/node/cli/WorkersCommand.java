@@ -11,6 +11,7 @@ import picocli.CommandLine.Parameters;
 /** {@code roster workers}. */
 @Command(
     name = "workers",
+    subcommands = FillViewCommand.class,
     description =
         "Lists the workers, where they run and their failures. Shows, starts or stops one.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call

@@ -5,6 +5,7 @@ import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.RowBytes;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -12,11 +13,21 @@ import org.jspecify.annotations.Nullable;
  * What a row's columns repeat of its state, so that the database can index it.
  *
  * @param dueMillis zero for never, and for every declared worker
+ * @param view the column {@code derived}; null without a view, and empty if a patch leaves it as it
+ *     is
  */
-record IndexColumns(long dueMillis, List<String> labels) {
+record IndexColumns(long dueMillis, List<String> labels, @Nullable String view) {
+
+  /** The first version of the schema that has the view. */
+  static final int VIEW_SCHEMA = 3;
 
   static IndexColumns of(Change change) {
-    return of(change.state(), change.ownership().shard().isDeclared());
+    IndexColumns all = of(change.state(), change.ownership().shard().isDeclared());
+    boolean keepsView =
+        all.view != null
+            && !change.isWhole()
+            && change.before().map(it -> of(it, false).view).equals(Optional.of(all.view));
+    return keepsView ? new IndexColumns(all.dueMillis, all.labels, "") : all;
   }
 
   static IndexColumns of(Imported worker) {
@@ -25,7 +36,10 @@ record IndexColumns(long dueMillis, List<String> labels) {
 
   private static IndexColumns of(ByteString state, boolean isDeclared) {
     RowBytes.Index index = RowBytes.indexOf(state);
-    return new IndexColumns(isDeclared ? 0 : index.dueMillis(), index.labels());
+    return new IndexColumns(
+        isDeclared ? 0 : index.dueMillis(),
+        index.labels(),
+        index.view().isEmpty() ? null : index.view().toStringUtf8());
   }
 
   /**

@@ -93,7 +93,9 @@ final class PostgresCommit {
     @Nullable String[] labels = new String[ownership.length];
     int indexed = 0;
     var mergedBy = new ArrayList<Integer>();
-    var merged = new ArrayList<String>();
+    var merged = new ArrayList<@Nullable String>();
+    @Nullable String[] views = new String[ownership.length];
+    int viewed = 0;
     for (int i = 0; i < ownership.length; i++) {
       Change write = writes.get(i);
       ownership[i] = Objects.requireNonNull(numbers.get(write.ownership()));
@@ -105,12 +107,17 @@ final class PostgresCommit {
       due[i] = index.dueMillis();
       labels[i] = index.labelsText();
       indexed = due[i] == 0 && labels[i] == null ? indexed : i + 1;
+      views[i] = index.view();
+      viewed = views[i] == null ? viewed : i + 1;
       if (kind[i] == INSERT) {
         inserts[ownership[i] - 1]++;
       } else if (write.kind() == Change.Kind.PUT) {
         mergedBy.addAll(Collections.nCopies(write.merged().size(), i + 1));
         merged.addAll(write.merged());
       }
+    }
+    for (int i = 0; i < viewed; i++) {
+      merged.add(views[i]);
     }
     return new Object[] {
       cluster.id(),

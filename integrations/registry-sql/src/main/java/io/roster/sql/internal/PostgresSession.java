@@ -85,7 +85,10 @@ record PostgresSession(
       throws SQLException {
     allow(workers.stream().mapToLong(Imported::bytes).sum());
     Object[] parameters = PostgresInsert.parameters(cluster, workers, shardsPerType);
-    return run(transactions.awaitingStandby(PostgresInsert.SQL), row -> row.getInt(1), parameters);
+    return run(
+        transactions.awaitingStandby(PostgresInsert.sql(schema())),
+        row -> row.getInt(1),
+        parameters);
   }
 
   @Override

@@ -64,6 +64,9 @@ final class PostgresSetup {
         IF to_regclass('roster_patches') IS NOT NULL THEN
           GRANT SELECT, INSERT, DELETE ON roster_patches TO %1$s;
         END IF;
+        IF to_regclass('roster_states') IS NOT NULL THEN
+          GRANT SELECT ON roster_states TO %1$s;
+        END IF;
         GRANT USAGE ON SEQUENCE roster_serials TO %1$s;
         GRANT EXECUTE ON FUNCTION %3$s TO %1$s;
         """

@@ -46,6 +46,11 @@ final class SqliteCommit {
       SET version = ?3, state = ?4, deleted = ?5, due = nullif(?6, 0), labels = ?7, generation = ?8
       """;
 
+  private static final String UPDATE_WITH_VIEW = UPDATE.replace("SET ", "SET derived = ?8, ");
+  private static final String UPSERT_WITH_VIEW =
+      UPSERT.replace("generation)", "generation, derived)").replace("?8)", "?8, ?9)")
+          + ", derived = iif(?9 = '', derived, ?9)";
+
   private final SqliteSession session;
   private final ClusterKey cluster;
   private final Map<String, Long> added = new HashMap<>();
@@ -195,14 +200,15 @@ final class SqliteCommit {
   private boolean update(long type, Change put, IndexColumns index) throws SQLException {
     int rows =
         session.update(
-            UPDATE,
+            session.hasView() ? UPDATE_WITH_VIEW : UPDATE,
             type,
             put.name().value(),
             put.base(),
             put.state().toByteArray(),
             RowBytes.isDeleted(put.state()),
             index.dueMillis(),
-            index.labelsText());
+            index.labelsText(),
+            index.view());
     return rows > 0;
   }
 
@@ -210,7 +216,7 @@ final class SqliteCommit {
       throws SQLException {
     String labels = index.labelsText();
     session.update(
-        UPSERT,
+        session.hasView() ? UPSERT_WITH_VIEW : UPSERT,
         row.type(),
         row.name(),
         version,
@@ -218,7 +224,8 @@ final class SqliteCommit {
         RowBytes.isDeleted(state),
         index.dueMillis(),
         labels,
-        row.hasState() ? row.generation() : generation());
+        row.hasState() ? row.generation() : generation(),
+        index.view());
     if (!Objects.equals(labels, row.labels())) {
       deleteLabels(row);
       for (String label : index.labels()) {

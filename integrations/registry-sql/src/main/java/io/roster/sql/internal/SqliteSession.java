@@ -112,6 +112,10 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
     return found;
   }
 
+  boolean hasView() {
+    return schema >= IndexColumns.VIEW_SCHEMA;
+  }
+
   boolean hasPatches() {
     return schema >= RowPatches.SCHEMA;
   }

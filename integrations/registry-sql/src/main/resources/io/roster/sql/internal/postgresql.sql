@@ -124,6 +124,20 @@ EXECUTE (SELECT concat_ws(',', 'GRANT SELECT, INSERT, DELETE ON roster_patches T
   FROM pg_class, aclexplode(coalesce(relacl, acldefault('r', relowner)))
   WHERE oid = 'roster_workers'::regclass AND privilege_type = 'INSERT');
 
+-- What a type derives from a state: the time of its last change in milliseconds, a space, and JSON or nothing.
+-- It is text, so that no value can fail a write. The wait outlasts the second after which an autovacuum gives way.
+PERFORM set_config('lock_timeout', '1500ms', true);
+ALTER TABLE roster_workers ADD IF NOT EXISTS derived text;
+IF _target >= 3 THEN
+CREATE OR REPLACE VIEW roster_states AS
+  SELECT c.name AS cluster, t.type, substr(w.name, length(t.type) + 2) AS id,
+    timestamptz 'epoch' + split_part(w.derived, ' ', 1)::int8 * interval '1 ms' AS changed_at,
+    nullif(substr(w.derived, strpos(w.derived, ' ') + 1), '')::jsonb AS state
+  FROM (SELECT DISTINCT cluster, type, type_key FROM roster_shards WHERE part >= 0) t
+  JOIN roster_clusters c ON c.id = t.cluster JOIN roster_workers w USING (type_key)
+  WHERE w.derived IS NOT NULL;
+END IF;
+
 -- Each request is one call of a function, sent with its commit, so a paused node holds no lock. The functions' settings
 -- bound lock waits and keep the plans on the primary keys, whatever the statistics say, without any session state.
 -- Lock order: the cluster, shards in the order of the arrays (which nodes sort), counts by type.
@@ -221,6 +235,8 @@ END $$;
 -- 6 and 7 are like 3, but the state is a mark and what goes to roster_patches: for 6 a whole row, for 7 a patch.
 -- Only the loop writes labels. It also takes an update whose labels differ from the stored ones.
 -- The arrays of due times and labels end after their last value.
+-- After the merged ids, _merged continues with the derived texts, which the function of version 2 ignores. An empty text
+-- keeps the stored one.
 -- Returns -n if lease n no longer holds, and n if change n conflicts.
 CREATE OR REPLACE FUNCTION roster_commit(
   _cluster int8, _shard text[], _part int4[], _type_key int8[], _generation int8[], _epoch int8[], _owner text[], _inserts int4[],
@@ -228,6 +244,7 @@ CREATE OR REPLACE FUNCTION roster_commit(
   _merged_by int4[], _merged text[])
 RETURNS int4[] LANGUAGE plpgsql {settings} AS $$
 DECLARE
+  _derived constant text[] := _merged[cardinality(_merged_by) + 1:];
   _held bool[];
   _added int4[];
   _done int4 := 0;
@@ -251,9 +268,10 @@ BEGIN
 
   IF 1 = ANY (_kind) THEN
     -- A join on the key could be planned as a scan of the whole index while the table is small.
-    UPDATE roster_workers w SET version = k.base + 1, state = k.state, due = nullif(k.due, 0)
+    UPDATE roster_workers w SET version = k.base + 1, state = k.state, due = nullif(k.due, 0), derived = k.derived
     FROM (SELECT unnest(_lease) AS lease, unnest(_kind) AS kind, unnest(_name) AS name,
-            unnest(_base) AS base, unnest(_state) AS state, unnest(_due) AS due, unnest(_labels) AS labels) k,
+            unnest(_base) AS base, unnest(_state) AS state, unnest(_due) AS due, unnest(_labels) AS labels,
+            unnest(_derived) AS derived) k,
     LATERAL (SELECT r.ctid FROM roster_workers r WHERE r.type_key = _type_key[k.lease] AND r.name = k.name
                AND r.version = k.base AND r.state <> ALL (_marks) AND r.labels IS NOT DISTINCT FROM k.labels OFFSET 0) f
     WHERE k.kind = 1 AND _held[k.lease] AND w.ctid = f.ctid;
@@ -263,10 +281,10 @@ BEGIN
   IF 2 = ANY (_kind) THEN
     _serial := nextval('roster_serials');
     BEGIN
-      INSERT INTO roster_workers (type_key, name, version, generation, state, due)
-      SELECT _type_key[k.lease], k.name, 1, _serial, k.state, nullif(k.due, 0)
+      INSERT INTO roster_workers (type_key, name, version, generation, state, due, derived)
+      SELECT _type_key[k.lease], k.name, 1, _serial, k.state, nullif(k.due, 0), k.derived
       FROM (SELECT unnest(_lease) AS lease, unnest(_kind) AS kind, unnest(_name) AS name, unnest(_state) AS state,
-              unnest(_due) AS due) k
+              unnest(_due) AS due, unnest(_derived) AS derived) k
       WHERE k.kind = 2 AND _held[k.lease];
       GET DIAGNOSTICS _rows = ROW_COUNT;
       _done := _done + _rows;
@@ -280,8 +298,8 @@ BEGIN
     _added := coalesce(_added, array_fill(0, ARRAY[cardinality(_held)]));
     _rows := (SELECT count(*) FROM unnest(_lease, _kind) AS k (lease, kind) WHERE k.kind <= 2 AND _held[k.lease]);
     FOR c IN SELECT k.*, _type_key[k.lease] AS type_key
-        FROM unnest(_lease, _kind, _name, _base, _state, _due, _labels)
-          WITH ORDINALITY AS k (lease, kind, name, base, state, due, labels, n)
+        FROM unnest(_lease, _kind, _name, _base, _state, _due, _labels, _derived)
+          WITH ORDINALITY AS k (lease, kind, name, base, state, due, labels, derived, n)
         WHERE _held[k.lease] AND (k.kind > 2 OR _done < _rows) LOOP
       SELECT version, state IS NOT NULL, labels, state = ANY (_marks) INTO _version, _had_state, _had_labels, _had_patches
       FROM roster_workers WHERE type_key = c.type_key AND name = c.name;
@@ -302,11 +320,11 @@ BEGIN
           c.kind := 3;
           _had_patches := false;
         END IF;
-        INSERT INTO roster_workers AS w (type_key, name, version, generation, state, due, labels)
+        INSERT INTO roster_workers AS w (type_key, name, version, generation, state, due, labels, derived)
         VALUES (c.type_key, c.name, c.base + 1, nextval('roster_serials'), CASE WHEN c.kind < 4 THEN c.state END,
-          nullif(c.due, 0), c.labels)
+          nullif(c.due, 0), c.labels, c.derived)
         ON CONFLICT (type_key, name) DO UPDATE SET version = excluded.version, state = excluded.state,
-          due = excluded.due, labels = excluded.labels,
+          due = excluded.due, labels = excluded.labels, derived = CASE c.derived WHEN '' THEN w.derived ELSE c.derived END,
           generation = CASE WHEN w.state IS NULL THEN excluded.generation ELSE w.generation END;
       ELSE
         IF c.kind = 5 OR coalesce(_version, 0) <> c.base + 1 THEN

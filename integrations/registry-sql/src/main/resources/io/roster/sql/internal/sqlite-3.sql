@@ -19,5 +19,16 @@ CREATE TRIGGER roster_patches_delete AFTER DELETE ON roster_workers BEGIN
   DELETE FROM roster_patches WHERE type_key = old.type_key AND name = old.name;
 END;
 
+-- What a type derives from a state: the time of its last change in milliseconds, a space, and JSON or nothing.
+ALTER TABLE roster_workers ADD derived TEXT;
+
+CREATE VIEW roster_states AS
+  SELECT c.name AS cluster, t.type, substr(w.name, length(t.type) + 2) AS id,
+    strftime('%Y-%m-%d %H:%M:%f', CAST(w.derived AS INTEGER) / 1000.0, 'unixepoch') AS changed_at,
+    nullif(substr(w.derived, instr(w.derived, ' ') + 1), '') AS state
+  FROM (SELECT DISTINCT cluster, type, type_key FROM roster_shards WHERE shard >= 0) t
+  JOIN roster_clusters c ON c.id = t.cluster JOIN roster_workers w USING (type_key)
+  WHERE w.derived IS NOT NULL;
+
 INSERT INTO roster_schema VALUES (3);
 INSERT INTO roster_schema_oldest VALUES (3, 3);

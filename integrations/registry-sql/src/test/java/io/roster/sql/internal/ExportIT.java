@@ -1,5 +1,6 @@
 package io.roster.sql.internal;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -30,16 +31,20 @@ import io.roster.worker.WorkerType;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -95,6 +100,7 @@ class ExportIT {
   }
 
   @TempDir Path folder;
+  private WorkerType<String, Append, String> notes = NOTES;
   private final List<RosterNode> nodes = new ArrayList<>();
 
   @AfterEach
@@ -109,7 +115,7 @@ class ExportIT {
 
   private RosterNode start(NodeOptions options) throws Exception {
     RosterNode node =
-        RosterNode.start(options, NOTES, DIARY, ONCE, it -> it.message("append", Append.class));
+        RosterNode.start(options, notes, DIARY, ONCE, it -> it.message("append", Append.class));
     nodes.add(node);
     assertThat(node.awaitReady(PATIENCE)).isTrue();
     return node;
@@ -208,6 +214,65 @@ class ExportIT {
         WorkerStore store = storeOf(last);
         await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> assertIndexed(store, rows));
       }
+      stopNodes();
+    }
+  }
+
+  record Summary(
+      int length, Map<String, String> text, double ratio, BigDecimal tiny, Optional<Instant> time) {
+    static Summary of(String notes) {
+      checkArgument(!notes.equals("bad"));
+      return new Summary(
+          notes.length(),
+          Map.of(notes, notes + (char) 0xD800),
+          Double.NaN,
+          new BigDecimal("1e-99999"),
+          Optional.of(Instant.EPOCH));
+    }
+  }
+
+  @Test
+  @Requires(Requirement.POSTGRES)
+  void a_view_is_filled_after_the_upgrade_and_moves_with_an_export() throws Exception {
+    String url = sqlite("a").storeUrl().orElseThrow();
+    SqlStoreContract.execute(url, Schemas.sqliteAfter(0, 2));
+    RosterNode plain = start(sqlite("a"));
+    inParallel(
+        IntStream.range(0, 70).mapToObj(n -> () -> append(plain, "é &+" + n, "x").orElseThrow()));
+    var _ = append(plain, "odd", "bad").orElseThrow();
+    stopNodes();
+
+    var started = ConcurrentHashMap.<String>newKeySet();
+    notes =
+        WorkerType.perId(
+                "notes",
+                Notes.class,
+                worker -> {
+                  started.add(worker.id());
+                  return new Notes("");
+                })
+            .withView(Summary.class, Summary::of);
+    RosterNode node = start(sqlite("a"));
+    String text = "\0'\"\\u0000" + (char) 0x2028;
+    var _ = append(node, "new", text).orElseThrow();
+    assertThat(roster(node, "workers", "fill-view", "notes").err()).contains("finish-upgrade");
+    assertThat(roster(node, "workers", "fill-view", "diary").err()).contains("no type with ids");
+    assertThat(roster(node, "finish-upgrade").err()).isEmpty();
+    Outcome filled = roster(node, "workers", "fill-view", "notes");
+
+    assertThat(filled.out()).contains("filled: 71, without a view: 0, failed: 1");
+    assertThat(filled.err()).contains("64 of 72 ids", "id \"odd\"");
+    assertThat(filled.code()).isEqualTo(1);
+    assertThat(started).containsExactly("new");
+    String sum =
+        "SELECT sum(CAST(state ->> 'length' AS int)) FROM roster_states WHERE state ->> 'time' LIKE '1970-%' AND changed_at > '2020-01-01'";
+    assertThat(SqlStoreContract.number(url, sum)).isEqualTo(70 + text.length());
+    assertThat(roster(node, "export", file("f")).code()).isZero();
+    try (var server = LocalPostgres.start()) {
+      RosterNode next = start(NodeOptions.loopback("b").withStore(server.url()));
+      assertThat(roster(next, "import", file("f")).code()).isZero();
+      var _ = append(next, "new", text).orElseThrow();
+      assertThat(SqlStoreContract.number(server.url(), sum)).isEqualTo(70 + 2 * text.length());
       stopNodes();
     }
   }

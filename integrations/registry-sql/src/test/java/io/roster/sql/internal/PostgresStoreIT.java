@@ -179,6 +179,7 @@ class PostgresStoreIT extends SqlStoreContract {
     execute(url, printedSql("postgresql", "--store-user", user));
 
     new RandomRequests(1, closeLater(Databases.open(options).orElseThrow())).compare(200);
+    execute(url, "SET ROLE " + user + "; DO $$ BEGIN PERFORM FROM roster_states; END $$");
     execute(url, "REVOKE DELETE ON roster_kept FROM " + user);
     assertRefused(options, "lacks the privilege DELETE on roster_kept");
   }

@@ -4,6 +4,7 @@ import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
 import static io.roster.node.fleet.internal.store.Change.Result.REFUSED;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.common.base.Splitter;
@@ -16,6 +17,7 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StateChange;
@@ -255,6 +257,55 @@ abstract class SqlStoreContract extends StoreContract {
       row.next();
       return row.getInt(1);
     }
+  }
+
+  @Test
+  void the_view_follows_each_kind_of_write_and_is_read_only() throws Exception {
+    String sum =
+        "SELECT sum(CAST(state ->> 'n' AS int)) FROM roster_states WHERE cluster = '"
+            + cluster
+            + "'";
+    commit(
+        put(ownership, "plain", 0, ""),
+        put(ownership, "x", 0, viewed(1, 0)),
+        put(ownership, "y", 0, viewed(10, 0)));
+    store.insert(
+        List.of(
+            new Imported(
+                "cart", name("i"), Optional.empty(), Optional.of(viewed(100, 0)), List.of())));
+    assertThat(number(url(), sum)).isEqualTo(111);
+    var merging =
+        new Change(ownership, name("y"), Change.Kind.PUT, 1, viewed(20, 0), List.of("kept"));
+    commit(put(ownership, "x", 1, viewed(2, 0)), merging, put(ownership, "i", 7, viewed(700, 0)));
+    assertThat(number(url(), sum)).isEqualTo(122);
+    var onlyMail =
+        new Change(
+            ownership,
+            name("x"),
+            Change.Kind.PUT,
+            2,
+            viewed(2, 9),
+            List.of(),
+            Optional.of(viewed(2, 0)),
+            false);
+    commit(
+        onlyMail.with(Optional.of(StateChange.between(viewed(2, 0), viewed(2, 9)))),
+        patch("y", 2, viewed(20, 0), viewed(30, 0)));
+    assertThat(number(url(), sum)).isEqualTo(132);
+    assertThatThrownBy(() -> execute(url(), "DELETE FROM roster_states"))
+        .hasMessageContaining("view");
+    commit(
+        put(ownership, "i", 2, "no view"),
+        change(ownership, "x", Change.Kind.ERASE, 3),
+        change(ownership, "y", Change.Kind.DELETE, 3));
+    assertThat(number(url(), sum)).isZero();
+  }
+
+  private static ByteString viewed(int number, long dueMillis) {
+    var view = ByteString.copyFromUtf8("5 {\"n\":" + number + "}");
+    return new RowBytes(
+            dueMillis, List.of(), 1, ByteString.EMPTY, ByteString.EMPTY, Optional.of(view), view)
+        .encode();
   }
 
   @Test

@@ -37,6 +37,12 @@ public sealed interface MailMessage {
   /** An operator retries or discards a dead letter. */
   record Decision(ReplyTo<Answer> replyTo, UUID letter, boolean isRetry) implements MailMessage {}
 
+  /**
+   * Derives the view of a stored state again, and writes it. The answer is {@code WAIT} if the
+   * derivation has thrown.
+   */
+  record FillView(ReplyTo<Answer> replyTo) implements MailMessage {}
+
   /** The reply to any of the others. */
   record Answer(Kind kind, long millis) implements MailMessage {
 

@@ -25,6 +25,7 @@ final class RowSnapshot implements Snapshot {
   private final WorkerType<?, ?, ?> type;
   private final ByteString layout;
   final List<String> labels;
+  final ByteString view;
   final Mail mail;
 
   /** Null if the worker is deleted. */
@@ -41,7 +42,9 @@ final class RowSnapshot implements Snapshot {
       ByteString layout,
       @Nullable StateSnapshot state,
       List<String> labels,
+      ByteString view,
       Mail mail) {
+    this.view = view;
     this.type = type;
     this.layout = layout;
     this.state = state;
@@ -88,7 +91,8 @@ final class RowSnapshot implements Snapshot {
         state.version(type),
         state.encoded instanceof StateSnapshot.Loaded loaded ? loaded.layout() : layout,
         encodedMail,
-        Optional.of(state.bytes()));
+        Optional.of(state.bytes()),
+        view);
   }
 
   boolean hasMuchMail() {
@@ -130,6 +134,7 @@ final class RowSnapshot implements Snapshot {
   /** An estimate. */
   @Override
   public int size() {
-    return Math.clamp((state == null ? 0 : state.size()) + mail.bytes(), 0, Integer.MAX_VALUE);
+    return Math.clamp(
+        (state == null ? 0 : state.size()) + view.size() + mail.bytes(), 0, Integer.MAX_VALUE);
   }
 }

@@ -37,7 +37,9 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
     /** Stores the row if it has changed. */
     FLUSH,
     /** Lets the store get the row back, in case it has lost it. */
-    CHECK
+    CHECK,
+    /** Stores the row even if it has not changed. */
+    REWRITE
   }
 
   private record Stored(ByteString bytes) implements Snapshot {
@@ -189,6 +191,7 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
     if (row == null || !(isAwaited || isDue || hasDemand())) {
       return;
     }
+    boolean isForced = demand == Demand.REWRITE;
     demand = Demand.NONE;
     Optional<StateChange> patch = patchTo(row);
     if (stored != null
@@ -198,8 +201,8 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
             : stored.bytes().equals(row.bytes()))) {
       stored = row;
     }
-    if (stored != row || !merged.isEmpty()) {
-      send(Change.Kind.PUT, row, patch, false);
+    if (stored != row || !merged.isEmpty() || isForced) {
+      send(Change.Kind.PUT, row, isForced ? Optional.empty() : patch, false);
     } else if (isAwaited) {
       send(Change.Kind.CONFIRM, row, Optional.empty(), false);
     }

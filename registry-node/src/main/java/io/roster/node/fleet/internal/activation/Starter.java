@@ -127,7 +127,7 @@ final class Starter<S> {
   }
 
   private void launchIfNeeded(Row loaded) {
-    if (past == Past.STORED ? isOnlyDueToExpire() : staysDeleted(loaded)) {
+    if (past == Past.STORED ? needsNoServer() : staysDeleted(loaded)) {
       DurableMailbox mailbox = loop.row.mail().mailbox;
       if (past == Past.STORED && !loop.isFrozen()) {
         mailbox.touch(false); // a deploy may have changed the expiry
@@ -142,11 +142,15 @@ final class Starter<S> {
     }
   }
 
-  private boolean isOnlyDueToExpire() {
+  /** Whether it has started only to expire, or to fill its view. */
+  private boolean needsNoServer() {
     WorkerMail mail = loop.row.mailIfAny();
-    return mail != null
-        && !mail.mailbox.mail().hasMessages()
-        && mail.isDueSoon()
+    boolean isChore =
+        (mail != null && mail.isDueSoon())
+            ? !mail.mailbox.mail().hasMessages()
+            : loop.held.size() == 1
+                && loop.held.messages().anyMatch(it -> it.body() instanceof MailMessage.FillView);
+    return isChore
         && !loop.activation.isDeclared()
         && !loop.activation.hasWake()
         && !(loop.activation.hasMoved() && loop.ports.listener().isNamed(loop.activation));

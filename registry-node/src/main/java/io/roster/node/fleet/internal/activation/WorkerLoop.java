@@ -33,7 +33,7 @@ public final class WorkerLoop<S> {
   final UserServer<S, ?, ?> server;
   final HeldMessages held = new HeldMessages();
   final HeldOutput output;
-  final WorkerRow<S> row = new WorkerRow<>(this);
+  final WorkerRow<S> row;
   final Starter<S> starter = new Starter<>(this);
   final Handlers<S> handlers = new Handlers<>(this);
 
@@ -58,6 +58,7 @@ public final class WorkerLoop<S> {
     this.type = type;
     this.ports = ports;
     this.process = process;
+    row = new WorkerRow<>(this);
     server = new UserServer<>(ports.codec(), type, process.callers());
     output = new HeldOutput(type.durability().holdsAnswers());
     usedNanos = ports.clocks().ticker().nowNanos();

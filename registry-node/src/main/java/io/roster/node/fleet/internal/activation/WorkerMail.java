@@ -185,6 +185,8 @@ final class WorkerMail implements DurableMailbox.Host {
       }
       case MailMessage.Decision it when isFrozen -> answer(it.replyTo().alias(), Answer.BUSY);
       case MailMessage.Decision decision -> mailbox.onDecision(decision);
+      case MailMessage.FillView it ->
+          answer(it.replyTo().alias(), isFrozen ? Answer.BUSY : worker.row.fillView());
       case MailMessage.Poke poke -> {
         hasRung = true;
         answer(poke.replyTo().alias(), Answer.DONE);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.server.Next;
 import io.roster.core.time.Ticker;
 import io.roster.net.internal.codec.Snapshot;
+import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.mail.DurableMailbox;
 import io.roster.node.fleet.internal.mail.Labels;
@@ -47,10 +48,15 @@ final class WorkerRow<S> {
   /** The state that the labels were derived from. */
   private @Nullable StateSnapshot labelled;
 
+  /** Null unless the type or the loaded row has a view. */
+  private @Nullable StateView<S> view;
+
   private byte slowEncodings;
 
   WorkerRow(WorkerLoop<S> worker) {
     this.worker = worker;
+    view =
+        worker.type.traits().view().isPresent() ? new StateView<>(worker, ByteString.EMPTY) : null;
   }
 
   WorkerMail mail() {
@@ -72,6 +78,9 @@ final class WorkerRow<S> {
       mail().mailbox.load(Mail.decode(row.mail()));
     }
     labels = List.copyOf(row.labels().stream().filter(it -> !it.equals(Labels.DEAD)).toList());
+    if (!row.view().isEmpty()) {
+      view = new StateView<>(worker, row.view());
+    }
     Optional<StateSnapshot> state = StateSnapshot.of(row);
     asLoaded = state.orElse(null);
     current = compose(asLoaded).storedAs(bytes);
@@ -223,6 +232,9 @@ final class WorkerRow<S> {
       labelled = worker.server.good();
       labels = next.equals(labels) ? labels : next;
     }
+    if (view != null) {
+      view.follow(asLoaded);
+    }
     if (mail != null) {
       mail.mailbox.commit();
     }
@@ -233,6 +245,16 @@ final class WorkerRow<S> {
     if (mayExpire && blank == null && !worker.isFrozen()) {
       mail().mailbox.touch(isUsed);
     }
+  }
+
+  /** Derives the view again, and lets the current step store it. */
+  Answer fillView() {
+    StateSnapshot state = worker.server.good();
+    return view == null || state == null || blank != null ? Answer.MISSING : view.fill(state);
+  }
+
+  private ByteString viewNow() {
+    return view == null ? ByteString.EMPTY : view.bytes();
   }
 
   private Mail mailNow() {
@@ -252,6 +274,7 @@ final class WorkerRow<S> {
     if (known == null
         || known.mail != mailNow()
         || known.labels != labels
+        || known.view != viewNow()
         || !hasState(known, state)) {
       asLoaded = null;
       known = compose(state);
@@ -272,7 +295,10 @@ final class WorkerRow<S> {
               : Mail.decode(RowBytes.decode(last.bytes()).mail());
       return all.remains(worker.ports.clocks().wall().millis())
           .filter(rest -> !worker.activation.isDeclared() || rest.hasMessages())
-          .map(rest -> new RowSnapshot(worker.type, ByteString.EMPTY, null, List.of(), rest));
+          .map(
+              rest ->
+                  new RowSnapshot(
+                      worker.type, ByteString.EMPTY, null, List.of(), ByteString.EMPTY, rest));
     } catch (IllegalArgumentException _) {
       return Optional.empty(); // a damaged row can be deleted
     }
@@ -289,6 +315,6 @@ final class WorkerRow<S> {
 
   private RowSnapshot compose(@Nullable StateSnapshot state) {
     ByteString layout = worker.ports.codec().layoutOf(worker.type);
-    return new RowSnapshot(worker.type, layout, state, labels, mailNow());
+    return new RowSnapshot(worker.type, layout, state, labels, viewNow(), mailNow());
   }
 }

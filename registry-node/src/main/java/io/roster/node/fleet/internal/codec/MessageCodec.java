@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal.codec;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.base.Suppliers;
 import com.google.common.reflect.TypeToken;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -16,6 +17,7 @@ import io.roster.net.internal.codec.LocalCodec;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.store.StoredArgs;
+import io.roster.node.internal.json.JsonView;
 import io.roster.worker.WorkerType;
 import io.roster.worker.internal.Traits;
 import java.lang.reflect.Type;
@@ -24,6 +26,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,7 @@ public final class MessageCodec {
   private final LocalCodec<CodecException> local;
   private final TypeWarnings warnings;
   private final ByteString noArgs;
+  private final Supplier<JsonView> views;
 
   @SuppressWarnings("unchecked") // it throws no other checked exception
   private MessageCodec(MessageTypes types, ProcessSystem system) {
@@ -42,6 +46,7 @@ public final class MessageCodec {
     this.types = types;
     replies = to -> ReplyTo.of(system, to);
     warnings = TypeWarnings.of(system);
+    views = Suppliers.memoize(() -> new JsonView(local));
     try {
       noArgs = encodeValue(String.class, "");
     } catch (CodecException e) {
@@ -55,6 +60,10 @@ public final class MessageCodec {
 
   public MessageTypes types() {
     return types;
+  }
+
+  public JsonView views() {
+    return views.get();
   }
 
   /** The arguments of a worker with an id. */
@@ -229,6 +238,7 @@ public final class MessageCodec {
   }
 
   public void requireEncodable(WorkerType<?, ?, ?> type) {
+    type.traits().view().ifPresent(view -> views().requireWritable(view.type(), type.toString()));
     requireEncodable(type.args(), type + ": its arguments cannot be sent to other nodes. ");
     type.traits()
         .migrations()

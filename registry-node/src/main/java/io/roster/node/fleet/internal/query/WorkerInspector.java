@@ -25,11 +25,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /**
- * What an operator needs of stored workers and their dead letters. Only {@link #decide} starts a
- * worker. Thread-safe. A method that reads the store throws {@link IllegalStateException} if that
- * does not answer.
+ * What an operator needs of stored workers and their dead letters. Only {@link #decide} and {@link
+ * #fillView} start a worker. Thread-safe. A method that reads the store throws {@link
+ * IllegalStateException} if that does not answer.
  */
 public final class WorkerInspector {
 
@@ -132,6 +133,17 @@ public final class WorkerInspector {
     mailTransport.call(
         to, replyTo -> new MailMessage.Decision(replyTo, letter, isRetry), answer::complete);
     return Waits.await(answer, DECISION_WAIT, Answer.BUSY).kind();
+  }
+
+  /** Asks an id to derive and store its view. */
+  public CompletableFuture<Answer.Kind> fillView(ProcessName name) {
+    var answer = new CompletableFuture<Answer.Kind>();
+    mailTransport.call(
+        new Addressee(name.value(), ""),
+        MailMessage.FillView::new,
+        it -> answer.complete(it.kind()));
+    return answer.completeOnTimeout(
+        Answer.Kind.BUSY, DECISION_WAIT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /**

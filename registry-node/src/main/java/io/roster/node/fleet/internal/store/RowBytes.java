@@ -25,6 +25,8 @@ import java.util.Optional;
  * @param layout describes the state's type; empty if that is unknown
  * @param mail remembered calls, stored messages and timers; empty if there are none
  * @param state absent if the worker is deleted, and only its mail is left
+ * @param view field 6, which follows the labels: the time of its last change in milliseconds, a
+ *     space, and JSON unless the derivation failed; empty without a view
  */
 public record RowBytes(
     long dueMillis,
@@ -32,7 +34,18 @@ public record RowBytes(
     int version,
     ByteString layout,
     ByteString mail,
-    Optional<ByteString> state) {
+    Optional<ByteString> state,
+    ByteString view) {
+
+  public RowBytes(
+      long dueMillis,
+      List<String> labels,
+      int version,
+      ByteString layout,
+      ByteString mail,
+      Optional<ByteString> state) {
+    this(dueMillis, labels, version, layout, mail, state, ByteString.EMPTY);
+  }
 
   private static final ByteString LIVING = ByteString.copyFromUtf8("\0row");
   private static final ByteString DELETED = ByteString.copyFromUtf8("\0del");
@@ -44,11 +57,12 @@ public record RowBytes(
   private static final int VERSION = 3;
   private static final int LAYOUT = 4;
   private static final int MAIL = 5;
+  private static final int VIEW = 6;
 
   /** What a store indexes of a row. */
-  public record Index(long dueMillis, List<String> labels) {
+  public record Index(long dueMillis, List<String> labels, ByteString view) {
 
-    public static final Index NONE = new Index(0, List.of());
+    public static final Index NONE = new Index(0, List.of(), ByteString.EMPTY);
   }
 
   /** Whether the worker is deleted. Its row lasts until its mail is done. */
@@ -67,7 +81,7 @@ public record RowBytes(
         return Index.NONE;
       }
       RowBytes start = read(row, LABEL);
-      return new Index(start.dueMillis, start.labels);
+      return new Index(start.dueMillis, start.labels, start.view);
     } catch (IOException _) {
       return Index.NONE;
     }
@@ -94,8 +108,11 @@ public record RowBytes(
     int version = 1;
     ByteString layout = ByteString.EMPTY;
     ByteString mail = ByteString.EMPTY;
+    ByteString view = ByteString.EMPTY;
     for (int tag = in.readTag();
-        tag != 0 && WireFormat.getTagFieldNumber(tag) <= lastField;
+        tag != 0
+            && (WireFormat.getTagFieldNumber(tag) <= lastField
+                || WireFormat.getTagFieldNumber(tag) == VIEW);
         tag = in.readTag()) {
       switch (WireFormat.getTagFieldNumber(tag)) {
         case DUE -> dueMillis = in.readUInt64();
@@ -103,11 +120,12 @@ public record RowBytes(
         case VERSION -> version = in.readUInt32();
         case LAYOUT -> layout = in.readBytes();
         case MAIL -> mail = in.readBytes();
+        case VIEW -> view = in.readBytes();
         default -> in.skipField(tag);
       }
     }
     var state = Optional.of(row.substring(end)).filter(_ -> !isDeleted(row));
-    return new RowBytes(dueMillis, List.copyOf(labels), version, layout, mail, state);
+    return new RowBytes(dueMillis, List.copyOf(labels), version, layout, mail, state, view);
   }
 
   /** Only for a row that has mail, and was encoded or decoded here. */
@@ -152,6 +170,7 @@ public record RowBytes(
     for (String label : labels) {
       length += CodedOutputStream.computeStringSize(LABEL, label);
     }
+    length += view.isEmpty() ? 0 : CodedOutputStream.computeBytesSize(VIEW, view);
     length += version == 1 ? 0 : CodedOutputStream.computeUInt32Size(VERSION, version);
     length += layout.isEmpty() ? 0 : CodedOutputStream.computeBytesSize(LAYOUT, layout);
     length += mailBytes == 0 ? 0 : CodedOutputStream.computeUInt32Size(MAIL, mailBytes) + mailBytes;
@@ -175,6 +194,9 @@ public record RowBytes(
     }
     for (String label : labels) {
       out.writeString(LABEL, label);
+    }
+    if (!view.isEmpty()) {
+      out.writeBytes(VIEW, view);
     }
     if (version != 1) {
       out.writeUInt32(VERSION, version);

@@ -401,6 +401,7 @@ class DurableMailboxTest {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           false,
           true,
           1,

@@ -1,0 +1,160 @@
+package io.roster.node.internal.json;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonIOException;
+import com.google.gson.stream.JsonWriter;
+import io.roster.net.internal.codec.LocalCodec;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the view of a state as JSON that both PostgreSQL and SQLite can read. Thread-safe. */
+public final class JsonView {
+
+  private static final int CHARS_MAX = 1_000_000;
+  private static final int DEPTH_MAX = 100;
+
+  /** PostgreSQL refuses a number with more than 16,383 digits after the point. */
+  private static final int DIGITS_MAX = 10_000;
+
+  private final Gson gson;
+
+  public JsonView(LocalCodec<?> codec) {
+    gson =
+        new GsonBuilder()
+            .disableHtmlEscaping()
+            .serializeNulls()
+            .serializeSpecialFloatingPointValues()
+            .registerTypeAdapterFactory(new JsonValues(codec))
+            .registerTypeAdapterFactory(new JsonVariants())
+            .create();
+  }
+
+  /** Throws {@link IllegalArgumentException} if no value of the type can be written. */
+  public void requireWritable(Class<?> type, String owner) {
+    try {
+      var _ = gson.getAdapter(type);
+    } catch (JsonIOException e) {
+      throw new IllegalArgumentException(
+          owner + ": its view cannot be written as JSON. " + e.getMessage(), e);
+    }
+  }
+
+  /** Throws an unchecked exception if the value exceeds a limit. */
+  public String write(@Nullable Object view) {
+    if (view == null) {
+      throw new IllegalArgumentException("expected a record, got: null");
+    }
+    var text = new LimitedText();
+    gson.toJson(view, view.getClass(), new SqlWriter(text));
+    return text.toString();
+  }
+
+  private static final class LimitedText extends StringWriter {
+    @Override
+    public void write(int character) {
+      reserve(1);
+      super.write(character);
+    }
+
+    @Override
+    public void write(String text) {
+      write(text, 0, text.length());
+    }
+
+    @Override
+    public void write(String text, int offset, int length) {
+      reserve(length);
+      super.write(text, offset, length);
+    }
+
+    private void reserve(int length) {
+      checkArgument(
+          length <= CHARS_MAX - getBuffer().length(),
+          "expected JSON of at most %s characters, got: more",
+          CHARS_MAX);
+    }
+  }
+
+  private static final class SqlWriter extends JsonWriter {
+    private int depth;
+
+    SqlWriter(StringWriter text) {
+      super(text);
+    }
+
+    @Override
+    public JsonWriter name(String name) throws IOException {
+      return super.name(storable(name));
+    }
+
+    @Override
+    public JsonWriter value(@Nullable String text) throws IOException {
+      return text == null ? nullValue() : super.value(storable(text));
+    }
+
+    @Override
+    public JsonWriter value(double number) throws IOException {
+      return value(Double.valueOf(number));
+    }
+
+    @Override
+    public JsonWriter value(float number) throws IOException {
+      return value(Float.valueOf(number));
+    }
+
+    @Override
+    public JsonWriter value(@Nullable Number number) throws IOException {
+      boolean fits =
+          switch (number) {
+            case null -> false;
+            case BigDecimal it -> it.precision() + Math.abs((long) it.scale()) <= DIGITS_MAX;
+            case BigInteger it -> new BigDecimal(it).precision() <= DIGITS_MAX;
+            default -> Double.isFinite(number.doubleValue());
+          };
+      return fits ? super.value(number) : nullValue();
+    }
+
+    @Override
+    public JsonWriter beginObject() throws IOException {
+      enter();
+      return super.beginObject();
+    }
+
+    @Override
+    public JsonWriter beginArray() throws IOException {
+      enter();
+      return super.beginArray();
+    }
+
+    @Override
+    public JsonWriter endObject() throws IOException {
+      depth--;
+      return super.endObject();
+    }
+
+    @Override
+    public JsonWriter endArray() throws IOException {
+      depth--;
+      return super.endArray();
+    }
+
+    private void enter() {
+      depth++;
+      checkArgument(depth <= DEPTH_MAX, "expected at most %s levels of JSON, got: more", DEPTH_MAX);
+    }
+
+    /**
+     * PostgreSQL refuses a NUL, even as an escape. The encoding as UTF-8 replaces half a surrogate
+     * pair.
+     */
+    private static String storable(String text) {
+      return text.replace((char) 0, (char) 0xFFFD);
+    }
+  }
+}
