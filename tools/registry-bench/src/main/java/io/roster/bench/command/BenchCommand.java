@@ -69,7 +69,7 @@ public final class BenchCommand implements RosterCommand {
   @Command(
       description = "Global names on three nodes, compared with ZooKeeper, Erlang and Hazelcast.",
       footer = {
-        "%nGroups: single, many, race, visible, heap, growth, lookup, kill, join, heal.",
+        "%nGroups: single, many, race, leases, http, visible, heap, growth, lookup, kill, join, heal.",
         EXIT_CODES
       })
   int names(@Mixin BenchOptions options, @Mixin NamesBench names) throws Exception {

@@ -6,7 +6,6 @@ import com.google.common.primitives.Doubles;
 import io.roster.bench.ResultLines;
 import io.roster.bench.hazelcast.HazelcastPeer;
 import io.roster.bench.hazelcast.NameMember;
-import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.LoadNode;
 import io.roster.bench.zookeeper.ZooKeeperMember;
 import io.roster.testkit.cluster.JvmCluster;
@@ -14,25 +13,26 @@ import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.Place;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
-/** The JVMs of Roster's nodes or of a peer, and the measurements that all get. */
+/** The JVMs of Roster's nodes or of a peer, and those of their clients. */
 final class NamesCluster implements AutoCloseable {
 
   static final int NODES = 3;
 
   static final int ROUNDS = 3;
-  private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
+  private static final int CLIENTS_PER_NODE = 4;
 
   private final NamesPlan plan;
   private final String title;
   private final JvmCluster jvms;
   private final List<LoadNode> nodes = new ArrayList<>();
+  private final List<LoadNode> clients = new ArrayList<>();
 
   /** Creates a cluster without nodes. {@code title} begins their names. */
   NamesCluster(NamesPlan plan, String title) {
@@ -86,6 +86,11 @@ final class NamesCluster implements AutoCloseable {
   }
 
   private LoadNode add(Class<?> main, List<String> arguments, Place place) {
+    nodes.add(launch(main, arguments, place));
+    return nodes.getLast();
+  }
+
+  private LoadNode launch(Class<?> main, List<String> arguments, Place place) {
     String name = nextName();
     var launch =
         JvmLaunch.of(name, main.getName(), arguments)
@@ -93,9 +98,7 @@ final class NamesCluster implements AutoCloseable {
             .withJvmOptions(LiveHeap.jvmOptions(plan.logs().resolve(name + ".liveness")))
             .withJvmOptions(
                 plan.jvmOptions().stream().map(flag -> flag.replace("{node}", name)).toList());
-    var node = LoadNode.start(jvms, launch);
-    nodes.add(node);
-    return node;
+    return LoadNode.start(jvms, launch);
   }
 
   private String nextName() {
@@ -141,58 +144,31 @@ final class NamesCluster implements AutoCloseable {
     return Arrays.stream(askAll(request)).sum();
   }
 
-  /** Runs windows of both rates until they are steady or the time is over. */
-  void warmUp() throws InterruptedException {
-    var windows = new ArrayList<Steadiness.Window>();
-    long begun = System.nanoTime();
-    var reported = Duration.ZERO;
-    // Uses every name once. Later rounds then add no tombstones, which would blur the heap's
-    // growth.
-    var _ = node(0).ask("many " + plan.warmUp().dividedBy(3));
-    for (boolean isOver = plan.warmUp().isZero(); !isOver; ) {
-      var window = window();
-      windows.add(window);
-      var time = LoadCluster.since(begun);
-      boolean isSteady = Steadiness.isSteady(windows);
-      isOver = isSteady || time.compareTo(plan.warmUp()) >= 0;
-      if (isOver || time.minus(reported).compareTo(REPORT_EVERY) >= 0) {
-        reported = time;
-        report(
-            "warm-up after %d s: %s/s one by one, %s/s from many, JIT at %.0f %%%s"
-                .formatted(
-                    time.toSeconds(),
-                    ResultLines.text(window.single()),
-                    ResultLines.text(window.many()),
-                    100 * window.compiling(),
-                    isSteady ? ", steady" : isOver ? ", not yet steady" : ""));
-      }
-    }
-    var _ = takeFailed("the warm-up");
+  /** Warms up with the registrations of the first node. */
+  Rates warmUp() throws InterruptedException {
+    return new Rates(plan, this, node(0)).warmUp("single", "many");
   }
 
-  private Steadiness.Window window() throws InterruptedException {
-    long begun = System.nanoTime();
-    double compiled = sum("compiling");
-    double single = node(0).ask("single " + plan.round());
-    double many = node(0).ask("many " + plan.round());
-    double millis = LoadCluster.since(begun).toMillis();
-    return new Steadiness.Window(single, many, (sum("compiling") - compiled) / millis);
+  /** Starts a JVM whose arguments are the addresses to connect to, one for each client. */
+  Rates addClients(Class<?> main) throws InterruptedException {
+    double[] ports = askAll("client-port");
+    return addClients(
+        main,
+        IntStream.range(0, CLIENTS_PER_NODE * ports.length)
+            .mapToObj(i -> "127.0.0.1:" + (int) ports[i % ports.length])
+            .toList());
   }
 
-  /** The median of three rounds of {@code single} or {@code many}. Throws if anything failed. */
-  double rate(String workload) throws InterruptedException {
-    var rates = new double[ROUNDS];
-    for (int i = 0; i < ROUNDS; i++) {
-      rates[i] = node(0).ask(workload + " " + plan.round());
-    }
-    double rate = median(workload, rates);
-    long failed = takeFailed("the rounds");
-    if (failed > 0) {
-      throw new IllegalStateException(
-          "expected no failure, got: %d, beside %s successes a second"
-              .formatted(failed, ResultLines.text(rate)));
-    }
-    return rate;
+  Rates addClients(Class<?> main, List<String> arguments) throws InterruptedException {
+    var jvm = launch(main, arguments, Place.HERE);
+    clients.add(jvm);
+    var _ = jvm.awaitReady();
+    return new Rates(plan, this, jvm);
+  }
+
+  void stopClients() {
+    LoadNode.exitAll(clients);
+    clients.clear();
   }
 
   /** Reports the rates of all rounds, and returns their median. */
@@ -224,6 +200,7 @@ final class NamesCluster implements AutoCloseable {
   @Override
   public void close() {
     try (jvms) {
+      stopClients();
       LoadNode.exitAll(nodes);
     }
     nodes.clear();

@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class NamesNode {
 
   /** The name of each node's server is this prefix and the name of the node. */
-  private static final String SERVER = "server-";
+  static final String SERVER = "server-";
+
+  static final String GET = "bench.get";
 
   private final RosterNode node;
   private final Registrar registrar;
@@ -56,13 +58,18 @@ final class NamesNode {
     owners = registrar.idle(NameRounds.PROCESSES);
   }
 
-  /** Arguments: the name, a seed or nothing, and outside loopback the address and a secret file. */
+  /**
+   * Arguments: the name, a seed or nothing, and optionally either a tokens file for the HTTP port,
+   * or an address outside loopback and a secret file.
+   */
   public static void main(String[] arguments) throws Exception {
-    var options = NodeOptions.loopback(arguments[0]);
+    var options = NodeOptions.loopback(arguments[0]).withClientOwns("*");
     if (!arguments[1].isEmpty()) {
       options = options.seeds(arguments[1]);
     }
-    if (arguments.length > 2) {
+    if (arguments.length == 3) {
+      options = options.withHttp(InetAddress.getLoopbackAddress(), 0, Path.of(arguments[2]));
+    } else if (arguments.length == 4) {
       var address = InetAddress.ofLiteral(arguments[2]);
       var secret = new Secret(Files.readString(Path.of(arguments[3])).strip());
       options =
@@ -70,7 +77,7 @@ final class NamesNode {
               .withSecurity(ClusterSecurity.of(secret).withoutEncryption())
               .withAddress(address, address);
     }
-    RosterModule module = context -> context.message("bench.get", BenchServer.Get.class);
+    RosterModule module = context -> context.message(GET, BenchServer.Get.class);
     long started = System.nanoTime();
     var node = RosterNode.builder(options).module(module).withoutShutdownHook().start();
     new NamesNode(node, started).serve();
@@ -86,6 +93,10 @@ final class NamesNode {
         start ->
             NameRounds.race(
                 start, (caller, name) -> registrar.compete(name, briefOwners.get(caller))));
+    requests.on("client-port", _ -> node.linkAddress().getPort());
+    requests.on("http-port", _ -> node.httpAddress().orElseThrow().getPort());
+    requests.on("open-echo", _ -> HttpCallers.openEcho(node.id().name()));
+    requests.on("await", name -> Polling.await(name, () -> node.names().whereis(name).isPresent()));
     onVisibility();
     onSize();
     onFailures();
@@ -180,7 +191,7 @@ final class NamesNode {
 
   private void registerServer() throws Exception {
     String name = SERVER + node.id().name();
-    Pid server = Harness.idle(node.system());
+    Pid server = node.names().whereis(name).orElseGet(() -> Harness.idle(node.system()));
     var _ =
         Polling.await(
             "the registration of " + name,

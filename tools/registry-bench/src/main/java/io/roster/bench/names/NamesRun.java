@@ -3,7 +3,12 @@ package io.roster.bench.names;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.NameRounds;
 import io.roster.bench.store.Once;
+import io.roster.node.internal.http.HttpToken.Verb;
+import io.roster.node.internal.http.HttpTokens;
 import io.roster.testkit.cluster.Place;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -28,7 +33,9 @@ final class NamesRun implements AutoCloseable {
   private final NamesCluster cluster;
   private final NameRange all;
 
-  private final Once<NamesCluster> warm = new Once<>(this::startWarm);
+  private final Once<String> token = new Once<>(this::issueToken);
+  private final Once<NamesCluster> started = new Once<>(this::start);
+  private final Once<Rates> warm = new Once<>(() -> started.get().warmUp());
   private final Once<Filled> filled = new Once<>(this::fill);
   private final Once<double[]> lookups = new Once<>(this::lookUp);
   private final Once<Killed> killed = new Once<>(this::kill);
@@ -78,7 +85,7 @@ final class NamesRun implements AutoCloseable {
   }
 
   Race race() throws Exception {
-    warm.get().tellAll("spawn " + NameRounds.PROCESSES);
+    warm.get().cluster().tellAll("spawn " + NameRounds.PROCESSES);
     try {
       return Race.run(cluster, !plan.warmUp().isZero());
     } finally {
@@ -109,10 +116,52 @@ final class NamesRun implements AutoCloseable {
     return joined.get();
   }
 
-  private NamesCluster startWarm() throws InterruptedException {
-    cluster.start(_ -> cluster.addNode(Place.HERE));
-    cluster.warmUp();
+  Rates startLeaseClients() throws Exception {
+    return started.get().addClients(LeaseClients.class).warmUp("single", "many");
+  }
+
+  Rates startHttpCallers() throws Exception {
+    started.get().stopClients();
+    cluster.tellAll("serve");
+    var entry = cluster.node(0);
+    String remote = NamesNode.SERVER + cluster.node(1).name();
+    var _ = entry.ask("await " + remote);
+    var arguments =
+        List.of(
+            token.get(),
+            String.valueOf((int) entry.ask("http-port")),
+            String.valueOf((int) entry.ask("open-echo")),
+            NamesNode.SERVER + entry.name(),
+            remote);
+    return cluster.addClients(HttpCallers.class, arguments).warmUp("echo", "remote");
+  }
+
+  void stopClients() {
+    cluster.stopClients();
+  }
+
+  private NamesCluster start() throws Exception {
+    var _ = token.get();
+    cluster.start(
+        number ->
+            number == 1
+                ? cluster.addNode(Place.HERE, tokensFile().toString())
+                : cluster.addNode(Place.HERE));
     return cluster;
+  }
+
+  private String issueToken() throws IOException {
+    Files.createDirectories(plan.logs());
+    return HttpTokens.issue(
+        tokensFile(),
+        "bench",
+        List.of(Verb.CALL),
+        List.of(NamesNode.SERVER),
+        List.of(NamesNode.GET));
+  }
+
+  private Path tokensFile() {
+    return plan.logs().resolve("http-tokens.jsonl");
   }
 
   /** The 99th percentile of the milliseconds until the last node sees a name. */

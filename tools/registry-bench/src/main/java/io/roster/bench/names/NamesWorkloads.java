@@ -34,8 +34,7 @@ final class NamesWorkloads implements AutoCloseable {
         new Once<>(
             () -> {
               members.startHazelcast();
-              members.warmUp();
-              return members;
+              return members.warmUp();
             });
     hazelcast =
         new Baseline(
@@ -45,9 +44,11 @@ final class NamesWorkloads implements AutoCloseable {
 
   /** The groups are in the order in which they change the cluster. */
   Suite suite(boolean canSplit) {
-    var groups = new ArrayList<>(List.of(single(), many(), race()));
+    var groups =
+        new ArrayList<>(
+            List.of(single(), many(), race(), leases(), http().after(this::closePeers)));
     for (Group group : List.of(visible(), heap(), growth(), lookup(), kill(), join())) {
-      groups.add(group.after(this::closePeers));
+      groups.add(group.after(this::closePeers).after(run::stopClients));
     }
     if (canSplit) {
       groups.add(heal().after(this::close));
@@ -96,6 +97,34 @@ final class NamesWorkloads implements AutoCloseable {
             : List.of(
                 owners.versus(zooKeeper.cached, "owners", one),
                 rate.versus(zooKeeper.cached, "race", new Threshold.None())));
+  }
+
+  /** Neither system's clients have a copy of the names. */
+  private Group leases() {
+    var clients = new Once<>(run::startLeaseClients);
+    var single =
+        Workload.rate(
+            "leases: a client registers and unregisters", _ -> clients.get().rate("single"));
+    var many =
+        Workload.rate(
+            "leases: 1,000 threads of 12 clients register", _ -> clients.get().rate("many"));
+    if (peers != Peers.NONE) {
+      single = single.versus(zooKeeper.uncached, "clients-single", new Threshold.None());
+      many = many.versus(zooKeeper.uncached, "clients-many", 5);
+    }
+    return new Group("leases", List.of(single, many));
+  }
+
+  private Group http() {
+    var callers = new Once<>(run::startHttpCallers);
+    var bare = new Baseline("bare route", Map.of("echo", _ -> callers.get().rate("echo")));
+    return new Group(
+        "http",
+        List.of(
+            Workload.rate("HTTP calls to a name on another node", _ -> callers.get().rate("remote"))
+                .versus(bare, "echo", 0.5),
+            Workload.rate("HTTP calls to a name on the same node", _ -> callers.get().rate("local"))
+                .versus(bare, "echo", 0.5)));
   }
 
   private Group visible() {

@@ -18,7 +18,7 @@ final class Steadiness {
    *
    * @param compiling the time of all JIT compilers, as a share of the window
    */
-  record Window(double single, double many, double compiling) {}
+  record Window(double first, double second, double compiling) {}
 
   /** Whether the last three windows are no faster than the three before, and compile little. */
   static boolean isSteady(List<Window> windows) {
@@ -28,15 +28,15 @@ final class Steadiness {
     }
     Window before = medians(windows.subList(size - 2 * SPAN, size - SPAN));
     Window last = medians(windows.subList(size - SPAN, size));
-    return last.single() <= RISE_MAX * before.single()
-        && last.many() <= RISE_MAX * before.many()
+    return last.first() <= RISE_MAX * before.first()
+        && last.second() <= RISE_MAX * before.second()
         && last.compiling() <= COMPILING_MAX;
   }
 
   private static Window medians(List<Window> windows) {
     return new Window(
-        Figures.median(windows.stream().mapToDouble(Window::single).toArray()),
-        Figures.median(windows.stream().mapToDouble(Window::many).toArray()),
+        Figures.median(windows.stream().mapToDouble(Window::first).toArray()),
+        Figures.median(windows.stream().mapToDouble(Window::second).toArray()),
         Figures.median(windows.stream().mapToDouble(Window::compiling).toArray()));
   }
 }

@@ -5,6 +5,7 @@ import com.google.common.io.RecursiveDeleteOption;
 import io.roster.bench.Peer;
 import io.roster.bench.remote.Baseline;
 import io.roster.bench.store.Once;
+import io.roster.bench.zookeeper.ZooKeeperClients;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -26,8 +27,16 @@ final class ZooKeeperRun implements AutoCloseable {
 
   ZooKeeperRun(NamesPlan plan) {
     cluster = new NamesCluster(plan, "zookeeper");
-    var warm = new Once<>(this::startWarm);
-    var race = new Once<>(() -> Race.run(warm.get(), !plan.warmUp().isZero()));
+    var started = new Once<>(this::start);
+    var warm = new Once<>(() -> started.get().warmUp());
+    var clients =
+        new Once<>(
+            () ->
+                started
+                    .get()
+                    .addClients(ZooKeeperClients.class)
+                    .warmUp("single-uncached", "many-uncached"));
+    var race = new Once<>(() -> Race.run(warm.get().cluster(), !plan.warmUp().isZero()));
     cached =
         new Baseline(
             "ZooKeeper",
@@ -47,13 +56,17 @@ final class ZooKeeperRun implements AutoCloseable {
                 "single",
                 _ -> warm.get().rate("single-uncached"),
                 "many",
-                _ -> warm.get().rate("many-uncached")));
+                _ -> warm.get().rate("many-uncached"),
+                "clients-single",
+                _ -> clients.get().rate("single-uncached"),
+                "clients-many",
+                _ -> clients.get().rate("many-uncached")));
   }
 
-  private NamesCluster startWarm() throws IOException, InterruptedException {
+  private NamesCluster start() throws IOException, InterruptedException {
     data = Files.createTempDirectory("roster-bench-zookeeper");
     cluster.startZooKeeper(data);
-    cluster.warmUp();
+
     return cluster;
   }
 

@@ -11,7 +11,7 @@ public final class ZooKeeperClients {
 
   private ZooKeeperClients() {}
 
-  /** Arguments: the addresses of the servers. Opens a session with each. */
+  /** Arguments: the address of a server for each session. */
   public static void main(String[] addresses) throws Exception {
     var sessions = new ArrayList<ZooKeeperSession>();
     for (String address : addresses) {

@@ -1,5 +1,6 @@
 package io.roster.bench.zookeeper;
 
+import com.google.common.net.HostAndPort;
 import io.roster.bench.Harness;
 import io.roster.bench.load.NameRounds;
 import io.roster.bench.load.Polling;
@@ -41,6 +42,7 @@ public final class ZooKeeperMember {
     requests.on(
         "members",
         count -> Polling.await(count + " members", () -> cache.size() > Integer.parseInt(count)));
+    requests.on("client-port", _ -> HostAndPort.fromString(address).getPort());
     requests.on("leads", _ -> isLeader() ? 1 : 0);
     requests.on("failed", _ -> 0); // a failure fails its request
     requests.onList(

@@ -1,0 +1,73 @@
+package io.roster.bench.names;
+
+import io.roster.bench.ResultLines;
+import io.roster.bench.load.LoadCluster;
+import io.roster.bench.load.LoadNode;
+import java.time.Duration;
+import java.util.ArrayList;
+
+/** Measures the workloads that one JVM, a node or a client, runs against a cluster. */
+record Rates(NamesPlan plan, NamesCluster cluster, LoadNode driver) {
+
+  private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
+
+  /** Runs windows of two workloads until their rates are steady or the time is over. */
+  Rates warmUp(String first, String second) throws InterruptedException {
+    var windows = new ArrayList<Steadiness.Window>();
+    long begun = System.nanoTime();
+    var reported = Duration.ZERO;
+    // Uses every name once. Later rounds then add no tombstones, which would blur the heap.
+    var _ = driver.ask(second + " " + plan.warmUp().dividedBy(3));
+    for (boolean isOver = plan.warmUp().isZero(); !isOver; ) {
+      var window = window(first, second);
+      windows.add(window);
+      var time = LoadCluster.since(begun);
+      boolean isSteady = Steadiness.isSteady(windows);
+      isOver = isSteady || time.compareTo(plan.warmUp()) >= 0;
+      if (isOver || time.minus(reported).compareTo(REPORT_EVERY) >= 0) {
+        reported = time;
+        cluster.report(
+            "warm-up after %d s: %s %s/s, %s %s/s, JIT at %.0f %%%s"
+                .formatted(
+                    time.toSeconds(),
+                    first,
+                    ResultLines.text(window.first()),
+                    second,
+                    ResultLines.text(window.second()),
+                    100 * window.compiling(),
+                    isSteady ? ", steady" : isOver ? ", not yet steady" : ""));
+      }
+    }
+    var _ = cluster.takeFailed("the warm-up");
+    return this;
+  }
+
+  private Steadiness.Window window(String first, String second) throws InterruptedException {
+    long begun = System.nanoTime();
+    double compiled = cluster.sum("compiling");
+    double one = round(first);
+    double other = round(second);
+    double millis = LoadCluster.since(begun).toMillis();
+    return new Steadiness.Window(one, other, (cluster.sum("compiling") - compiled) / millis);
+  }
+
+  /** The median of three rounds. Throws if anything failed. */
+  double rate(String workload) throws InterruptedException {
+    var rates = new double[NamesCluster.ROUNDS];
+    for (int i = 0; i < rates.length; i++) {
+      rates[i] = round(workload);
+    }
+    double rate = cluster.median(workload, rates);
+    long failed = cluster.takeFailed("the rounds");
+    if (failed > 0) {
+      throw new IllegalStateException(
+          "expected no failure, got: %d, beside %s successes a second"
+              .formatted(failed, ResultLines.text(rate)));
+    }
+    return rate;
+  }
+
+  private double round(String workload) throws InterruptedException {
+    return driver.ask(workload + " " + plan.round());
+  }
+}
