@@ -6,6 +6,7 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.internal.call.FailureCode;
+import io.roster.net.wire.RegistryReply;
 import io.roster.node.internal.text.Words;
 import java.util.Map;
 
@@ -79,6 +80,19 @@ public final class HttpFailure extends RuntimeException {
       case CallFailure.ServerDown _ when !failure.certainlyNotRun() -> Code.PROCESS_FAILED;
       default -> failure.certainlyNotRun() ? Code.UNAVAILABLE : Code.UNKNOWN;
     };
+  }
+
+  static HttpFailure of(RegistryReply.Failed failed) {
+    Code code =
+        switch (failed.problem()) {
+          case UNKNOWN -> Code.UNKNOWN;
+          case INVALID -> Code.BAD_REQUEST;
+          case FORBIDDEN -> Code.FORBIDDEN;
+          case ENDED -> Code.LEASE_ENDED;
+          case FULL -> Code.OVERLOADED;
+          case UNAVAILABLE -> Code.UNAVAILABLE;
+        };
+    return code.because(failed.detail());
   }
 
   public Map<String, Object> body() {

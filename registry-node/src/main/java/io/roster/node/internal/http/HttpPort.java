@@ -1,9 +1,11 @@
 package io.roster.node.internal.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.base.Ascii;
 import com.google.common.base.Strings;
+import com.google.common.io.Resources;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
@@ -14,20 +16,24 @@ import io.javalin.router.EndpointNotFound;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.process.ProcessSystem;
+import io.roster.net.codec.MessageTypes;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.internal.http.HttpFailure.Code;
 import io.roster.node.internal.http.HttpToken.Verb;
+import io.roster.node.internal.json.JsonMessages;
+import io.roster.node.internal.registry.RegistryService;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
@@ -55,6 +61,7 @@ public final class HttpPort implements AutoCloseable {
   private final InetSocketAddress bind;
   private final HttpTokens tokens;
   private final HttpSocket socket;
+  private final RegistryService registry;
   private final Backlog bodies;
   final List<HttpRoute> routes = new ArrayList<>();
   private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.STARTING);
@@ -70,8 +77,19 @@ public final class HttpPort implements AutoCloseable {
     bind = options.http().orElseThrow();
     tokens = new HttpTokens(options.httpTokensFile().orElseThrow(), system.ticker());
     socket = new HttpSocket(bind, options.security().certificates(), UNTRUSTED_MAX);
-    bodies = ByteBudget.of(system).open("http", () -> "request bodies");
+    bodies = ByteBudget.of(system).open("http", () -> "requests and responses");
+    registry = RegistryService.of(system);
     routes.addAll(messages.routes());
+    routes.addAll(new LookupRoutes(registry, tokens).routes());
+    routes.addAll(
+        new LeaseRoutes(registry, new JsonMessages(Map.of(), MessageTypes.standard())).routes());
+    routes.add(
+        new HttpRoute(
+            HandlerType.GET,
+            "/v1/openapi.json",
+            List.of(Verb.values()),
+            List.of(),
+            HttpPort::describe));
     javalin = socket.open("http", options.name(), "HTTP", this::configure);
   }
 
@@ -101,6 +119,7 @@ public final class HttpPort implements AutoCloseable {
   /** Refuses further requests. Completes when the others have their responses. */
   public CompletableFuture<?> leave() {
     phase.set(Phase.STOPPING);
+    registry.close(); // ends the watches and waits
     if (running.get() == 0) {
       idle.complete(null);
     }
@@ -112,6 +131,11 @@ public final class HttpPort implements AutoCloseable {
     phase.set(Phase.STOPPING);
     javalin.stop();
     bodies.close();
+  }
+
+  private static void describe(PortRequest request) throws IOException {
+    request.write(
+        Resources.toString(requireNonNull(HttpPort.class.getResource("openapi.json")), UTF_8));
   }
 
   private void configure(JavalinConfig config) {
@@ -134,7 +158,11 @@ public final class HttpPort implements AutoCloseable {
             context.method() + " " + context.path());
       }
       admit(context, token, route);
-      var request = new PortRequest(context, token, body.read(context));
+      // A full node must still renew and release.
+      if (!LeaseRoutes.VERBS.containsAll(route.verbs())) {
+        body.requireRoom();
+      }
+      var request = new PortRequest(context, token, body.read(context), bodies);
       request.requireQueryOf(route);
       route.handler().answer(request);
     } catch (HttpFailure failure) {
@@ -159,7 +187,7 @@ public final class HttpPort implements AutoCloseable {
     var failure = code.because(String.valueOf(request.getAttribute(ErrorHandler.ERROR_MESSAGE)));
     response.setStatus(code.status);
     response.getHeaders().put("Content-Type", "application/json");
-    Content.Sink.write(response, true, PortRequest.JSON.toJson(failure.body()) + "\n", done);
+    response.write(true, ByteBuffer.wrap(PortRequest.line(failure.body())), done);
     return true;
   }
 
@@ -215,7 +243,9 @@ public final class HttpPort implements AutoCloseable {
       default -> {}
     }
     try {
-      PortRequest.respond(context, failure.code.status, failure.body());
+      byte[] bytes = PortRequest.line(failure.body());
+      context.status(failure.code.status).res().setContentLength(bytes.length);
+      context.res().getOutputStream().write(bytes);
     } catch (IOException _) {
       // The client has gone.
     }

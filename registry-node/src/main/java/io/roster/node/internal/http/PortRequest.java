@@ -7,13 +7,14 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import io.javalin.http.Context;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.Backlog;
 import io.roster.node.internal.http.HttpFailure.Code;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.function.Supplier;
 
 /** A request to the HTTP port with a valid token. Bad input causes an {@link HttpFailure}. */
-record PortRequest(Context context, HttpToken token, String body) {
+record PortRequest(Context context, HttpToken token, String body, Backlog backlog) {
 
   static final Gson JSON = new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
 
@@ -82,13 +83,28 @@ record PortRequest(Context context, HttpToken token, String body) {
   }
 
   void respond(int status, Object json) throws IOException {
-    respond(context, status, json);
+    byte[] bytes = line(json);
+    context.status(status).res().setContentLength(bytes.length);
+    write(bytes);
   }
 
-  /** Returns when the response is sent, so that a leaving node can wait for that. */
-  static void respond(Context context, int status, Object json) throws IOException {
-    byte[] bytes = (JSON.toJson(json) + "\n").getBytes(UTF_8);
-    context.status(status).res().setContentLength(bytes.length);
-    context.res().getOutputStream().write(bytes);
+  static byte[] line(Object json) {
+    return (JSON.toJson(json) + "\n").getBytes(UTF_8);
+  }
+
+  void write(String text) throws IOException {
+    write(text.getBytes(UTF_8));
+  }
+
+  /** Returns when the bytes are sent, so that a leaving node can wait for that. */
+  private void write(byte[] bytes) throws IOException {
+    long held = 3L * bytes.length; // with the values that they were made from
+    backlog.add(held);
+    try {
+      context.res().getOutputStream().write(bytes);
+      context.res().flushBuffer();
+    } finally {
+      backlog.release(held);
+    }
   }
 }

@@ -27,7 +27,11 @@ final class RequestBody implements AutoCloseable {
     this.backlog = backlog;
   }
 
-  /** A request without a body needs no room, so a full node still renews leases. */
+  /** Refuses even a request without a body while others fill the budget. */
+  void requireRoom() {
+    count(1);
+  }
+
   String read(Context context) {
     long length = context.req().getContentLengthLong();
     if (length <= 0 && context.header("Transfer-Encoding") == null) {
@@ -57,7 +61,7 @@ final class RequestBody implements AutoCloseable {
   private void count(long bytes) {
     close();
     if (!backlog.tryAdd(bytes)) {
-      throw Code.OVERLOADED.because("the node has no room for the body");
+      throw Code.OVERLOADED.because("the node has no room for the request");
     }
     counted = bytes;
   }
