@@ -24,7 +24,8 @@ public record ReadyLine(HostPort gossip, HostPort link, HostPort admin, HostPort
         address(line, "arbiter"));
   }
 
-  private static HostPort address(String line, String key) {
+  /** Also for {@code http}, which only a node with that port prints. */
+  public static HostPort address(String line, String key) {
     var matcher = Pattern.compile("\"" + key + "\":\"([^\"]+)\"").matcher(line);
     if (!is(line) || !matcher.find()) {
       throw new IllegalArgumentException("expected a ready line with " + key + ", got: " + line);

@@ -1,6 +1,6 @@
 package io.roster.testkit.drill.intruder;
 
-/** An attack on the gossip, links, Hazelcast or admin port. */
+/** An attack on the gossip, links, Hazelcast, admin or HTTP port. */
 record Attack(String port, String what, Attempt attempt) {
 
   @FunctionalInterface

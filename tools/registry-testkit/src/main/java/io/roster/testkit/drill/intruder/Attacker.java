@@ -69,6 +69,11 @@ record Attacker(HostPort port) {
 
   /** Sends an HTTP request and expects a 4xx status. */
   String request(String... lines) throws Exception {
+    return expect("4xx", lines);
+  }
+
+  /** Sends an HTTP request and expects a status, in which x is any digit. */
+  String expect(String status, String... lines) throws Exception {
     try (var socket = connect()) {
       write(socket, (String.join("\r\n", lines) + "\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
       var reply = new StringBuilder();
@@ -76,8 +81,8 @@ record Attacker(HostPort port) {
       for (int next = in.read(); next >= 0 && next != '\r'; next = in.read()) {
         reply.append((char) next);
       }
-      if (!reply.toString().matches("HTTP/1\\.1 4\\d\\d.*")) {
-        throw new NotRefusedException("expected status 4xx, got: " + reply);
+      if (!reply.toString().matches("HTTP/1\\.1 " + status.replace("x", "\\d") + ".*")) {
+        throw new NotRefusedException("expected status " + status + ", got: " + reply);
       }
       return reply.toString();
     }

@@ -18,6 +18,9 @@ import io.roster.net.wire.LinkMessage.Refused;
 import io.roster.net.wire.LinkWire;
 import io.roster.net.wire.RefusalCode;
 import io.roster.node.config.HostPort;
+import io.roster.node.internal.http.HttpToken.Verb;
+import io.roster.node.internal.http.HttpTokens;
+import io.roster.testkit.agent.AgentEchoServer;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.SecretFile;
 import io.roster.testkit.drill.intruder.Attack.NotRefusedException;
@@ -65,6 +68,7 @@ final class Attacks {
     all.addOnLinks();
     all.addOnHazelcast();
     all.addOnAdmin();
+    all.addOnHttp();
     return List.copyOf(all.attacks);
   }
 
@@ -76,8 +80,8 @@ final class Attacks {
     add("gossip", "length of 2 GB", () -> new Attacker(gossip).send(hugeLength()));
     add("links", "length of 2 GB", () -> new Attacker(links).send(hugeLength()));
     add("hazelcast", "packet of 2 GB", () -> new Attacker(hazelcast).send(packet()));
-    var ports = List.of(gossip, links, hazelcast, admin);
-    var names = List.of("gossip", "links", "hazelcast", "admin");
+    var ports = List.of(gossip, links, hazelcast, admin, cluster.http());
+    var names = List.of("gossip", "links", "hazelcast", "admin", "http");
     for (int i = 0; i < ports.size(); i++) {
       var attacker = new Attacker(ports.get(i));
       long seed = i;
@@ -146,6 +150,44 @@ final class Attacks {
         () -> attacker.request("POST /drain HTTP/1.1", host, "Content-Length: 2147483647"));
   }
 
+  private void addOnHttp() {
+    add("http", "list without a token", () -> http("401", "GET /v1/names", "Accept: */*"));
+    add(
+        "http",
+        "lease with a guessed token",
+        () -> http("401", "POST /v1/lease", "Authorization: Bearer guess"));
+    addAsGuest("token used for another verb", "403", "PUT /v1/locks/guest");
+    addAsGuest("token used for another name", "403", "GET /v1/names/other");
+    addAsGuest(
+        "token used for another message", "403", "POST /v1/names/guest/" + AgentEchoServer.ALIAS);
+    addAsGuest("guessed lease", "410", "DELETE /v1/lease");
+    addAsGuest("route of the admin port", "404", "POST /drain");
+    add(
+        "http",
+        "body of 2 GB",
+        () -> http("413", "PUT /v1/names/guest", guest() + "\r\nContent-Length: 2147483647"));
+    add(
+        "admin",
+        "drain with a token of the HTTP port",
+        () -> new Attacker(admin).expect("401", "POST /drain HTTP/1.1", "Host: " + admin, guest()));
+  }
+
+  private void addAsGuest(String what, String status, String request) {
+    add("http", what, () -> http(status, request, guest() + "\r\nRoster-Lease: guess"));
+  }
+
+  private String http(String status, String request, String headers) throws Exception {
+    return new Attacker(cluster.http())
+        .expect(status, request + " HTTP/1.1", "Host: " + cluster.http(), headers);
+  }
+
+  /** The header with a valid token that allows little. */
+  private String guest() throws IOException {
+    var verbs = List.of(Verb.CALL, Verb.FIND, Verb.REGISTER);
+    return "Authorization: Bearer "
+        + HttpTokens.issue(cluster.tokensFile(), "guest", verbs, List.of("guest"), List.of());
+  }
+
   private Optional<Certificates> certificates(String authority, String name, Role role)
       throws IOException {
     return cluster.isEncrypted()
@@ -160,6 +202,7 @@ final class Attacks {
       if (!client.awaitConnected(SERVED_WITHIN)) {
         throw new NotRefusedException("expected a new client to be served meanwhile, got: none");
       }
+      var _ = http("200", "GET /v1/names", guest());
       return "a new client was served meanwhile";
     }
   }

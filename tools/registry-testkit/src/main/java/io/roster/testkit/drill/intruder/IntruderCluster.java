@@ -7,6 +7,7 @@ import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.CertificateAuthority.Role;
 import io.roster.net.tls.Certificates;
+import io.roster.node.config.HostPort;
 import io.roster.node.config.internal.TestTimeouts;
 import io.roster.testkit.agent.AgentEchoServer;
 import io.roster.testkit.agent.DrillModule;
@@ -17,6 +18,7 @@ import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.SecretFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,6 +50,8 @@ final class IntruderCluster implements AutoCloseable {
   private final Map<String, JvmNode> nodes = new LinkedHashMap<>();
   private final List<ReadyLine> addresses = new ArrayList<>();
 
+  private final List<HostPort> httpPorts = new ArrayList<>();
+
   private IntruderCluster(Path folder, boolean encrypted) {
     this.folder = folder;
     this.encrypted = encrypted;
@@ -60,6 +64,7 @@ final class IntruderCluster implements AutoCloseable {
     var cluster = new IntruderCluster(folder, encrypted);
     try {
       var secret = SecretFile.create(folder, "secret");
+      Files.writeString(cluster.tokensFile(), "");
       for (var name : NODES) {
         cluster.launch(name, secret);
       }
@@ -76,6 +81,8 @@ final class IntruderCluster implements AutoCloseable {
             List.of(
                 "--cluster=" + NAME,
                 "--port=0",
+                "--http-port=0",
+                "--http-tokens-file=" + tokensFile(),
                 "--secret-file=" + secret.path(),
                 "--client-secret-file=" + clientSecret.path()));
     if (encrypted) {
@@ -88,7 +95,18 @@ final class IntruderCluster implements AutoCloseable {
                 .withJvmOptions(JVM_OPTIONS)
                 .withJvmOptions(List.of(TestTimeouts.jvmOption())));
     nodes.put(name, node);
-    addresses.add(ReadyLine.parse(node.awaitReady(READY_WITHIN)));
+    String ready = node.awaitReady(READY_WITHIN);
+    addresses.add(ReadyLine.parse(ready));
+    httpPorts.add(ReadyLine.address(ready, "http"));
+  }
+
+  Path tokensFile() {
+    return folder.resolve("http-tokens.jsonl");
+  }
+
+  /** The HTTP port of the {@link #target}. */
+  HostPort http() {
+    return httpPorts.getFirst();
   }
 
   boolean isEncrypted() {
