@@ -1,0 +1,47 @@
+"""A lease of Roster over HTTP, with the standard library only."""
+
+import http.client
+import json
+import time
+
+
+class Ended(Exception):
+    """The lease has ended or may have, and its names and locks with it."""
+
+
+class Lease:
+    def __init__(self, nodes, token, ttl):
+        self.nodes = nodes
+        self.ttl = ttl
+        self.headers = {"Authorization": f"Bearer {token}"}
+        self.deadline = time.monotonic() + ttl
+        self.headers["Roster-Lease"] = self.request("POST", f"lease?ttlMs={ttl * 1000}")["lease"]
+
+    def renew(self):
+        sent = time.monotonic()  # the node counts from a later moment
+        self.request("PUT", "lease")
+        self.deadline = sent + self.ttl
+
+    def request(self, method, path, body=None):
+        """Returns the response, or None if another lease is the owner. Tries the nodes in turn."""
+        while (left := self.deadline - time.monotonic()) > 0:
+            connection = http.client.HTTPConnection(self.nodes[0], timeout=min(left, self.ttl / 3))
+            try:
+                connection.request(method, f"/v1/{path}", body and json.dumps(body), self.headers)
+                response = connection.getresponse()
+                reply = json.load(response)
+                if response.status == 200:
+                    return reply
+                if reply["code"] == "taken":
+                    return None
+                if reply["code"] == "lease_ended":
+                    raise Ended(reply["error"])
+                if response.status < 500:
+                    raise SystemExit(reply["error"])
+            except (OSError, ValueError, http.client.HTTPException):
+                pass  # all requests of a lease can be repeated
+            finally:
+                connection.close()
+            self.nodes = self.nodes[1:] + self.nodes[:1]
+            time.sleep(0.1)
+        raise Ended("no node has replied in time")
