@@ -47,8 +47,9 @@ public final class FailingDatabase {
               if (isAway && method.getExceptionTypes().length > 0) {
                 throw new StoreException("connection refused", false, null);
               }
-              if (method.getName().equals("loadSome")) {
-                return contents.load(List.of((WorkerStore.Load) ((List<?>) args[0]).getFirst()));
+              if (method.getName().equals("loadSmall")) {
+                return contents.loadSmall(
+                    List.of((WorkerStore.Load) ((List<?>) args[0]).getFirst()));
               }
               if (method.getName().equals("commit") && losesAnswer.getAndSet(false)) {
                 var _ = method.invoke(contents, args);

@@ -44,16 +44,27 @@ class SmallHeapIT {
   @Test
   @Timeout(600)
   void the_least_recently_used_workers_are_passivated_early(@TempDir Path folder) throws Exception {
+    run(SmallHeapIT.class, "-Xmx160m", folder);
+  }
+
+  @Test
+  @Timeout(600)
+  void a_node_stores_more_sends_and_timers_than_its_heap_holds_and_handles_them_after_a_restart(
+      @TempDir Path folder) throws Exception {
+    run(BacklogNode.class, "-Xmx96m", folder);
+  }
+
+  private static void run(Class<?> main, String heap, Path folder) throws Exception {
     Path log = folder.resolve("node.log");
     var node =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx160m",
+                heap,
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
-                SmallHeapIT.class.getName(),
+                main.getName(),
                 "jdbc:sqlite:" + folder.resolve("workers.db"))
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())

@@ -67,9 +67,6 @@ interface Backend extends AutoCloseable {
     List<Integer> insert(ClusterKey cluster, List<Imported> workers, int shardsPerType)
         throws SQLException;
 
-    /** Runs a query that is the same in both dialects. A synchronous standby has what it sees. */
-    <T> List<T> select(String sql, Reader<T> reader, Object... parameters) throws SQLException;
-
     /** See {@link Schemas#requireUsable}. */
     int schema() throws SQLException;
 

@@ -28,7 +28,8 @@ record PostgresSession(
   @Override
   public <T> List<T> query(SqlRequest request, Backend.Reader<T> reader, Object... parameters)
       throws SQLException {
-    String sql = call(request.postgresFunction(), parameters);
+    String sql =
+        request.postgresStatement().orElseGet(() -> call(request.postgresFunction(), parameters));
     return run(
         request.awaitsStandby() ? transactions.awaitingStandby(sql) : sql, reader, parameters);
   }
@@ -89,12 +90,6 @@ record PostgresSession(
         transactions.awaitingStandby(PostgresInsert.sql(schema())),
         row -> row.getInt(1),
         parameters);
-  }
-
-  @Override
-  public <T> List<T> select(String sql, Backend.Reader<T> reader, Object... parameters)
-      throws SQLException {
-    return run(transactions.awaitingStandby(sql), reader, parameters);
   }
 
   @Override

@@ -23,7 +23,9 @@ final class PostgresSetup {
   private static final List<String> FUNCTIONS =
       Stream.concat(
               Stream.of(PostgresCommit.FUNCTION),
-              Stream.of(SqlRequest.values()).map(SqlRequest::postgresFunction))
+              Stream.of(SqlRequest.values())
+                  .filter(it -> it.postgresStatement().isEmpty())
+                  .map(SqlRequest::postgresFunction))
           .distinct()
           .toList();
   private static final String ADVICE = "; 'roster store sql' prints the SQL for an administrator";

@@ -6,7 +6,9 @@ import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.StateChange;
+import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,15 +22,12 @@ final class RowPatches {
   /** The first version of the schema that has the table. */
   static final int SCHEMA = 3;
 
-  private static final String FROM = " FROM roster_patches WHERE type_key = ? AND name = ?";
-
-  /** One statement sees one version, also while the worker writes. */
-  private static final String READ =
-      "SELECT version, bytes"
-          + FROM
-          + " UNION ALL SELECT version + 1, state FROM roster_workers WHERE type_key = ? AND name = ? ORDER BY 1";
-
-  private record Piece(long version, Optional<ByteString> bytes) {}
+  /** A result of {@link SqlRequest#PATCHED_ROW}. */
+  record Piece(int request, long version, Optional<ByteString> bytes) {
+    static Piece read(ResultSet row) throws SQLException {
+      return new Piece(row.getInt(1), row.getLong(2), Columns.bytes(row, 3));
+    }
+  }
 
   private RowPatches() {}
 
@@ -49,22 +48,11 @@ final class RowPatches {
     return state.filter(it -> it.equals(RowBytes.markOf(it))).isPresent();
   }
 
-  /** Reads a row that had only its mark. If a patch is damaged, it stays so, and fails alone. */
-  static Row read(Backend.Session session, long typeKey, String name, ByteString args)
-      throws SQLException {
-    session.allow(
-        session
-            .select("SELECT sum(length(bytes) + 100)" + FROM, it -> it.getLong(1), typeKey, name)
-            .getFirst());
+  /** Joins the pieces of a row. If one is damaged, the row is only its mark, and fails alone. */
+  static Row join(List<Piece> unsorted, ByteString args) {
     List<Piece> pieces =
-        session.select(
-            READ,
-            it -> new Piece(it.getLong(1), Columns.bytes(it, 2)),
-            typeKey,
-            name,
-            typeKey,
-            name);
-    Piece last = pieces.isEmpty() ? new Piece(1, Optional.empty()) : pieces.getLast();
+        unsorted.stream().sorted(Comparator.comparingLong(Piece::version)).toList();
+    Piece last = pieces.isEmpty() ? new Piece(0, 1, Optional.empty()) : pieces.getLast();
     var plain = new Row(last.version - 1, last.bytes, args, List.of());
     if (!isMark(last.bytes)
         || pieces.size() < 2

@@ -11,7 +11,6 @@ import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.math.LongMath;
-import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.query.StoreCall;
 import io.roster.node.fleet.internal.store.Change;
@@ -24,16 +23,16 @@ import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.sql.internal.Backend.Session;
+import io.roster.sql.internal.RowReads.Found;
 import java.security.SecureRandom;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,14 +45,6 @@ import java.util.stream.Stream;
 final class SqlDatabase implements Database {
 
   private static final int SHARDS_PER_TYPE = 256;
-
-  /** A batch returns rows up to this size. Larger ones are loaded one by one. */
-  private static final int BATCHED_ROW_BYTES_MAX = 16 << 10;
-
-  /** So many larger rows, and their bytes, end a batch of {@link #loadSome}. */
-  private static final int LARGE_ROWS_MAX = 64;
-
-  private static final int LARGE_BYTES_MAX = 16 << 20;
 
   private final Backend backend;
   private final ClusterKey cluster;
@@ -265,75 +256,75 @@ final class SqlDatabase implements Database {
   public List<Row> loadSome(List<Load> loads) throws StoreException {
     return marks.read(
         session -> {
-          List<Found> found = find(session, loads, BATCHED_ROW_BYTES_MAX);
-          var rows = new ArrayList<Row>(loads.size());
+          List<Found> found = find(session, loads, SMALL_BYTES_MAX);
+          var large = new ArrayList<Load>();
           long bytes = 0;
-          for (int i = 0; i < loads.size() && bytes < LARGE_BYTES_MAX; i++) {
-            Found next = found.get(i);
-            rows.add(complete(session, loads.get(i), next));
-            if (next.bytes() > BATCHED_ROW_BYTES_MAX || RowPatches.isMark(next.row().state())) {
-              int size = rows.getLast().state().map(ByteString::size).orElse(0);
-              bytes += Math.max(Math.max(next.bytes(), size), LARGE_BYTES_MAX / LARGE_ROWS_MAX);
+          int count = 0;
+          for (; count < loads.size() && bytes < BATCH_BYTES_MAX; count++) {
+            if (isLarge(found.get(count))) {
+              large.add(loads.get(count));
+              bytes += found.get(count).bytes();
             }
+          }
+          session.allow(bytes);
+          Iterator<Found> whole = find(session, large, Integer.MAX_VALUE).iterator();
+          var rows = new ArrayList<Row>(count);
+          for (int i = 0; i < count; i++) {
+            rows.add(
+                withKept(
+                    session, loads.get(i), isLarge(found.get(i)) ? whole.next() : found.get(i)));
           }
           return rows;
         });
   }
 
-  /** A row without its kept states. It also lacks the state and arguments if they are too large. */
-  private record Found(Row row, int bytes, boolean hasKept) {
+  @Override
+  public List<Optional<Row>> loadSmall(List<Load> loads) throws StoreException {
+    return marks.read(
+        session -> {
+          var rows = new ArrayList<Optional<Row>>(loads.size());
+          for (Found found : find(session, loads, SMALL_BYTES_MAX)) {
+            rows.add(
+                isLarge(found)
+                    ? Optional.empty()
+                    : Optional.of(withKept(session, loads.get(rows.size()), found)));
+          }
+          return rows;
+        });
+  }
 
-    static Found read(ResultSet row) throws SQLException {
-      var args = Columns.bytes(row, 4).orElse(ByteString.EMPTY);
-      return new Found(
-          new Row(row.getLong(1), Columns.bytes(row, 3), args, List.of()),
-          row.getInt(2),
-          row.getBoolean(5));
-    }
+  @Override
+  public List<Long> sizes(List<Load> loads) throws StoreException {
+    return marks.read(session -> find(session, loads, RowReads.MARK_BYTES)).stream()
+        .map(Found::bytes)
+        .toList();
+  }
+
+  private static boolean isLarge(Found found) {
+    return found.bytes() > SMALL_BYTES_MAX;
   }
 
   private List<Found> find(Session session, List<Load> loads, int bytesMax) throws SQLException {
-    var typeKeys = new HashMap<String, Long>();
-    var keys = new ArrayList<List<Object>>(loads.size());
-    for (Load load : loads) {
-      Long typeKey = typeKeys.computeIfAbsent(load.ownership().type(), cluster::typeKey);
-      keys.add(
-          List.of(
-              typeKey,
-              load.name().value(),
-              load.ownership().shard().index(),
-              load.withKept() ? 1 : 0,
-              bytesMax));
-    }
-    return session.batch(SqlRequest.LOAD, Found::read, cluster.id(), keys);
+    return new RowReads(session, cluster, schema).find(loads, bytesMax);
   }
 
-  private Row complete(Session session, Load load, Found found) throws SQLException {
+  private Row withKept(Session session, Load load, Found found) throws SQLException {
     Row row = found.row();
-    if (found.bytes() > BATCHED_ROW_BYTES_MAX) {
-      session.allow(found.bytes());
-      row = find(session, List.of(load), Integer.MAX_VALUE).getFirst().row();
-    }
-    row = patched(session, load, row);
     if (!found.hasKept()) {
       return row;
     }
     var kept = keptOf(session, load.name(), it -> it.type().equals(load.ownership().type()));
     if (kept.isEmpty()) {
       // They may have been merged since, and then the row has changed too.
-      return patched(
-          session, load, find(session, List.of(load), Integer.MAX_VALUE).getFirst().row());
+      session.allow(found.bytes());
+      return find(session, List.of(load), Integer.MAX_VALUE).getFirst().row();
     }
     return new Row(row.version(), row.state(), row.args(), kept, row.wastedBytes());
   }
 
-  /** Another node may have finished the upgrade a moment ago. */
-  private Row patched(Session session, Load load, Row row) throws SQLException {
-    return RowPatches.isMark(row.state())
-            && (schema >= RowPatches.SCHEMA || session.schema() >= RowPatches.SCHEMA)
-        ? RowPatches.read(
-            session, cluster.typeKey(load.ownership().type()), load.name().value(), row.args())
-        : row;
+  @Override
+  public int bytesOf(Change change) {
+    return schema >= RowPatches.SCHEMA ? change.bytes() : change.state().size();
   }
 
   @Override

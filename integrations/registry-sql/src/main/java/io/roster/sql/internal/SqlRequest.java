@@ -3,6 +3,7 @@ package io.roster.sql.internal;
 import com.google.common.collect.ImmutableList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * What a node asks of its database, besides commits. On PostgreSQL, a request calls the function of
@@ -63,6 +64,14 @@ enum SqlRequest {
         FROM (SELECT 1)
         LEFT JOIN roster_workers w ON w.type_key = ?2 AND w.name = ?3
         LEFT JOIN roster_shards s ON ?4 < 0 AND s.cluster = ?1 AND s.part = -1 AND s.name = ?3)
+      """),
+  PATCH_BYTES(
+      "SELECT sum(length(bytes) + 100) FROM roster_patches WHERE type_key = ?2 AND name = ?3"),
+  /** One statement sees one version, also while the worker writes. */
+  PATCHED_ROW(
+      """
+      SELECT ?4, version, bytes FROM roster_patches WHERE type_key = ?2 AND name = ?3
+      UNION ALL SELECT ?4, version + 1, state FROM roster_workers WHERE type_key = ?2 AND name = ?3
       """),
   SCAN(
       """
@@ -136,13 +145,34 @@ enum SqlRequest {
    */
   boolean awaitsStandby() {
     return switch (this) {
-      case OWNERSHIPS, DUE, COUNT, OLDEST_KEPT, JOIN, BEAT, CHOOSE, LEAVE, SEEDS -> false;
+      case OWNERSHIPS, PATCH_BYTES, DUE, COUNT, OLDEST_KEPT, JOIN, BEAT, CHOOSE, LEAVE, SEEDS ->
+          false;
       default -> true;
     };
   }
 
   List<String> sqliteStatements() {
     return sqlite;
+  }
+
+  /** A node also starts on a schema without patches, which has no functions to read them. */
+  Optional<String> postgresStatement() {
+    return Optional.ofNullable(
+        switch (this) {
+          case PATCH_BYTES ->
+              """
+              SELECT (SELECT sum(length(bytes) + 100) FROM roster_patches p WHERE p.type_key = k.type_key AND p.name = k.name)
+              FROM (SELECT ?::int8, unnest(?::int8[]) AS type_key, unnest(?::text[]) AS name) k
+              """;
+          case PATCHED_ROW ->
+              """
+              SELECT request, r.*
+              FROM (SELECT ?::int8, unnest(?::int8[]) AS type_key, unnest(?::text[]) AS name, unnest(?::int4[]) AS request) k, LATERAL (
+                SELECT version, bytes FROM roster_patches p WHERE p.type_key = k.type_key AND p.name = k.name
+                UNION ALL SELECT version + 1, state FROM roster_workers w WHERE w.type_key = k.type_key AND w.name = k.name OFFSET 0) r
+              """;
+          default -> null;
+        });
   }
 
   String postgresFunction() {

@@ -90,12 +90,6 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
     return new SqliteCommit(this, cluster).insert(workers);
   }
 
-  @Override
-  public <T> List<T> select(String sql, Backend.Reader<T> reader, Object... parameters)
-      throws SQLException {
-    return query(sql, reader, parameters);
-  }
-
   /** Each transaction begins with this, because another node may have finished an upgrade. */
   @Override
   public int schema() throws SQLException {

@@ -64,7 +64,7 @@ abstract class SqlStoreContract extends StoreContract {
   }
 
   @Test
-  void a_batch_of_loads_ends_after_16_mib() throws StoreException {
+  void a_batch_of_loads_ends_after_4_mib() throws StoreException {
     var changes =
         IntStream.range(0, 20)
             .mapToObj(i -> put(ownership, "x" + i, 0, "s".repeat(1 << 20)))
@@ -74,7 +74,8 @@ abstract class SqlStoreContract extends StoreContract {
     var loads =
         changes.stream().map(it -> new WorkerStore.Load(ownership, it.name(), true)).toList();
 
-    assertThat(store.loadSome(loads)).hasSize(16);
+    assertThat(store.loadSome(loads)).hasSize(4);
+    assertThat(store.loadSmall(loads)).hasSize(20).containsOnly(Optional.empty());
   }
 
   @Test
@@ -174,6 +175,35 @@ abstract class SqlStoreContract extends StoreContract {
     assertThat(store.awaitsUpgrade()).isTrue();
     store.verify();
     assertThat(store.awaitsUpgrade()).isFalse();
+  }
+
+  @Test
+  void one_batch_reads_the_sizes_and_rows_with_and_without_patches() throws Exception {
+    ByteString large = indexed(1, "label").concat(ByteString.copyFrom(new byte[100_000]));
+    commit(
+        patch("a", 0, version(0), indexed(1, "label")),
+        patch("b", 0, version(0), large),
+        put(ownership, "c", 0, "plain"),
+        patch("d", 0, version(0), indexed(4, "label")));
+    commit(patch("a", 1, indexed(1, "label"), indexed(2, "label")));
+    var loads =
+        Stream.of("d", "none", "b", "a", "c", "a")
+            .map(it -> new WorkerStore.Load(ownership, name(it), false))
+            .toList();
+
+    assertThat(store.load(loads))
+        .map(row -> row.state().orElse(ByteString.EMPTY))
+        .containsExactly(
+            indexed(4, "label"),
+            ByteString.EMPTY,
+            large,
+            indexed(2, "label"),
+            ByteString.copyFromUtf8("plain"),
+            indexed(2, "label"));
+    assertThat(store.loadSmall(loads))
+        .map(Optional::isPresent)
+        .containsExactly(true, true, false, true, true, true);
+    assertThat(store.sizes(loads)).map(it -> it / 10_000).containsExactly(0L, 0L, 10L, 0L, 0L, 0L);
   }
 
   @Test

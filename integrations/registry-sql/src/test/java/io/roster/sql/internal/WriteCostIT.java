@@ -13,9 +13,13 @@ import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -67,11 +71,34 @@ class WriteCostIT extends PostgresFixture {
   private static final WorkerType<Integer, Message, String> TYPE =
       WorkerType.perId("counter", Counter.class, Counter::new).withExactlyOnce(Duration.ofDays(1));
 
+  record Fill(ReplyTo<Boolean> done) {}
+
+  @SuppressWarnings("ArrayRecordComponent") // the codec has no other type for bytes
+  record Blob(byte[] bytes) {}
+
+  record Large() implements Worker<Blob, Fill> {
+    @Override
+    public Blob initialState() {
+      return new Blob(new byte[0]);
+    }
+
+    @Override
+    public Next<Blob> handle(Fill fill, Blob state) {
+      var bytes = new byte[4_000_000];
+      ThreadLocalRandom.current().nextBytes(bytes);
+      fill.done().reply(true);
+      return Next.proceed(new Blob(bytes));
+    }
+  }
+
+  private static final WorkerType<Blob, Fill, String> LARGE =
+      WorkerType.perId("large", Large.class, _ -> new Large()).withStateBytesMax(5 << 20);
+
   private RosterNode node;
 
   @BeforeEach
   void startNode() throws Exception {
-    node = closeLater(RosterNode.start(options.withCluster("n" + options.cluster()), TYPE));
+    node = closeLater(RosterNode.start(options.withCluster("n" + options.cluster()), TYPE, LARGE));
     assertThat(node.awaitReady(PATIENCE)).isTrue();
   }
 
@@ -117,6 +144,46 @@ class WriteCostIT extends PostgresFixture {
     }
 
     server.await("SELECT count(*) = 0 FROM roster_patches WHERE name LIKE 'counter/sender%'");
+  }
+
+  @Test
+  void a_small_worker_is_served_beside_large_states() {
+    inParallel(10 * CALLS, i -> call("warm" + i % 50, i, 0, 0));
+    printMedian("alone");
+    var isDone = new AtomicBoolean();
+    var writes =
+        CompletableFuture.runAsync(
+            () ->
+                inParallel(
+                    2,
+                    i -> {
+                      do {
+                        assertThat(
+                                node.worker(LARGE, "l" + i).call(Fill::new, PATIENCE).orElseThrow())
+                            .isTrue();
+                      } while (!isDone.get());
+                    }),
+            Thread::startVirtualThread);
+    try {
+      server.await("SELECT count(*) = 2 FROM roster_workers WHERE length(state) > 4000000");
+      printMedian("beside states of 4 MB");
+    } finally {
+      isDone.set(true);
+    }
+    writes.join();
+  }
+
+  private void printMedian(String what) {
+    var nanos = new long[CALLS];
+    for (int i = 0; i < CALLS; i++) {
+      long start = System.nanoTime();
+      assertThat(call("small" + what.length(), i, 0, 0)).isEqualTo(i);
+      nanos[i] = System.nanoTime() - start;
+    }
+    Arrays.sort(nanos);
+    System.out.printf(
+        "small worker %s: median %.2f ms, p90 %.2f ms%n",
+        what, nanos[CALLS / 2] / 1e6, nanos[CALLS * 9 / 10] / 1e6);
   }
 
   private static void awaitReceived(int count) {

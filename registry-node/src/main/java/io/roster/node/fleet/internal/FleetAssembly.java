@@ -49,6 +49,7 @@ import io.roster.node.fleet.internal.host.limit.HeapWatch;
 import io.roster.node.fleet.internal.host.limit.IdLimits;
 import io.roster.node.fleet.internal.host.limit.ImportHolds;
 import io.roster.node.fleet.internal.host.limit.NodeLimits;
+import io.roster.node.fleet.internal.host.limit.RowLimits;
 import io.roster.node.fleet.internal.host.process.HandlerWatch;
 import io.roster.node.fleet.internal.host.process.NodeWorkerContext;
 import io.roster.node.fleet.internal.host.process.WorkerProcess;
@@ -201,6 +202,7 @@ final class FleetAssembly {
     WorkerStore rows = memory.isPresent() ? memory.get() : setup.database().orElseThrow();
     lanes = new StoreLanes(rows, part, setup.threads(), loop::tickSoon, meters);
     client = memory.isPresent() ? new MemoryClient(memory.get(), lanes, part, meters) : lanes;
+    lanes.slowLoadsWhile(heap::isShort);
     idLimits = new IdLimits(lanes);
     var host = new NodeHost();
     node = new ShardNode(self, rows.shardsPerType(), new Router(self, host), host, this::newSide);
@@ -223,7 +225,7 @@ final class FleetAssembly {
     casts = new RoutedCasts(system, envelopes, types, locator, checks);
     mailTransport = new MailTransport(system, envelopes, addresses, loop, store);
     topics = new StoredTopics(loop, lanes, mailTransport, ByteBudget.of(system));
-    alarms = new Alarms(node, loop, lanes, mailTransport, ports.clock(), system.timers());
+    alarms = new Alarms(node, loop, lanes, mailTransport, ports.clock(), system.timers(), heap);
     starts =
         new Declarations(
             node, loop, lanes, names, checks, changes, standIn, options.startTimeout());
@@ -267,7 +269,7 @@ final class FleetAssembly {
         ports.messages(),
         TypeWarnings.of(system),
         clocks,
-        new NodeLimits(changes::refusal, idLimits, outage::reason),
+        new NodeLimits(changes::refusal, idLimits, outage::reason, new RowLimits(heap::bytesMax)),
         mailTransport,
         new ActivationReports(names, running, links::announce, FailureLog.of(system)));
   }
@@ -345,7 +347,10 @@ final class FleetAssembly {
       alarms.tick(types);
     }
     jobs.forEach(JobQueue::tick);
-    heap.relieve(system, node::activations, setup.partitions().localBytes());
+    heap.relieve(
+        system,
+        () -> node.activations().filter(it -> !alarms.hasTurn(it)),
+        setup.partitions().localBytes());
     return isBusy;
   }
 

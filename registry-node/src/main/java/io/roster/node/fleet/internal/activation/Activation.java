@@ -7,6 +7,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.internal.codec.Snapshot;
+import io.roster.node.fleet.internal.mail.StoredWork;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreClient;
@@ -117,10 +118,17 @@ public final class Activation {
     return loop.usedNanos;
   }
 
-  /** Its latest row, if that has unconfirmed sends and the worker runs. */
-  public Optional<Snapshot> rowWithSends() {
+  /** Empty before its start. */
+  public Optional<StoredWork> work() {
     synchronized (shard) {
-      return life == Life.GONE ? Optional.empty() : writer.rowWithSends();
+      return writer.work();
+    }
+  }
+
+  /** The size of its sends and timers; zero if that is small. */
+  public long workBytes() {
+    synchronized (shard) {
+      return writer.workBytes();
     }
   }
 
@@ -213,6 +221,7 @@ public final class Activation {
       return;
     }
     if (hasUnencodedState && wantsState()) {
+      writer.count();
       loop.nudge();
       shard.onAdvanced(this, false);
       return;
@@ -225,6 +234,7 @@ public final class Activation {
             ending != null || !shard.isRunning() || (writer.isNew() && waiting != null));
       }
     }
+    writer.count();
     if (life == Life.ENDING && isSettled() && turn != Turn.RUNNING) {
       life = life.to(Life.EXITING);
       loop.nudge();
@@ -355,7 +365,9 @@ public final class Activation {
         advance();
         return NextStep.WAIT;
       }
-      if (!mayRun() || (!writer.hasStarted() && stop != null)) {
+      if (!mayRun()
+          || (!writer.hasStarted() && stop != null)
+          || (due == null && stop == null && !loop.hasRoom())) {
         turn = Turn.WAITING;
         return NextStep.WAIT;
       }
@@ -614,6 +626,10 @@ public final class Activation {
 
   private List<ShardEnvelope> remove(Ending end) {
     life = life.to(Life.GONE);
+    writer.count();
+    if (loop.row.mailIfAny() != null) {
+      writer.work().ifPresent(work -> loop.ports.carrier().onGone(name, work));
+    }
     if (!shard.holdsAnswers() && !end.deletes() && !end.isStop()) {
       writer
           .unsaved()

@@ -11,6 +11,7 @@ import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.SendWindows;
+import io.roster.node.fleet.internal.mail.StoredWork;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.worker.WorkerType;
 import java.time.InstantSource;
@@ -51,6 +52,10 @@ public record ActivationPorts(
 
     /** Why the store does not reply, if it does not. */
     Optional<String> outage();
+
+    default RowRoom rows() {
+      return RowRoom.UNLIMITED;
+    }
   }
 
   /** Carries reliable sends between workers. Nothing blocks. */
@@ -72,6 +77,9 @@ public record ActivationPorts(
 
     /** Mail with a stamp up to this time may come from a state that the store has lost. */
     long lostUntilMillis();
+
+    /** A worker that has had mail is gone, and leaves this in the store. */
+    default void onGone(ProcessName worker, StoredWork work) {}
 
     /** A receiver has taken no message for a while. */
     void onStuck(ProcessName sender, Addressee to);

@@ -7,6 +7,7 @@ import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.mail.MailPatch;
+import io.roster.node.fleet.internal.mail.StoredWork;
 import io.roster.node.fleet.internal.store.PatchBuilder;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.StateChange;
@@ -95,6 +96,10 @@ final class RowSnapshot implements Snapshot {
         view);
   }
 
+  StoredWork work() {
+    return StoredWork.of(mail, size());
+  }
+
   boolean hasMuchMail() {
     return mail.bytes() >= MUCH_MAIL_BYTES;
   }
@@ -111,7 +116,7 @@ final class RowSnapshot implements Snapshot {
     ByteString before = stored.bytes();
     int stateStart = RowBytes.startOfState(before);
     int mailStart = stateStart - MailPatch.size(stored.mail);
-    if (stored.isLoaded && !before.substring(0, stateStart).endsWith(stored.mail.encode())) {
+    if (stored.isLoaded && !MailPatch.isEndOf(before.substring(0, stateStart), stored.mail)) {
       return Optional.empty();
     }
     RowBytes own = parts(ByteString.EMPTY);

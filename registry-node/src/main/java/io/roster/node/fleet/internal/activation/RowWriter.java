@@ -2,9 +2,12 @@ package io.roster.node.fleet.internal.activation;
 
 import com.google.common.collect.Comparators;
 import com.google.common.hash.Hashing;
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.internal.codec.Snapshot;
+import io.roster.node.fleet.internal.mail.Mail;
+import io.roster.node.fleet.internal.mail.StoredWork;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;
@@ -49,6 +52,9 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
     }
   }
 
+  /** Small rows stay away from the counters that all workers share. */
+  private static final int COUNTED_BYTES_MIN = 4 << 10;
+
   private final Activation worker;
   private Write write = Write.UNREAD;
   private Demand demand = Demand.NONE;
@@ -74,6 +80,10 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
 
   private long steps;
   private long released;
+
+  // What the node has counted.
+  private int workBytes;
+  private int unstoredBytes;
 
   RowWriter(Activation worker) {
     this.worker = worker;
@@ -125,10 +135,35 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
         : Optional.of(latest.bytes());
   }
 
-  Optional<Snapshot> rowWithSends() {
-    return latest instanceof RowSnapshot row && !row.mail.outbox().entries().isEmpty()
-        ? Optional.of(row)
-        : Optional.empty();
+  Optional<StoredWork> work() {
+    return Optional.ofNullable(latest)
+        .map(it -> it instanceof RowSnapshot row ? row.work() : StoredWork.of(Mail.NONE, 0));
+  }
+
+  int workBytes() {
+    return workBytes;
+  }
+
+  /** Growth counts only during a write, so those who wait for it wait only for the store. */
+  void count() {
+    int work = 0;
+    int unstored = 0;
+    if (latest instanceof RowSnapshot row && worker.life() != Life.GONE) {
+      work = counted(row.mail.workBytes());
+      unstored =
+          write.isRunning() ? counted(row.size() - (stored == null ? 0L : stored.size())) : 0;
+    }
+    if (work != workBytes || unstored != unstoredBytes) {
+      RowRoom room = worker.loop.ports.limits().rows();
+      room.addWork((long) work - workBytes);
+      room.addUnstored(worker.ownership().type(), (long) unstored - unstoredBytes);
+      workBytes = work;
+      unstoredBytes = unstored;
+    }
+  }
+
+  private static int counted(long bytes) {
+    return bytes < COUNTED_BYTES_MIN ? 0 : Ints.saturatedCast(bytes);
   }
 
   long latestHash() {
@@ -168,11 +203,16 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
   }
 
   void onStep(long count, Snapshot row) {
-    if (latest == null && (stored == null ? row == NOTHING : stored.bytes().equals(row.bytes()))) {
+    if (latest == null && (stored == null ? row == NOTHING : isUnchanged(stored, row))) {
       stored = row;
     }
     steps = count;
     latest = row;
+  }
+
+  /** A patch tells that later for a row with much mail, without encoding all of it. */
+  private static boolean isUnchanged(Snapshot loaded, Snapshot row) {
+    return !(loaded instanceof RowSnapshot) && loaded.bytes().equals(row.bytes());
   }
 
   void demand(Demand more) {

@@ -26,6 +26,8 @@ public final class WorkerLoop<S> {
   /** Work for the loop, which the process runs in order with its messages. */
   public record Task(Runnable action) {}
 
+  private static final int PROVING_STEPS = 3;
+
   final Activation activation;
   final WorkerType<S, ?, ?> type;
   final ActivationPorts ports;
@@ -48,7 +50,9 @@ public final class WorkerLoop<S> {
   /** For the idle timeout, or for the next load of a lost row. */
   private volatile Timers.@Nullable Scheduled timer;
 
+  private boolean awaitsRoom;
   private volatile boolean hasQueuedNudge;
+  private volatile boolean hasQueuedEviction;
   private volatile boolean hasFlushTimer;
   volatile long usedNanos;
 
@@ -143,8 +147,40 @@ public final class WorkerLoop<S> {
     send(() -> stopRequest = reason);
   }
 
+  /** Whether the store keeps up with the rows of its type. Otherwise a nudge follows. */
+  boolean hasRoom() {
+    // The rest of a burst yields to later calls, and to workers that have stayed small.
+    boolean yields = awaitsRoom && (steps < PROVING_STEPS || activation.workBytes() > 0);
+    awaitsRoom = !ports.limits().rows().mayServe(type.alias(), yields, new Nudge(this));
+    return !awaitsRoom;
+  }
+
+  private record Nudge(WorkerLoop<?> loop) implements Runnable {
+    @Override
+    public void run() {
+      loop.nudge();
+    }
+  }
+
   void evict() {
-    send(this::passivate);
+    if (!hasQueuedEviction) {
+      hasQueuedEviction = true;
+      send(this::onEviction);
+    }
+  }
+
+  private void onEviction() {
+    Runnable attempt =
+        () -> {
+          hasQueuedEviction = false;
+          var _ = passivate();
+        };
+    WorkerMail mail = row.mailIfAny();
+    if (mail == null) {
+      attempt.run();
+    } else {
+      mail.restFor(attempt);
+    }
   }
 
   // Steps

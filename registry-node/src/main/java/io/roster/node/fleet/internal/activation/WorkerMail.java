@@ -66,6 +66,7 @@ final class WorkerMail implements DurableMailbox.Host {
   private boolean hasRung;
   private boolean needsWrite;
   private boolean isPolling;
+  private boolean isLeaving;
 
   WorkerMail(WorkerLoop<?> worker) {
     this.worker = worker;
@@ -81,7 +82,7 @@ final class WorkerMail implements DurableMailbox.Host {
 
   /** Whether the worker should take a step although it has no message. */
   boolean hasWork() {
-    if (!hasRung && !needsWrite && !mailbox.hasSends()) {
+    if ((!hasRung || isLeaving) && !needsWrite && !mailbox.hasSends()) {
       return false;
     }
     if (worker.isFrozen()) {
@@ -99,13 +100,33 @@ final class WorkerMail implements DurableMailbox.Host {
     }
   }
 
+  /**
+   * Stores the confirmations and fires no timer until {@code passivation} has run. Otherwise a
+   * worker with overdue timers would never be idle.
+   */
+  void restFor(Runnable passivation) {
+    isLeaving = true;
+    mailbox.tidy();
+    worker.send(
+        () -> {
+          isLeaving = false;
+          passivation.run();
+          mailbox.tidy();
+        });
+  }
+
+  @Override
+  public boolean isLeaving() {
+    return isLeaving;
+  }
+
   void storeSoon() {
     needsWrite = true;
   }
 
   /** At most one for each alarm, so that overdue timers take turns with the mailbox. */
   Signal.@Nullable Message takeDue() {
-    if (!hasRung || worker.isFrozen()) {
+    if (!hasRung || isLeaving || worker.isFrozen()) {
       return null;
     }
     hasRung = false;

@@ -84,6 +84,8 @@ final class WorkerRow<S> {
     Optional<StateSnapshot> state = StateSnapshot.of(row);
     asLoaded = state.orElse(null);
     current = compose(asLoaded).storedAs(bytes);
+    worker.process.onRow(current); // the start may take long
+
     if (current.hasMuchMail()) {
       worker.activation.onDecoded(current);
     }
@@ -195,6 +197,13 @@ final class WorkerRow<S> {
                               .fullOutbox()
                               .filter(_ -> !mayOverfill)
                               .or(mailbox::excess)
+                              .or(
+                                  () ->
+                                      worker
+                                          .ports
+                                          .limits()
+                                          .rows()
+                                          .refuseWork(mailbox.grownWorkBytes()))
                               .map(this::named));
       if (refusal.isPresent()) {
         throw new ChangeGate.Refused(refusal.get());

@@ -71,6 +71,11 @@ public final class DurableMailbox {
       return true;
     }
 
+    /** If so, it posts nothing, because nobody may be there for the answers. */
+    default boolean isLeaving() {
+      return false;
+    }
+
     /** Makes a call. {@code done} runs once, like a task of {@link #later}. */
     void post(Addressee to, Function<ReplyTo<Answer>, Post> build, Consumer<Answer> done);
 
@@ -526,6 +531,20 @@ public final class DurableMailbox {
         : Optional.empty();
   }
 
+  /**
+   * The size of the sends and timers after the prepared changes, if those add to it. A reliable
+   * send that finds the outbox empty does not count, so a chain of workers can always drain.
+   */
+  public long grownWorkBytes() {
+    Step current = step;
+    if (current == null
+        || (current.subject instanceof Post && isSending() && mail.outbox().entries().isEmpty())) {
+      return 0;
+    }
+    long bytes = current.draft.workBytes();
+    return bytes > mail.workBytes() ? bytes : 0;
+  }
+
   public void commit() {
     Step current = step;
     step = null;
@@ -683,6 +702,13 @@ public final class DurableMailbox {
     long expires = used == 0 ? 0 : used + span;
     if (expires != mail.expiresMillis()) {
       mail = mail.withUse(used, expires);
+    }
+  }
+
+  /** Asks for a step if the outbox has news, instead of waiting for more of them. */
+  public void tidy() {
+    if (relay != null) {
+      relay.tidy();
     }
   }
 

@@ -158,6 +158,11 @@ public record Mail(
         + letters().bytes;
   }
 
+  /** The part of {@link #bytes} that its sends and timers take. */
+  public long workBytes() {
+    return StoredOutbox.ENTRIES.of(outbox.entries()).bytes + timerEntries().bytes;
+  }
+
   /** Whether a message would be lost with the row. */
   public boolean hasMessages() {
     return !outbox.entries().isEmpty() || !timers.isEmpty() || !dead.isEmpty();

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.mail;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
@@ -48,6 +49,21 @@ public final class MailPatch {
   public static int size(Mail mail) {
     return frame(mail).stream().mapToInt(ByteString::size).sum()
         + LISTS.stream().mapToInt(it -> it.size(mail)).sum();
+  }
+
+  /** Whether these bytes end with the encoding of the mail. It encodes one entry at a time. */
+  public static boolean isEndOf(ByteString bytes, Mail mail) {
+    int offset = bytes.size() - size(mail);
+    List<ByteString> frame = frame(mail);
+    for (int i = 0; i < LISTS.size() && offset >= 0; i++) {
+      for (ByteString part : Iterables.concat(List.of(frame.get(i)), LISTS.get(i).encoded(mail))) {
+        if (!bytes.substring(offset).startsWith(part)) {
+          return false;
+        }
+        offset += part.size();
+      }
+    }
+    return offset >= 0 && bytes.endsWith(frame.getLast());
   }
 
   public static void diff(Mail before, Mail after, PatchBuilder patch) {
@@ -105,15 +121,19 @@ public final class MailPatch {
     private int sizeOf(Cell<T> cell) {
       int known = cell.encodedBytes;
       if (known == 0) {
-        known = encode(cell).size();
+        known = encode(cell.item).size();
         cell.encodedBytes = known;
       }
       return known;
     }
 
-    private ByteString encode(Cell<T> cell) {
+    Iterable<ByteString> encoded(Mail mail) {
+      return Iterables.transform(list.apply(mail), this::encode);
+    }
+
+    private ByteString encode(T item) {
       try {
-        ByteString bytes = codec.encode(cell.item);
+        ByteString bytes = codec.encode(item);
         return start(number, bytes.size()).concat(bytes);
       } catch (CodecException e) {
         throw new IllegalStateException("invariant: all parts of mail were checked", e);
@@ -134,7 +154,7 @@ public final class MailPatch {
         } else if (other == null || (one != null && one.value.serial < other.value.serial)) {
           patch.replace(sizeOf(old.pop().value), ByteString.EMPTY);
         } else if (one == null || one.value != other.value) {
-          patch.replace(0, encode(next.pop().value));
+          patch.replace(0, encode(next.pop().value.item));
         } else {
           patch.keep(EntryTree.sum(old.pop(), this::sizeOf));
           next.pop();

@@ -96,6 +96,11 @@ final class OutboxRelay {
     return isDue;
   }
 
+  /** Asks for a round if one would remove a confirmed message. */
+  void tidy() {
+    isDue |= !changed.isEmpty();
+  }
+
   /** Removes what is confirmed and sends what is new. All output waits for the returned mail. */
   Mail round(Mail mail, long nowMillis) {
     isDue = false;
@@ -144,6 +149,8 @@ final class OutboxRelay {
     long stamp = Math.max(outbox.stampMillis(), nowMillis + line.leadMillis);
     if (outbox.to(line.to, 0).isEmpty()) {
       lines.remove(line.to);
+    } else if (host.isLeaving()) {
+      changed.add(line);
     } else if (offer(line, outbox, stamp)) {
       next = next.with(outbox.stamped(stamp));
     }
@@ -169,7 +176,13 @@ final class OutboxRelay {
     int room = line.failure != null || line.turn == Turn.AWAITED ? 0 : WINDOW - line.inFlight;
     int end = start;
     long weight = 0;
-    while (end < Math.min(all.size(), start + room) && weight < TURN_WEIGHT) {
+    // Each round is a write, and a store without patches takes the whole outbox.
+    long weightMax =
+        Math.clamp(
+            StoredOutbox.ENTRIES.of(outbox.entries()).bytes / 2,
+            TURN_WEIGHT,
+            SendWindows.WEIGHT_MAX);
+    while (end < Math.min(all.size(), start + room) && weight < weightMax) {
       weight += SendWindows.weigh(all.get(end++).message());
     }
     line.hasMore = end < all.size();
@@ -237,7 +250,7 @@ final class OutboxRelay {
           false,
           () -> {
             isTidySet = false;
-            isDue |= !changed.isEmpty();
+            tidy();
           });
     }
   }

@@ -3,17 +3,23 @@ package io.roster.node.fleet.internal.mail;
 import static java.util.Objects.requireNonNull;
 
 import io.roster.net.internal.mail.Packed;
+import io.roster.node.fleet.internal.store.WorkerStore;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the reliable sends that all workers of a node have in flight to one receiver. The other
  * senders wait in order, without any attempt or write. Thread-safe.
+ *
+ * <p>The node has a limit too. From half of it on, only receivers with nothing in flight get more.
+ * At the limit, they get only small posts.
  */
 public final class SendWindows {
 
@@ -31,12 +37,44 @@ public final class SendWindows {
     /** What senders may post once their writes are stored. */
     long promised;
 
-    boolean hasRoom() {
-      return inFlight + promised < WEIGHT_MAX;
+    long weight() {
+      return inFlight + promised;
     }
   }
 
   private final Map<Addressee, Window> windows = new LinkedHashMap<>();
+
+  /** The receivers that have nothing in flight, and wait for the node's limit. */
+  private final SequencedSet<Addressee> starved = new LinkedHashSet<>();
+
+  private final long totalMax;
+  private long total;
+
+  public SendWindows(long totalMax) {
+    this.totalMax = totalMax;
+  }
+
+  /** A receiver without room that awaits no answer is noted as starved. */
+  private boolean promise(Addressee to, Window window, long weight) {
+    boolean isEmpty = window.weight() == 0;
+    boolean hasRoom =
+        isEmpty
+            ? total < totalMax || weight <= WorkerStore.SMALL_BYTES_MAX
+            : window.weight() < WEIGHT_MAX && total < totalMax / 2;
+    if (hasRoom) {
+      window.promised += weight;
+      total += weight;
+    } else if (isEmpty) {
+      starved.add(to);
+    }
+    return hasRoom;
+  }
+
+  private void revoke(Window window, long weight) {
+    long revoked = Math.min(window.promised, weight);
+    window.promised -= revoked;
+    total -= revoked;
+  }
 
   public static long weigh(Packed message) {
     return POST_WEIGHT + (long) message.bytes();
@@ -49,8 +87,7 @@ public final class SendWindows {
    */
   public synchronized boolean mayPost(Addressee to, long weight, BooleanSupplier wake) {
     Window window = windows.computeIfAbsent(to, _ -> new Window());
-    if (window.hasRoom() && window.waiters.isEmpty()) {
-      window.promised += weight;
+    if (window.waiters.isEmpty() && promise(to, window, weight)) {
       return true;
     }
     window.waiters.add(new Waiter(weight, wake));
@@ -59,14 +96,17 @@ public final class SendWindows {
 
   public synchronized void onPosted(Addressee to, long weight) {
     Window window = windows.computeIfAbsent(to, _ -> new Window());
-    window.promised = Math.max(0, window.promised - weight);
+    revoke(window, weight);
+    total += weight;
     window.inFlight += weight;
   }
 
   public void onAnswered(Addressee to, long weight) {
     synchronized (this) {
       requireNonNull(windows.get(to)).inFlight -= weight;
+      total -= weight;
     }
+    wakeStarved();
     wake(to);
   }
 
@@ -74,10 +114,21 @@ public final class SendWindows {
   public void forgetPromises() {
     List<Addressee> receivers;
     synchronized (this) {
-      windows.values().forEach(window -> window.promised = 0);
+      windows.values().forEach(window -> revoke(window, window.promised));
       receivers = List.copyOf(windows.keySet());
     }
+    wakeStarved();
     receivers.forEach(this::wake);
+  }
+
+  private void wakeStarved() {
+    for (Addressee to = nextStarved(); to != null; to = nextStarved()) {
+      wake(to);
+    }
+  }
+
+  private synchronized @Nullable Addressee nextStarved() {
+    return total < totalMax && !starved.isEmpty() ? starved.removeFirst() : null;
   }
 
   private void wake(Addressee to) {
@@ -92,13 +143,11 @@ public final class SendWindows {
     if (window == null) {
       return null;
     }
-    window.promised = Math.max(0, window.promised - unused);
-    Waiter waiter = window.hasRoom() ? window.waiters.poll() : null;
-    if (waiter != null) {
-      window.promised += waiter.weight;
-    } else if (window.inFlight + window.promised == 0) {
+    revoke(window, unused);
+    Waiter waiter = window.waiters.peek();
+    if (waiter == null && window.weight() == 0) {
       windows.remove(to);
     }
-    return waiter;
+    return waiter != null && promise(to, window, waiter.weight) ? window.waiters.remove() : null;
   }
 }

@@ -26,6 +26,8 @@ public record StoredOutbox(long origin, long lastNumber, long stampMillis, List<
       new IndexedList.Kind<>(
           it -> it.to.worker().length() + it.message.bytes(), List.of(BY_RECEIVER));
 
+  private static final int HASHED_MAX = 16;
+
   static final StoredOutbox NONE = new StoredOutbox(0, 0, 0, ENTRIES.of(List.of()));
 
   /** One message. {@code millis} is when it was sent first. */
@@ -45,6 +47,19 @@ public record StoredOutbox(long origin, long lastNumber, long stampMillis, List<
               int side = RECEIVERS.compare(it.to, receiver);
               return side == 0 && it.number <= after ? -1 : side;
             });
+  }
+
+  /** A hash of the set of its receivers; zero if there are none or many. */
+  int receiversHash() {
+    List<Entry> sorted = ENTRIES.of(entries).by(BY_RECEIVER);
+    int hash = 0;
+    int position = 0;
+    for (int i = 0; i < HASHED_MAX && position < sorted.size(); i++) {
+      Addressee receiver = sorted.get(position).to;
+      hash = 31 * hash + receiver.hashCode();
+      position += to(receiver, 0).size();
+    }
+    return position < sorted.size() ? 0 : hash;
   }
 
   StoredOutbox with(List<Entry> next) {

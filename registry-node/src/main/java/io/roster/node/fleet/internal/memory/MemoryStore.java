@@ -184,9 +184,22 @@ public final class MemoryStore implements WorkerStore {
     submit(request(load), outcome -> done.accept(Facts.readRow(outcome)), failed);
   }
 
+  @Override
+  public List<Long> sizes(List<Load> loads) throws StoreException {
+    return census
+        .call(Lists.transform(loads, it -> request(it, command(Kind.LOAD).setNumber(1))))
+        .stream()
+        // A node that ignores the number returns the row.
+        .map(it -> it.getSurvey().getBytes() + it.getSerializedSize())
+        .toList();
+  }
+
   private Request request(Load load) {
+    return request(load, command(Kind.LOAD));
+  }
+
+  private static Request request(Load load, MemoryCommand.Builder command) {
     ShardId shard = load.ownership().shard();
-    var command = command(Kind.LOAD);
     command.getValueBuilder().setKey(Keys.of(shard, load.name()));
     return new Request(Keys.partition(shard), command.build());
   }

@@ -90,7 +90,7 @@ final class PartitionCommands {
       case REMOVE -> writes.stop(command.getHeader());
       case OPEN -> open(command, out);
       case RELEASE -> release(command.getHeader());
-      case LOAD -> load(value.getKey(), out);
+      case LOAD -> load(value.getKey(), command.getNumber() != 0, out);
       case CONFIRM, PUT, DELETE, ERASE -> out.setResult(writes.write(command));
       case INSERT -> out.setResult(insert(command));
       case SCAN -> scan(command, out);
@@ -235,8 +235,12 @@ final class PartitionCommands {
 
   // Rows
 
-  private void load(String key, MemoryOutcome.Builder out) {
+  private void load(String key, boolean onlySize, MemoryOutcome.Builder out) {
     Entry row = copy.rows.get(key);
+    if (onlySize) {
+      out.getSurveyBuilder().setBytes(row == null ? 0 : row.toValue(key).getState().size());
+      return;
+    }
     MemoryDeclaration worker = Keys.isDeclared(key) ? copy.declared.get(key.substring(1)) : null;
     if (!copy.mark.getWhole() && Keys.isDeclared(key) && worker == null) {
       out.setResult(Result.NO);

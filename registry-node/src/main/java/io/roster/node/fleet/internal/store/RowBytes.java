@@ -119,8 +119,13 @@ public record RowBytes(
         case LABEL -> labels.add(in.readStringRequireUtf8());
         case VERSION -> version = in.readUInt32();
         case LAYOUT -> layout = in.readBytes();
-        case MAIL -> mail = in.readBytes();
         case VIEW -> view = in.readBytes();
+        case MAIL -> {
+          int size = in.readRawVarint32();
+          int start = MARK_BYTES + in.getTotalBytesRead();
+          in.skipRawBytes(size);
+          mail = row.substring(start, start + size);
+        }
         default -> in.skipField(tag);
       }
     }

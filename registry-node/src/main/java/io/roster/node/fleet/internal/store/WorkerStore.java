@@ -21,6 +21,12 @@ public interface WorkerStore {
 
   int BATCH_MAX = 1_000;
 
+  /** A larger row or write must not delay the small ones. */
+  int SMALL_BYTES_MAX = 16 << 10;
+
+  /** So many bytes of rows end a batch. */
+  int BATCH_BYTES_MAX = 4 << 20;
+
   /** A new declared worker. Its header has no owner. */
   record Declaration(Header header, ByteString args) {}
 
@@ -94,6 +100,23 @@ public interface WorkerStore {
   /** Like {@link #load}, but if the rows are large, only for one or more of the first requests. */
   default List<Row> loadSome(List<Load> loads) throws StoreException {
     return load(loads);
+  }
+
+  /** Like {@link #load}, but it may leave out the rows above {@link #SMALL_BYTES_MAX}. */
+  default List<Optional<Row>> loadSmall(List<Load> loads) throws StoreException {
+    return load(loads).stream().map(Optional::of).toList();
+  }
+
+  /** About how many bytes each of these loads would read. */
+  default List<Long> sizes(List<Load> loads) throws StoreException {
+    return load(loads).stream()
+        .map(row -> (long) row.state().map(ByteString::size).orElse(0))
+        .toList();
+  }
+
+  /** How many bytes of the state a commit would send. Does not block. */
+  default int bytesOf(Change change) {
+    return change.bytes();
   }
 
   /** One result for each change, in their order. A refused change does not affect the others. */

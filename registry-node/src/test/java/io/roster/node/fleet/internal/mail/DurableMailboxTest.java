@@ -248,6 +248,12 @@ class DurableMailboxTest {
       assertThat(patch.build().insertedBytes()).isLessThan(1_000);
     }
     assertThat(bytes.size()).isGreaterThan(10_000);
+    assertThat(MailPatch.isEndOf(ByteString.copyFromUtf8("header").concat(bytes), mailbox.mail()))
+        .isTrue();
+    assertThat(MailPatch.isEndOf(bytes.substring(1), mailbox.mail())).isFalse();
+    byte[] other = bytes.toByteArray();
+    other[other.length / 2] ^= 1;
+    assertThat(MailPatch.isEndOf(ByteString.copyFrom(other), mailbox.mail())).isFalse();
     Mail empty = Mail.NONE.withUse(0, 0);
     assertThat(MailPatch.size(empty)).isEqualTo(empty.encode().size());
   }

@@ -11,7 +11,7 @@ class SendWindowsTest {
   private static final Addressee SLOW = new Addressee("slow", "");
   private static final long FULL = SendWindows.WEIGHT_MAX;
 
-  private final SendWindows windows = new SendWindows();
+  private final SendWindows windows = new SendWindows(8 * FULL);
   private final List<String> woken = new ArrayList<>();
 
   @Test
@@ -20,11 +20,26 @@ class SendWindowsTest {
     assertThat(windows.mayPost(SLOW, FULL, () -> false)).isFalse();
     assertThat(windows.mayPost(SLOW, FULL, () -> woken.add("first"))).isFalse();
     assertThat(windows.mayPost(SLOW, 1, () -> woken.add("second"))).isFalse();
-    assertThat(windows.mayPost(new Addressee("other", ""), 9 * FULL, () -> false)).isTrue();
+    assertThat(windows.mayPost(new Addressee("other", ""), 2 * FULL, () -> false)).isTrue();
 
     windows.onAnswered(SLOW, FULL);
 
     assertThat(woken).containsExactly("first");
+  }
+
+  @Test
+  void at_the_limit_of_the_node_receivers_take_turns_and_small_posts_pass() {
+    windows.onPosted(SLOW, 8 * FULL);
+    assertThat(windows.mayPost(SLOW, FULL, () -> woken.add("slow"))).isFalse();
+    assertThat(windows.mayPost(new Addressee("large", ""), 8 * FULL, () -> woken.add("large")))
+        .isFalse();
+    assertThat(windows.mayPost(new Addressee("small", ""), 1, () -> false)).isTrue();
+
+    windows.onAnswered(SLOW, 8 * FULL);
+    assertThat(woken).containsExactly("large");
+
+    windows.forgetPromises();
+    assertThat(woken).containsExactly("large", "slow");
   }
 
   @Test

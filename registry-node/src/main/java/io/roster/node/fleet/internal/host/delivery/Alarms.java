@@ -3,51 +3,45 @@ package io.roster.node.fleet.internal.host.delivery;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Sets;
-import io.roster.core.identity.ProcessName;
 import io.roster.core.time.Timers;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.host.limit.HeapWatch;
-import io.roster.node.fleet.internal.host.routing.Envelopes;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
  * Starts the idle ids of this node shortly before they have something to do. Each worker then keeps
  * its own time. Confined to the part.
  *
- * <p>A scan reads one page after the workers of the last one have answered, so overdue timers fire
- * as fast as the store takes their writes, oldest first. A second scan finds the ids that are due
- * at once, and starts them in {@link SenderTurns}.
+ * <p>One scan finds the timers, oldest first, and another the ids that are due at once, as senders
+ * are. {@link DueStarts} starts them as far as the heap allows.
  */
-public final class Alarms implements SenderTurns.Senders<Envelopes.Address> {
+public final class Alarms {
 
   private static final long SCAN_NANOS = Duration.ofSeconds(1).toNanos();
   private static final int PAGE = 1_000;
   private static final Due FIRST_TIMER = new Due(Mail.AT_ONCE + 1, "");
 
-  /** Senders that were started for their outboxes take at most a quarter of the heap. */
-  private static final int HEAP_DIVISOR = 4;
+  private static final Duration TURN = Duration.ofSeconds(2);
 
   /** A running worker whose timer is so late has not noticed that the clock was set. */
   private static final long LATE_MILLIS = 2_000;
 
-  private final ShardNode node;
   private final ShardLoop loop;
   private final StoreLanes lanes;
   private final MailTransport mailTransport;
   private final InstantSource clock;
   private final Timers timers;
-  private final SenderTurns<Envelopes.Address> senders;
+  private final DueStarts senders;
+  private final DueStarts sleepers;
   private Timers.Scheduled next = () -> false;
   private long nextMillis;
   private long scanNanos;
@@ -61,20 +55,29 @@ public final class Alarms implements SenderTurns.Senders<Envelopes.Address> {
       StoreLanes lanes,
       MailTransport mailTransport,
       InstantSource clock,
-      Timers timers) {
-    this.node = node;
+      Timers timers,
+      HeapWatch heap) {
+
     this.loop = loop;
     this.lanes = lanes;
     this.mailTransport = mailTransport;
     this.clock = clock;
     this.timers = timers;
-    senders =
-        new SenderTurns<>(this, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR, loop::nowNanos);
+    senders = new DueStarts(node, lanes, mailTransport, clock, heap, TURN);
+    sleepers =
+        new DueStarts(node, lanes, mailTransport, clock, heap, TURN.plusMillis(Mail.AHEAD_MILLIS));
+  }
+
+  /** Whether a large row has just been loaded for its stored work, and needs time to do any. */
+  public boolean hasTurn(Activation worker) {
+    String name = worker.name().value();
+    return senders.hasTurn(name, loop.nowNanos()) || sleepers.hasTurn(name, loop.nowNanos());
   }
 
   /** Call it only while workers can store changes. */
   public void tick(WorkerTypes registered) {
-    senders.tick();
+    senders.tick(loop.nowNanos());
+    sleepers.tick(loop.nowNanos());
     if ((isScanning || !isUrgent) && loop.nowNanos() - scanNanos < SCAN_NANOS) {
       return;
     }
@@ -90,7 +93,7 @@ public final class Alarms implements SenderTurns.Senders<Envelopes.Address> {
     }
     if (!types.isEmpty() && !isScanningSenders) {
       isScanningSenders = true;
-      senders.beginPass();
+
       scanSenders(types, Due.START);
     }
   }
@@ -108,30 +111,11 @@ public final class Alarms implements SenderTurns.Senders<Envelopes.Address> {
   }
 
   private void onSenders(Set<String> types, List<Due> page) {
-    List<Envelopes.Address> own =
-        page.stream()
-            .filter(row -> row.millis() == Mail.AT_ONCE)
-            .map(row -> mailTransport.addressOfId(new ProcessName(row.name())))
-            .filter(id -> node.belongsHere(id.shard()) && find(id).isEmpty())
-            .toList();
+
     boolean hasMore = page.size() == PAGE && page.getLast().millis() == Mail.AT_ONCE;
-    senders.start(
-        own, hasMore ? () -> scanSenders(types, page.getLast()) : () -> isScanningSenders = false);
-  }
-
-  @Override
-  public void start(List<Envelopes.Address> ids, Runnable done) {
-    mailTransport.poke(ids.stream().filter(id -> node.belongsHere(id.shard())).toList(), done);
-  }
-
-  @Override
-  public long bytes(Envelopes.Address id) {
-    return find(id).flatMap(Activation::rowWithSends).map(HeapWatch::bytesOf).orElse(0L);
-  }
-
-  @Override
-  public void evict(Envelopes.Address id) {
-    find(id).ifPresent(Activation::evict);
+    senders.offer(
+        page.stream().filter(row -> row.millis() == Mail.AT_ONCE).toList(),
+        hasMore ? () -> scanSenders(types, page.getLast()) : () -> isScanningSenders = false);
   }
 
   private void scan(Set<String> types, Due after) {
@@ -148,25 +132,18 @@ public final class Alarms implements SenderTurns.Senders<Envelopes.Address> {
   }
 
   private void onPage(Set<String> types, List<Due> page, long until) {
-    var own = new ArrayList<Envelopes.Address>();
-    for (Due row : page) {
-      Envelopes.Address id = mailTransport.addressOfId(new ProcessName(row.name()));
-      if (row.millis() > until) {
-        expect(row.millis());
-      } else if (node.belongsHere(id.shard()) && (isLate(row, until) || find(id).isEmpty())) {
-        own.add(id);
-      }
-    }
+    page.stream().filter(row -> row.millis() > until).forEach(row -> expect(row.millis()));
+    List<Due> late =
+        page.stream().filter(row -> isLate(row, until) && sleepers.find(row).isPresent()).toList();
     boolean hasMore = page.size() == PAGE && page.getLast().millis() <= until;
-    mailTransport.poke(own, hasMore ? () -> scan(types, page.getLast()) : () -> isScanning = false);
+    Runnable rest = hasMore ? () -> scan(types, page.getLast()) : () -> isScanning = false;
+    sleepers.offer(
+        page.stream().filter(row -> row.millis() <= until).toList(),
+        () -> sleepers.start(late, rest));
   }
 
   private static boolean isLate(Due row, long until) {
     return row.millis() < until - Mail.AHEAD_MILLIS - LATE_MILLIS;
-  }
-
-  private Optional<Activation> find(Envelopes.Address id) {
-    return node.find(id.shard()).flatMap(shard -> shard.find(id.worker()));
   }
 
   /** A scan at the right time does not depend on the interval, also if the clock jumps there. */

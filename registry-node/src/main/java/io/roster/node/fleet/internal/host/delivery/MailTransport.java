@@ -1,7 +1,11 @@
 package io.roster.node.fleet.internal.host.delivery;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.util.concurrent.RateLimiter;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.Backlog;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.process.Request;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
@@ -18,6 +22,7 @@ import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.SendWindows;
+import io.roster.node.fleet.internal.mail.StoredWork;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -50,7 +55,20 @@ public final class MailTransport implements ActivationPorts.Carrier {
   private final ShardAddresses addresses;
   private final ShardLoop loop;
   private final StoreHost store;
-  final SendWindows windows = new SendWindows();
+  private final Backlog sends;
+
+  /** The rows of the ids that are being started for their stored work. */
+  final Backlog loads;
+
+  final SendWindows windows;
+
+  /** What senders had left when they ended here. It expires, because they may run elsewhere. */
+  final Cache<ProcessName, StoredWork> idleSenders =
+      CacheBuilder.newBuilder()
+          .maximumSize(DueStarts.WAITING_MAX)
+          .expireAfterWrite(Duration.ofMinutes(2))
+          .build();
+
   private final SecureRandom random = new SecureRandom();
 
   private final RateLimiter warnings = RateLimiter.create(0.1);
@@ -66,6 +84,10 @@ public final class MailTransport implements ActivationPorts.Carrier {
     this.addresses = addresses;
     this.loop = loop;
     this.store = store;
+    ByteBudget budget = ByteBudget.of(system);
+    sends = budget.open("sends", () -> "reliable sends in flight");
+    loads = budget.open("loads", () -> "rows with due work");
+    windows = new SendWindows(budget.limitBytes() / 4);
   }
 
   @Override
@@ -101,8 +123,18 @@ public final class MailTransport implements ActivationPorts.Carrier {
     Request request = Request.of(system).expiringAfter(TIMEOUT);
     MailMessage message = build.apply(ReplyTo.of(system, request));
     long weight = message instanceof MailMessage.Post post ? SendWindows.weigh(post.message()) : 1;
+    long bytes = message instanceof MailMessage.Post post ? post.message().bytes() : 0;
+    sends.add(bytes);
     windows.onPosted(to, weight);
-    call(addressOf(to), request, message, done.andThen(_ -> windows.onAnswered(to, weight)));
+    call(
+        addressOf(to),
+        request,
+        message,
+        done.andThen(
+            _ -> {
+              sends.release(bytes);
+              windows.onAnswered(to, weight);
+            }));
   }
 
   @Override
@@ -154,6 +186,15 @@ public final class MailTransport implements ActivationPorts.Carrier {
   public void onUnreadable(ProcessName worker, String problem) {
     if (warnings.tryAcquire()) {
       LOG.warn("worker {}: cannot read a stored message, which stays stored: {}", worker, problem);
+    }
+  }
+
+  @Override
+  public void onGone(ProcessName worker, StoredWork work) {
+    if (work.hasSends()) {
+      idleSenders.put(worker, work);
+    } else {
+      idleSenders.invalidate(worker);
     }
   }
 

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Passivates workers when the heap is tight. An estimate from the sizes of their states reacts at
  * once. What garbage collections leave shows later if that was too low. Confined to the fleet's
- * part, except for {@link #add}.
+ * part, except for {@link #add}, {@link #bytesMax} and {@link #isShort}.
  */
 public final class HeapWatch {
 
@@ -60,26 +60,57 @@ public final class HeapWatch {
   private final LongAdder estimate = new LongAdder();
   private final RateLimiter notices = RateLimiter.create(0.1);
   private long estimatedNanos = System.nanoTime();
+  private volatile long bytesMax = (long) (ESTIMATE_MAX * Runtime.getRuntime().maxMemory());
   private long collections;
   private long lastLive;
   private long reliefNanos = System.nanoTime() - PAUSE_NANOS;
 
   /** The estimated memory of a running worker. */
   public static long bytesOf(Snapshot state) {
-    return WORKER_BYTES + (long) STATE_FACTOR * state.size();
+    return bytesOf(state.size());
+  }
+
+  public static long bytesOf(long rowBytes) {
+    return WORKER_BYTES + STATE_FACTOR * rowBytes;
+  }
+
+  /** What the estimates of all running workers may reach. */
+  public long bytesMax() {
+    return bytesMax;
+  }
+
+  /** Whether passivation does not keep up. */
+  public boolean isShort() {
+    Runtime heap = Runtime.getRuntime();
+    return estimate.sum() > bytesMax && heap.totalMemory() - heap.freeMemory() > bytesMax;
   }
 
   public void add(long bytes) {
     estimate.add(bytes);
   }
 
-  /** Passivates the least recently used workers with an id, if that is due. */
+  /**
+   * Passivates the least recently used workers with an id, if that is due. Those with many sends or
+   * timers go first.
+   */
   public void relieve(
       ProcessSystem system, Supplier<Stream<Activation>> activations, long storeBytes) {
-    double share = Math.max(estimatedExcess(storeBytes), excess());
+    double estimated = estimatedExcess(storeBytes);
+    double share = Math.max(estimated, excess());
     if (share == 0) {
       return;
     }
+    long work = STATE_FACTOR * withIds(activations.get()).mapToLong(Activation::workBytes).sum();
+    double excess = share * estimate.sum();
+    if (share == estimated && excess > 0 && work > excess) {
+      passivate(system, () -> activations.get().filter(it -> it.workBytes() > 0), excess / work);
+    } else {
+      passivate(system, activations, share);
+    }
+  }
+
+  private void passivate(
+      ProcessSystem system, Supplier<Stream<Activation>> activations, double share) {
     long now = system.ticker().nowNanos();
     long[] ages =
         withIds(activations.get()).mapToLong(it -> now - it.usedNanos()).sorted().toArray();
@@ -105,6 +136,7 @@ public final class HeapWatch {
     double heap = (double) Runtime.getRuntime().maxMemory();
     double used = estimate.sum() / heap;
     double limit = Math.clamp(WITH_STORE_MAX - storeBytes / heap, ESTIMATE_MIN, ESTIMATE_MAX);
+    bytesMax = (long) (limit * heap);
     if (used <= limit || System.nanoTime() - estimatedNanos < PAUSE_NANOS / 10) {
       return 0;
     }

@@ -2,12 +2,14 @@ package io.roster.node.fleet.internal.host.limit;
 
 import io.roster.node.fleet.internal.activation.ActivationPorts;
 import io.roster.node.fleet.internal.activation.ChangeGate;
+import io.roster.node.fleet.internal.activation.RowRoom;
 import io.roster.worker.WorkerType;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /** What this node and its store have room for. */
-public record NodeLimits(ChangeGate gate, IdLimits ids, Supplier<Optional<String>> outages)
+public record NodeLimits(
+    ChangeGate gate, IdLimits ids, Supplier<Optional<String>> outages, RowRoom rows)
     implements ActivationPorts.Limits {
   @Override
   public Optional<String> refuseChange(int bytesBefore, int bytesAfter) {

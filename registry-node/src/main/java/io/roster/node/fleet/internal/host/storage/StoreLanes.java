@@ -16,14 +16,18 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +38,8 @@ import org.slf4j.LoggerFactory;
  * <p>A lane takes all that has arrived during its last call. So a single writer pays for one
  * statement, and a thousand writers share one. Under such a load, most of the cost is that of each
  * statement: a second lane for commits lowers the rate, and a short wait for more rows raises it.
+ *
+ * <p>Large writes and large loads have their own lanes, so small ones pass them.
  */
 public final class StoreLanes implements StoreClient {
 
@@ -47,6 +53,12 @@ public final class StoreLanes implements StoreClient {
 
   /** A call that takes longer is a problem, and a failure is one for so long. */
   private static final long PROBLEM_NANOS = Duration.ofMillis(1_500).toNanos();
+
+  /** Each batch of large loads first reads the sizes of so many rows. */
+  private static final int LARGE_LOADS_MAX = 64;
+
+  /** The workers that fill the heap may be waiting for the one that is not loaded. */
+  private static final int PAUSES_MAX = 10;
 
   private record Item<I, R>(I request, Reply<R> reply) {}
 
@@ -64,12 +76,17 @@ public final class StoreLanes implements StoreClient {
   private final Function<String, Executor> threads;
   private final List<Lane<?, ?>> lanes = new ArrayList<>();
   private final Lane<Change, Change.Result> commits;
-  private final Lane<WorkerStore.Load, Row> loads;
+  private final Lane<Change, Change.Result> largeCommits;
+  private final Lane<WorkerStore.Load, Optional<Row>> loads;
+  private final Lane<WorkerStore.Load, Row> largeLoads;
   private final Lane<Query<Runnable>, Runnable> queries;
   private final Lane<Query<Runnable>, Runnable> urgent;
   private final Lane<Query<Runnable>, Runnable> searches;
   private final Lane<Query<Runnable>, Runnable> checks;
   private volatile boolean isClosed;
+
+  /** The shards that a large commit has locked. A batch with one of them would wait for it. */
+  private volatile Set<ShardId> locked = Set.of();
 
   /** {@code afterReply} runs on the part, after each reply there. */
   public StoreLanes(
@@ -83,13 +100,49 @@ public final class StoreLanes implements StoreClient {
     this.threads = threads;
     this.afterReply = afterReply;
     var meter = new StoreMeter(store, meters);
-    commits = new Lane<>("commit", meter::commit, StoreLanes::oneOwnershipPerShard);
-    loads = new Lane<>("load", meter::loadSome, () -> _ -> true);
+    commits = new Lane<>("commit", meter::commit, this::commitBatch);
+    largeCommits =
+        new Lane<>("commit-large", changes -> commitLarge(meter, changes), this::commitBatch);
+    loads = new Lane<>("load", meter::loadSmall, () -> _ -> true);
+    largeLoads = new Lane<>("load-large", meter::loadSome, () -> atMost(LARGE_LOADS_MAX));
     queries = new Lane<>("store", this::query, StoreLanes::onlyOne);
     urgent = new Lane<>("beat", this::query, StoreLanes::onlyOne);
     searches = new Lane<>("search", this::query, StoreLanes::onlyOne);
     lanes.remove(searches); // a slow search is no outage
     checks = new Lane<>("verify", this::query, StoreLanes::onlyOne);
+  }
+
+  /** While {@code isShort} holds, one batch of large rows is loaded each second. */
+  public void slowLoadsWhile(BooleanSupplier isShort) {
+    largeLoads.pauses = isShort;
+  }
+
+  private List<Change.Result> commitLarge(StoreMeter meter, List<Change> changes)
+      throws StoreException {
+    locked =
+        changes.stream()
+            .filter(this::isLarge)
+            .map(it -> it.ownership().shard())
+            .collect(Collectors.toSet());
+    try {
+      return meter.commit(changes);
+    } finally {
+      locked = Set.of();
+    }
+  }
+
+  private boolean isLarge(Change change) {
+    return store.bytesOf(change) > WorkerStore.SMALL_BYTES_MAX;
+  }
+
+  private Predicate<Change> commitBatch() {
+    var bytes = new AtomicLong();
+    return oneOwnershipPerShard()
+        .and(
+            change -> {
+              long before = bytes.getAndAdd(store.bytesOf(change));
+              return before == 0 || bytes.get() <= WorkerStore.BATCH_BYTES_MAX;
+            });
   }
 
   /** A shard that was lost and opened again may still write under both ownerships. */
@@ -102,8 +155,12 @@ public final class StoreLanes implements StoreClient {
   }
 
   private static <I> Predicate<I> onlyOne() {
-    var isFirst = new AtomicBoolean(true);
-    return _ -> isFirst.getAndSet(false);
+    return atMost(1);
+  }
+
+  private static <I> Predicate<I> atMost(int count) {
+    var taken = new AtomicLong();
+    return _ -> taken.incrementAndGet() <= count;
   }
 
   private List<Runnable> query(List<Query<Runnable>> one) throws StoreException {
@@ -112,12 +169,30 @@ public final class StoreLanes implements StoreClient {
 
   @Override
   public void load(WorkerStore.Load load, Reply<Row> reply) {
-    loads.add(load, reply);
+    loads.add(
+        load,
+        new Reply<>() {
+          @Override
+          public void onResult(Optional<Row> row) {
+            row.ifPresentOrElse(reply::onResult, () -> largeLoads.add(load, reply));
+          }
+
+          @Override
+          public void onFailure(StoreException failure) {
+            reply.onFailure(failure);
+          }
+        });
   }
 
   @Override
   public void commit(Change change, Reply<Change.Result> reply) {
-    commits.add(change, reply);
+    if (isLarge(change)) {
+      largeCommits.add(change, reply);
+    } else if (locked.contains(change.ownership().shard())) {
+      largeCommits.addFirst(change, reply);
+    } else {
+      commits.add(change, reply);
+    }
   }
 
   @Override
@@ -196,7 +271,9 @@ public final class StoreLanes implements StoreClient {
         return Optional.of(last.reason);
       }
     }
-    return lanes.stream().anyMatch(lane -> lane.isCalling && now - lane.callNanos > PROBLEM_NANOS)
+    return lanes.stream()
+            .filter(lane -> !lane.equals(largeCommits) && !lane.equals(largeLoads))
+            .anyMatch(lane -> lane.isCalling && now - lane.callNanos > PROBLEM_NANOS)
         ? Optional.of("it has not replied for over a second")
         : Optional.empty();
   }
@@ -218,6 +295,8 @@ public final class StoreLanes implements StoreClient {
     private volatile boolean isCalling;
     private volatile long callNanos;
     private volatile @Nullable Failure failure;
+    private volatile BooleanSupplier pauses = () -> false;
+    private int paused;
 
     Lane(String name, Call<I, R> call, Supplier<Predicate<I>> batching) {
       this.call = call;
@@ -228,6 +307,11 @@ public final class StoreLanes implements StoreClient {
 
     void add(I request, Reply<R> reply) {
       queue.add(new Item<>(request, reply));
+      schedule();
+    }
+
+    void addFirst(I request, Reply<R> reply) {
+      queue.addFirst(new Item<>(request, reply));
       schedule();
     }
 
@@ -243,6 +327,12 @@ public final class StoreLanes implements StoreClient {
     }
 
     private void run() {
+      if (paused < PAUSES_MAX && !isClosed && pauses.getAsBoolean()) {
+        paused++;
+        var _ = part.timers().after(RETRY_DELAY, this::resume);
+        return;
+      }
+      paused = 0;
       List<Item<I, R>> batch = take(batching.get(), WorkerStore.BATCH_MAX);
       if (isClosed) {
         return;
@@ -277,10 +367,12 @@ public final class StoreLanes implements StoreClient {
 
     private List<Item<I, R>> take(Predicate<I> fits, int countMax) {
       var batch = new ArrayList<Item<I, R>>();
-      for (var next = queue.peek();
-          next != null && batch.size() < countMax && fits.test(next.request);
-          next = queue.peek()) {
-        batch.add(queue.remove());
+      for (var next = queue.poll(); next != null; next = queue.poll()) {
+        if (batch.size() == countMax || !fits.test(next.request)) {
+          queue.addFirst(next);
+          break;
+        }
+        batch.add(next);
       }
       return batch;
     }

@@ -4,10 +4,13 @@ import com.google.protobuf.ByteString;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.internal.metrics.NodeMeters;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Writes and reads batches of states, and measures their sizes and the store's latency.
@@ -26,15 +29,27 @@ record StoreMeter(WorkerStore store, NodeMeters meters) {
   }
 
   List<Row> loadSome(List<WorkerStore.Load> loads) throws StoreException {
+    return read(loads, it -> it.loadSome(loads), Row::state);
+  }
+
+  List<Optional<Row>> loadSmall(List<WorkerStore.Load> loads) throws StoreException {
+    return read(loads, it -> it.loadSmall(loads), row -> row.flatMap(Row::state));
+  }
+
+  private <R> List<R> read(
+      List<WorkerStore.Load> loads,
+      StoreClient.Query<List<R>> query,
+      Function<R, Optional<ByteString>> state)
+      throws StoreException {
     long startNanos = System.nanoTime();
-    List<Row> rows;
+    List<R> rows;
     try {
-      rows = store.loadSome(loads);
+      rows = query.on(store);
     } finally {
       meters.storeReads.record(System.nanoTime() - startNanos);
     }
     for (int i = 0; i < rows.size(); i++) {
-      measure(meters, loads.get(i).ownership(), rows.get(i).state().orElse(ByteString.EMPTY));
+      measure(meters, loads.get(i).ownership(), state.apply(rows.get(i)).orElse(ByteString.EMPTY));
     }
     return rows;
   }
