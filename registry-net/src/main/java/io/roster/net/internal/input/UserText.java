@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_32BE;
 import static java.nio.charset.StandardCharsets.UTF_32LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.CharMatcher;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -83,11 +84,14 @@ public final class UserText {
 
   /** Removes leading byte order marks. {@code $(cat FILE)} copies a mark into a variable. */
   public static String withoutMark(String text) {
-    return text.replaceFirst("^\uFEFF+", "");
+    return CharMatcher.is('\uFEFF').trimLeadingFrom(text);
   }
 
   /** Without a mark, the zero bytes of a leading ASCII character identify the encoding. */
   private static Charset charsetOf(byte[] bytes) {
+    if (bytes.length > 1 && bytes[0] > 0 && bytes[1] > 0) {
+      return UTF_8; // the body of each HTTP request passes here
+    }
     String start = HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length));
     if (start.matches("0000feff|000000..")) {
       return UTF_32BE;

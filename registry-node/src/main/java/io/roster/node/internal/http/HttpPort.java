@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
@@ -62,7 +63,7 @@ public final class HttpPort implements AutoCloseable {
   private final HttpTokens tokens;
   private final HttpSocket socket;
   private final RegistryService registry;
-  private final Backlog bodies;
+  private final ByteBudget budget;
   final List<HttpRoute> routes = new ArrayList<>();
   private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.STARTING);
   private final AtomicInteger running = new AtomicInteger();
@@ -77,7 +78,7 @@ public final class HttpPort implements AutoCloseable {
     bind = options.http().orElseThrow();
     tokens = new HttpTokens(options.httpTokensFile().orElseThrow(), system.ticker());
     socket = new HttpSocket(bind, options.security().certificates(), UNTRUSTED_MAX);
-    bodies = ByteBudget.of(system).open("http", () -> "requests and responses");
+    budget = ByteBudget.of(system);
     registry = RegistryService.of(system);
     routes.addAll(messages.routes());
     routes.addAll(new LookupRoutes(registry, tokens).routes());
@@ -130,7 +131,6 @@ public final class HttpPort implements AutoCloseable {
   public void close() {
     phase.set(Phase.STOPPING);
     javalin.stop();
-    bodies.close();
   }
 
   private static void describe(PortRequest request) throws IOException {
@@ -150,7 +150,11 @@ public final class HttpPort implements AutoCloseable {
 
   private void serve(Context context, @Nullable HttpRoute route) {
     running.incrementAndGet();
-    try (var body = new RequestBody(bodies)) {
+    // One for each address, so that a slow recipient does not take the room of others.
+    String address =
+        context.path() + (context.path().contains("/-") ? "?" + context.queryString() : "");
+    Supplier<Backlog> backlog = () -> budget.named("http", address);
+    try (var body = new RequestBody(backlog)) {
       HttpToken token = authenticate(context);
       if (route == null) {
         throw Code.NO_SUCH_ROUTE.expected(
@@ -162,7 +166,7 @@ public final class HttpPort implements AutoCloseable {
       if (!LeaseRoutes.VERBS.containsAll(route.verbs())) {
         body.requireRoom();
       }
-      var request = new PortRequest(context, token, body.read(context), bodies);
+      var request = new PortRequest(context, token, body.read(context), backlog);
       request.requireQueryOf(route);
       route.handler().answer(request);
     } catch (HttpFailure failure) {

@@ -2,6 +2,8 @@ package io.roster.node.internal.http;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Ascii;
+import com.google.common.collect.Maps;
 import com.google.common.primitives.Bytes;
 import io.roster.core.time.Ticker;
 import io.roster.net.codec.MessageTypes;
@@ -10,6 +12,7 @@ import io.roster.node.internal.http.HttpToken.Verb;
 import io.roster.node.internal.json.JsonMessages;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -92,13 +95,24 @@ public final class HttpTokens {
       if (found.isRegularFile() && !current.equals(version)) {
         byte[] bytes = UserText.bytes(file, BYTES_MAX);
         version = current;
+        // A typo in another line must not keep a deleted token valid.
+        String rest =
+            Ascii.toLowerCase(UserText.decodeLeniently(bytes)).replaceAll("(?m)^\\h*(#|//).*", "");
+        byHash = Map.copyOf(Maps.filterKeys(byHash, rest::contains));
         byHash = parse(UserText.decode(bytes, file.toString()), file);
         problem = "";
       }
     } catch (IOException | IllegalArgumentException e) {
+      if (e instanceof NoSuchFileException) {
+        byHash = Map.of();
+        version = "";
+      }
       if (!problem.equals(e.toString())) {
         problem = e.toString();
-        LOG.warn("HTTP port: cannot read the tokens, so the earlier ones stay valid: {}", problem);
+        LOG.warn(
+            "HTTP port: cannot read the tokens, and keeps {} earlier ones: {}",
+            byHash.size(),
+            problem);
       }
     }
     checkedNanos = ticker.nowNanos();

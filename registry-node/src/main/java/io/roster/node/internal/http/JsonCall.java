@@ -10,6 +10,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
+import io.roster.net.codec.Encoded;
 import io.roster.net.internal.codec.LocalCodec;
 import io.roster.net.internal.mail.OnceCall;
 import io.roster.node.internal.http.HttpFailure.Code;
@@ -19,6 +20,7 @@ import io.roster.worker.WorkerType;
 import io.roster.worker.Workers;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** A call whose message is given as JSON. The admin port and the HTTP port share it. */
 public final class JsonCall {
@@ -31,6 +33,9 @@ public final class JsonCall {
 
   /** The message with a reply handle that leads nowhere. */
   private final Object sample;
+
+  /** Decoding it is faster than reading the JSON again. */
+  private @Nullable Encoded encoded;
 
   private JsonCall(JsonMessages messages, String type, String json, Object sample) {
     this.messages = messages;
@@ -51,13 +56,21 @@ public final class JsonCall {
   }
 
   public Object message(ReplyTo<Object> replyTo) {
+    try {
+      if (encoded != null) {
+        return messages.codec().decode(encoded.type(), encoded.value(), _ -> replyTo);
+      }
+    } catch (CodecException _) {
+      // The limits of the decoder do not apply to a recipient on this node.
+    }
     return messages.read(type, json, Optional.of(replyTo));
   }
 
   /** Without a handle, the message would run and its call would time out. */
   void requireReplyHandle() {
     try {
-      if (messages.codec().encode(sample).replyTo().isEmpty()) {
+      encoded = messages.codec().encode(sample);
+      if (encoded.replyTo().isEmpty()) {
         throw Code.BAD_REQUEST.expected("a message with a reply handle", type + " (use /cast)");
       }
     } catch (CodecException e) {

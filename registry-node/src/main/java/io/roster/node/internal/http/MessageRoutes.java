@@ -1,6 +1,8 @@
 package io.roster.node.internal.http;
 
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import io.javalin.http.HandlerType;
 import io.roster.core.identity.Named;
@@ -22,7 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -37,6 +38,7 @@ public final class MessageRoutes {
   private final Predicate<NodeName> isLinked;
   private final JsonMessages messages;
   private final Map<String, Class<?>> classes;
+  private final ListMultimap<String, String> namesByClass;
 
   /** The type is empty unless the recipient is a worker whose module this node has. */
   private record Recipient(WorkerRef<Object> ref, Optional<WorkerType<?, ?, ?>> type) {}
@@ -48,6 +50,7 @@ public final class MessageRoutes {
     this.isLinked = isLinked;
     this.messages = messages;
     classes = Maps.toMap(messages.names(), messages::find);
+    namesByClass = Multimaps.index(classes.keySet(), name -> messages.find(name).getSimpleName());
   }
 
   List<HttpRoute> routes() {
@@ -149,12 +152,12 @@ public final class MessageRoutes {
     String given = request.segment("message");
     Class<?> accepted = to.type.isPresent() ? to.type.get().messages() : Object.class;
     Map<String, Class<?>> fitting = Maps.filterValues(classes, accepted::isAssignableFrom);
-    Set<String> named =
+    List<String> named =
         fitting.containsKey(given)
-            ? Set.of(given)
-            : Maps.filterValues(
-                    fitting, it -> to.type.isPresent() && it.getSimpleName().equals(given))
-                .keySet();
+            ? List.of(given)
+            : namesByClass.get(given).stream()
+                .filter(name -> to.type.isPresent() && fitting.containsKey(name))
+                .toList();
     List<String> allowed = named.stream().filter(request.token()::allowsMessage).toList();
     if (allowed.size() == 1) {
       return allowed.getFirst();

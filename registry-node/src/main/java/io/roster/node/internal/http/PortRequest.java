@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /** A request to the HTTP port with a valid token. Bad input causes an {@link HttpFailure}. */
-record PortRequest(Context context, HttpToken token, String body, Backlog backlog) {
+record PortRequest(Context context, HttpToken token, String body, Supplier<Backlog> backlogs) {
 
   static final Gson JSON = new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
 
@@ -99,6 +99,7 @@ record PortRequest(Context context, HttpToken token, String body, Backlog backlo
   /** Returns when the bytes are sent, so that a leaving node can wait for that. */
   private void write(byte[] bytes) throws IOException {
     long held = 3L * bytes.length; // with the values that they were made from
+    Backlog backlog = backlogs.get();
     backlog.add(held);
     try {
       context.res().getOutputStream().write(bytes);

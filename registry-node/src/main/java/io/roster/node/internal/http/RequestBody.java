@@ -6,6 +6,7 @@ import io.roster.core.internal.budget.Backlog;
 import io.roster.net.internal.input.UserText;
 import io.roster.node.internal.http.HttpFailure.Code;
 import java.io.IOException;
+import java.util.function.Supplier;
 
 /** The body of one request, which counts in the node's budget until it is closed. */
 final class RequestBody implements AutoCloseable {
@@ -20,14 +21,14 @@ final class RequestBody implements AutoCloseable {
 
   private static final CharMatcher BEFORE_VALUE = CharMatcher.anyOf(",;[{");
 
-  private final Backlog backlog;
-  private long counted;
+  private final Supplier<Backlog> backlogs;
+  private Runnable release = () -> {};
 
-  RequestBody(Backlog backlog) {
-    this.backlog = backlog;
+  RequestBody(Supplier<Backlog> backlogs) {
+    this.backlogs = backlogs;
   }
 
-  /** Refuses even a request without a body while others fill the budget. */
+  /** Refuses even a request without a body while unread responses fill its share. */
   void requireRoom() {
     count(1);
   }
@@ -60,15 +61,16 @@ final class RequestBody implements AutoCloseable {
   /** Replaces the earlier estimate. */
   private void count(long bytes) {
     close();
+    Backlog backlog = backlogs.get();
     if (!backlog.tryAdd(bytes)) {
       throw Code.OVERLOADED.because("the node has no room for the request");
     }
-    counted = bytes;
+    release = () -> backlog.release(bytes);
   }
 
   @Override
   public void close() {
-    backlog.release(counted);
-    counted = 0;
+    release.run();
+    release = () -> {};
   }
 }

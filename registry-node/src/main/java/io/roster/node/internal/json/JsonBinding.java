@@ -53,6 +53,15 @@ record JsonBinding(Gson gson, LocalCodec<?> codec, Optional<ReplyTo<Object>> rep
           OptionalLong.class, OptionalLong.empty(),
           OptionalDouble.class, OptionalDouble.empty());
 
+  /** Reflection creates them anew each time, with their generic types and annotations. */
+  private static final ClassValue<List<RecordComponent>> COMPONENTS =
+      new ClassValue<>() {
+        @Override
+        protected List<RecordComponent> computeValue(Class<?> type) {
+          return List.of(type.getRecordComponents());
+        }
+      };
+
   Object read(Type declared, JsonField field) {
     TypeToken<?> type = TypeToken.of(bound(declared));
     Class<?> raw = type.getRawType();
@@ -127,7 +136,7 @@ record JsonBinding(Gson gson, LocalCodec<?> codec, Optional<ReplyTo<Object>> rep
   }
 
   private Object record(TypeToken<?> type, JsonField field) {
-    List<RecordComponent> components = List.of(type.getRawType().getRecordComponents());
+    List<RecordComponent> components = COMPONENTS.get(type.getRawType());
     Map<String, JsonElement> given = field.members();
     refuseMisspelledKeys(components, field);
     var values = new ArrayList<@Nullable Object>();
@@ -167,7 +176,7 @@ record JsonBinding(Gson gson, LocalCodec<?> codec, Optional<ReplyTo<Object>> rep
       Map<RecordComponent, IllegalArgumentException> nulls,
       JsonField field) {
     Class<?>[] parameters =
-        Stream.of(type.getRecordComponents()).map(it -> it.getType()).toArray(Class<?>[]::new);
+        COMPONENTS.get(type).stream().map(it -> it.getType()).toArray(Class<?>[]::new);
     Object record;
     try {
       record =

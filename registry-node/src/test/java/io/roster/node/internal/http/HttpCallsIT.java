@@ -290,7 +290,8 @@ class HttpCallsIT {
     long limit = budget.usage(0).limitBytes();
     budget.setLimit(RequestBody.BYTES_MAX);
     try {
-      post(user, "names/slow/till.Pay", "{cents:1}").isRefusal(503, "overloaded");
+      post(user, "names/slow/till.Hold", "").isRefusal(503, "overloaded");
+      post(user, "names/nobody/till.Pay", "{cents:1}").isRefusal(404, "no_such_name");
     } finally {
       budget.setLimit(limit);
       hold.reply().reply(1);

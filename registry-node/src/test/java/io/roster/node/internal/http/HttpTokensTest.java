@@ -50,13 +50,18 @@ class HttpTokensTest {
   }
 
   @Test
-  void a_broken_file_keeps_the_tokens_and_an_empty_one_revokes_them() throws Exception {
+  void a_broken_file_keeps_only_the_tokens_that_it_still_has_and_a_missing_one_none()
+      throws Exception {
     Path file = Files.writeString(folder.resolve("tokens"), LINE);
     var seconds = new AtomicLong();
     var tokens = new HttpTokens(file, () -> seconds.incrementAndGet() * 1_000_000_000);
-    Files.writeString(file, "{");
+    Files.writeString(file, "{\n" + LINE);
     assertThat(tokens.find(HASH)).isPresent();
-    Files.writeString(file, "");
+    Files.writeString(file, "{\n# " + LINE);
+    assertThat(tokens.find(HASH)).isEmpty();
+    Files.writeString(file, LINE);
+    assertThat(tokens.find(HASH)).isPresent();
+    Files.delete(file);
     assertThat(tokens.find(HASH)).isEmpty();
   }
 
