@@ -241,6 +241,8 @@ public final class HttpPort implements AutoCloseable {
     if (context.res().isCommitted()) {
       return;
     }
+    RequestBody.discard(
+        context, failure.code != Code.UNAUTHORIZED && failure.code != Code.TLS_REQUIRED);
     switch (failure.code.status) {
       case 401 -> context.header("WWW-Authenticate", "Bearer");
       case 503 -> context.header("Retry-After", "1");

@@ -1,6 +1,7 @@
 package io.roster.node.internal.http;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.io.ByteStreams;
 import io.javalin.http.Context;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.net.internal.input.UserText;
@@ -12,6 +13,7 @@ import java.util.function.Supplier;
 final class RequestBody implements AutoCloseable {
 
   static final int BYTES_MAX = 1 << 20;
+  private static final int DISCARDED_MAX = 8 * BYTES_MAX;
 
   /** The bytes, their text, the message and its encoding. */
   private static final int COPIES = 4;
@@ -35,7 +37,7 @@ final class RequestBody implements AutoCloseable {
 
   String read(Context context) {
     long length = context.req().getContentLengthLong();
-    if (length <= 0 && context.header("Transfer-Encoding") == null) {
+    if (!isPresent(context)) {
       return "";
     }
     requireAllowed(length);
@@ -50,6 +52,33 @@ final class RequestBody implements AutoCloseable {
     } catch (IOException e) {
       throw Code.BAD_REQUEST.expected("a whole body", e);
     }
+  }
+
+  private static boolean isPresent(Context context) {
+    return context.req().getContentLengthLong() > 0 || context.header("Transfer-Encoding") != null;
+  }
+
+  /**
+   * Ends the body of a refused request. Many clients read no response until they have sent it all,
+   * and Jetty closes a connection with an unread body without saying so.
+   */
+  static void discard(Context context, boolean hasToken) {
+    if (!isPresent(context)) {
+      return;
+    }
+    if (hasToken
+        && context.header("Expect") == null
+        && context.req().getContentLengthLong() <= DISCARDED_MAX) {
+      try {
+        if (ByteStreams.exhaust(ByteStreams.limit(context.req().getInputStream(), DISCARDED_MAX))
+            < DISCARDED_MAX) {
+          return;
+        }
+      } catch (IOException _) {
+        // The client may still read the response.
+      }
+    }
+    context.header("Connection", "close");
   }
 
   private static void requireAllowed(long length) {

@@ -1,5 +1,6 @@
 package io.roster.node.internal.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,6 +21,7 @@ import io.roster.node.internal.http.PortUser.Response;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerType;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
@@ -300,6 +302,17 @@ class HttpCallsIT {
     await()
         .atMost(Duration.ofMinutes(1))
         .until(() -> budget.usage(0).usedBytes() < RequestBody.BYTES_MAX);
+  }
+
+  @Test
+  void a_refusal_before_the_body_says_that_the_connection_closes() throws Exception {
+    var port = a.httpAddress().orElseThrow();
+    try (var socket = new Socket(port.getAddress(), port.getPort())) {
+      socket
+          .getOutputStream()
+          .write("POST /v1/lease HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n".getBytes(UTF_8));
+      assertThat(socket.getInputStream()).asString(UTF_8).contains("401", "Connection: close");
+    }
   }
 
   @Test
