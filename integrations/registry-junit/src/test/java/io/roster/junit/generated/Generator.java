@@ -98,11 +98,12 @@ final class Generator {
         times(
             depth == 0 ? 0 : random.nextInt(4),
             () ->
-                switch (random.nextInt(12)) {
+                switch (random.nextInt(14)) {
                   case 0, 1, 2 -> post(Way.SEND, random.nextInt(WORKERS), depth - 1);
                   case 3, 4 -> schedule(key(), worker);
                   case 5 -> oneIn(2) ? new Cancel(key()) : post(Way.TO_OWN_PID, worker, depth - 1);
                   case 6 -> oneIn(3) ? new Spawn() : new Register("name" + random.nextInt(3));
+                  case 7, 8 -> post(Way.JOB, worker, depth - 1);
                   default -> anywhere(worker, depth - 1);
                 });
     Ending ending =
@@ -131,7 +132,8 @@ final class Generator {
   }
 
   private Schedule schedule(String key, int worker) {
-    Job job = mayThrow(oneIn(3) ? List.of(post(Way.SEND, random.nextInt(WORKERS), 0)) : List.of());
+    Post post = oneIn(3) ? post(Way.JOB, worker, 0) : post(Way.SEND, random.nextInt(WORKERS), 0);
+    Job job = mayThrow(oneIn(3) ? List.of(post) : List.of());
     return new Schedule(key, pick(List.of(Timing.values())), pick(List.of(3, 10)), worker, job);
   }
 

@@ -62,6 +62,11 @@ final class History {
 
   record Fired(int at, int run, long dueMillis) implements Entry {}
 
+  /** The key that {@code startJob} has returned. */
+  record JobStarted(int at, int message, String key) implements Entry {}
+
+  record JobRan(int at, int message, String key) implements Entry {}
+
   record Cancelled(int at, int run, String key) implements Entry {}
 
   /** {@code rivals} are the other processes for which the lock was still held. */

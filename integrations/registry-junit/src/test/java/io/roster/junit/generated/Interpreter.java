@@ -41,11 +41,13 @@ import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.locks.HeldLock;
 import io.roster.node.locks.LockResult;
 import io.roster.node.toolbox.Toolbox;
+import io.roster.worker.MissedTicks;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.Workers;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -143,6 +145,10 @@ record Interpreter(Program program, Run run, ProcessContext self, Workers place)
       case CAST -> record(tell, to.cast(tell, Program.TIMEOUT));
       case SEND -> worker().send(type, program.idOf(post.to()), tell);
       case TO_OWN_PID -> self.send(self.pid(), tell);
+      case JOB -> {
+        String key = worker().startJob(program.jobs.type, tell);
+        history().add(at -> new History.JobStarted(at, tell.id(), key));
+      }
     }
   }
 
@@ -158,9 +164,18 @@ record Interpreter(Program program, Run run, ProcessContext self, Workers place)
     Duration span = Duration.ofSeconds(timer.seconds());
     Instant nextMultiple =
         program.origin.plus(span.multipliedBy(run.millis() / span.toMillis() + 1));
+    MissedTicks missed = timer.timing().skipsMissed() ? MissedTicks.LATEST : MissedTicks.ALL;
     switch (timer.timing()) {
       case ONCE -> worker().schedule(timer.key(), span, tell);
-      case EVERY -> worker().scheduleEvery(timer.key(), span, tell);
+      case EVERY, EVERY_LATEST -> worker().scheduleEvery(timer.key(), span, missed, tell);
+      case CRON, CRON_LATEST ->
+          worker()
+              .scheduleCron(
+                  timer.key(),
+                  "*/" + timer.seconds() + " * * * * *",
+                  ZoneId.of("Europe/Berlin"),
+                  missed,
+                  tell);
       case EVERY_SINCE_ORIGIN -> worker().scheduleEvery(timer.key(), program.origin, span, tell);
       case EVERY_FROM_NEXT_MULTIPLE ->
           worker().scheduleEvery(timer.key(), nextMultiple, span, tell);

@@ -11,9 +11,10 @@ import io.roster.junit.generated.Script.Kind;
 import io.roster.junit.generated.Script.Setup;
 import io.roster.junit.generated.ScriptedWorker.Message;
 import io.roster.junit.generated.ScriptedWorker.Terminating;
+import io.roster.node.NodeModule;
+import io.roster.node.RosterNode;
 import io.roster.node.locks.HeldLock;
 import io.roster.worker.ModuleContext;
-import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
@@ -30,7 +31,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The worker types of a script, and what its processes on all nodes share. Thread-safe. */
-final class Program implements RosterModule {
+final class Program implements NodeModule {
 
   /** In real time. Only a hang reaches it. */
   static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -42,6 +43,7 @@ final class Program implements RosterModule {
 
   final Script script;
   final History history;
+  final ScriptedJobs jobs;
   final FailingDatabase database = new FailingDatabase(8);
   final Instant origin = Instant.ofEpochMilli(System.currentTimeMillis());
   final Map<NodeId, ProcessSystem> systems = new ConcurrentHashMap<>();
@@ -61,6 +63,7 @@ final class Program implements RosterModule {
   Program(Script script, History history) {
     this.script = script;
     this.history = history;
+    jobs = new ScriptedJobs(history, systems.values());
     script.roles().forEach(role -> types.computeIfAbsent(role.kind(), this::define));
   }
 
@@ -95,6 +98,12 @@ final class Program implements RosterModule {
   public void install(ModuleContext context) {
     context.message("scripted", Message.class);
     types.values().forEach(context::worker);
+    context.job(jobs.type);
+  }
+
+  @Override
+  public void start(RosterNode node) {
+    systems.put(node.id(), node.system());
   }
 
   WorkerType<List<Integer>, Message, String> typeOf(int worker) {

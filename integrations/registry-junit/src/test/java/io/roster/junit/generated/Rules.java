@@ -49,6 +49,7 @@ final class Rules {
     history.all(Replied.class).forEach(this::checkReply);
     history.all(Failed.class).forEach(this::checkFailure);
     history.all(Sent.class).forEach(this::checkMessage);
+    history.all(History.JobRan.class).forEach(this::checkJob);
     history.all(Locked.class).forEach(this::checkLock);
     for (LostLock lost : history.all(LostLock.class)) {
       Run run = history.run(lost.run());
@@ -162,14 +163,37 @@ final class Rules {
       history.expect(kept.size() <= 1, "a message takes effect at most once", sent, kept);
     }
     // A merge turns unconfirmed sends into dead letters.
-    if (sent.is(Way.SEND) && isStored(sender) && !script.forks()) {
-      history.expect(!runs.stream().allMatch(this::isUndone), "a reliable send takes effect", sent);
+    if (sent.is(Way.SEND, Way.JOB) && isStored(sender) && !script.forks()) {
+      history.expect(
+          !runs.stream().allMatch(this::isUndone), "a reliable send or a job takes effect", sent);
     }
     if (sent.is(Way.CAST)
         && isStored(sender)
         && !mayFail(sent, history.all(Began.class, it -> it.at() > sent.at()).getFirst())) {
       history.expect(!runs.isEmpty(), "a cast is lost only for a reason", sent);
     }
+  }
+
+  private void checkJob(History.JobRan ran) {
+    Sent sent = history.sent(ran.message());
+    history.expect(
+        script.forks() || !isUndone(history.run(sent.run())),
+        "a job runs only after the write",
+        ran,
+        sent);
+    history.expect(
+        history.has(
+            History.JobStarted.class,
+            it -> it.message() == ran.message() && it.key().equals(ran.key())),
+        "a job keeps its key",
+        ran);
+    history.expect(
+        script.forks()
+            || !history.has(
+                History.JobRan.class,
+                it -> it.message() != ran.message() && it.key().equals(ran.key())),
+        "no two jobs have the same key",
+        ran);
   }
 
   private void checkOrder(List<Run> runs) {

@@ -81,7 +81,9 @@ record Script(Setup setup, List<Role> roles, List<Round> rounds) {
     CALL_ASYNC,
     CAST,
     SEND,
-    TO_OWN_PID
+    TO_OWN_PID,
+    /** As the result or the failure of {@code startJob}. */
+    JOB
   }
 
   record Post(Way way, int to, Job job) implements Delivery {}
@@ -90,7 +92,14 @@ record Script(Setup setup, List<Role> roles, List<Round> rounds) {
     ONCE,
     EVERY,
     EVERY_SINCE_ORIGIN,
-    EVERY_FROM_NEXT_MULTIPLE
+    EVERY_FROM_NEXT_MULTIPLE,
+    EVERY_LATEST,
+    CRON,
+    CRON_LATEST;
+
+    boolean skipsMissed() {
+      return this == EVERY_LATEST || this == CRON_LATEST;
+    }
   }
 
   record Schedule(String key, Timing timing, int seconds, int to, Job job) implements Delivery {}

@@ -67,7 +67,12 @@ final class TimerRules {
       long gap = fired.dueMillis() - last.dueMillis();
       history.expect(gap > 0, "a repeating timer never repeats handled time", last, fired);
       if (isOfStart || history.run(last.run()).message() == sent.at()) {
-        history.expect(gap == timer.seconds() * 1_000L, "no tick is skipped", last, fired);
+        long period = timer.seconds() * 1_000L;
+        history.expect(
+            timer.timing().skipsMissed() ? gap % period == 0 : gap == period,
+            "no tick is skipped",
+            last,
+            fired);
       }
     }
   }
