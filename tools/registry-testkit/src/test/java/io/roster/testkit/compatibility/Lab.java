@@ -68,7 +68,7 @@ final class Lab implements AutoCloseable {
     return lab;
   }
 
-  private void compilePackageOf(Class<?> member, Build release) throws IOException {
+  void compilePackageOf(Class<?> member, Build release) throws IOException {
     var source = Path.of("src/test/java", member.getPackageName().split("\\."));
     try (var files = Files.list(source)) {
       var sources = files.filter(file -> !file.endsWith("package-info.java")).toList();

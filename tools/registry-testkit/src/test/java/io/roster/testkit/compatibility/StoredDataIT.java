@@ -4,11 +4,13 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.testkit.compatibility.bank.BankNode;
+import io.roster.testkit.compatibility.billing.RollbackNode;
 import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -68,6 +70,25 @@ class StoredDataIT {
       finishUpgrade(lab, release, server.url(), "a newer Roster");
 
       server.await("SELECT count(*) > 0 FROM roster_patches");
+    }
+  }
+
+  @Test
+  void the_second_release_keeps_a_job_and_refuses_a_worker_with_a_calendar_timer()
+      throws Exception {
+    try (var lab = new Lab("rollback")) {
+      lab.compilePackageOf(RollbackNode.class, Build.current());
+      Build release = releases().getFirst();
+      lab.run(release, RollbackNode.class, List.of("rollback")).awaitSuccess(); // creates schema 2
+      lab.run(Build.current(), RollbackNode.class, List.of("write")).awaitSuccess();
+
+      assertThat(lab.run(release, RollbackNode.class, List.of("rollback")).awaitSuccess())
+          .satisfiesExactly(
+              job -> assertThat(job).contains("Replied"),
+              calendar ->
+                  assertThat(calendar).contains("NotSent", "its stored messages are damaged"));
+
+      lab.run(Build.current(), RollbackNode.class, List.of("read")).awaitSuccess();
     }
   }
 
