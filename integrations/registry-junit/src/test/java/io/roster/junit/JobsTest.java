@@ -12,7 +12,13 @@ import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.roster.core.identity.ProcessName;
 import io.roster.junit.Scripted.Message;
+import io.roster.net.codec.MessageTypes;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.fleet.internal.codec.MessageCodec;
+import io.roster.node.fleet.internal.mail.Addressee;
+import io.roster.node.fleet.internal.mail.JobMessage;
+import io.roster.node.fleet.internal.mail.StoredJob;
 import io.roster.worker.JobContext;
 import io.roster.worker.JobType;
 import io.roster.worker.MissedTicks;
@@ -134,6 +140,44 @@ class JobsTest {
       gate.open();
 
       assertEachResultOnce(cluster, 20);
+    }
+  }
+
+  @Test
+  void a_backlog_of_one_worker_that_exceeds_a_scan_is_worked_off() {
+    var job = job(this::slow);
+    try (var cluster = TestCluster.start(1, RosterCluster.DATABASE, type, job)) {
+      start(cluster, job, 2_200);
+      var fleet = cluster.node().fleet();
+      await().atMost(Scripted.TIMEOUT).until(() -> fleet.workers("", 10_000).size() > 2_200);
+
+      gate.open();
+
+      assertEachResultOnce(cluster, 2_200);
+    }
+  }
+
+  @Test
+  void only_a_worker_can_start_a_job() throws Exception {
+    var job = job((_, input) -> input);
+    try (var cluster = TestCluster.start(1, type, job)) {
+      byte[] input =
+          MessageCodec.of(MessageTypes.standard(), cluster.node().system())
+              .encodeValue(String.class, "x")
+              .toByteArray();
+      var stored = new StoredJob(new Addressee("words/1", ""), input, "");
+      var fleet = (NodeFleet) cluster.node().fleet();
+
+      fleet
+          .ref(new ProcessName("job.work/a"))
+          .cast(new JobMessage.Begin(stored), Scripted.TIMEOUT)
+          .orElseThrow();
+      fleet
+          .ref(new ProcessName("job.work/b"))
+          .cast(new JobMessage.GiveUp(stored, "no"), Scripted.TIMEOUT)
+          .orElseThrow();
+
+      assertThat(results(cluster)).isEmpty();
     }
   }
 

@@ -275,11 +275,16 @@ public final class DurableMailbox {
   }
 
   public void enqueue(Addressee to, Packed message) {
+    enqueueInPlace(to, message);
+    step().hasGrown = true;
+  }
+
+  /** For a send that takes the place of the state. A full store accepts it. */
+  public void enqueueInPlace(Addressee to, Packed message) {
     Step current = step();
     checkState(
         current.sends.size() < SENDS_MAX, "expected at most %s sends from one handler", SENDS_MAX);
     current.sends.add(new StoredOutbox.Entry(0, to, host.nowMillis(), message));
-    current.hasGrown = true;
   }
 
   /**

@@ -1,7 +1,7 @@
 package io.roster.node.fleet.internal.host.job;
 
-import com.google.common.util.concurrent.RateLimiter;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.FailureLog;
 import io.roster.core.internal.process.Request;
 import io.roster.core.internal.scheduler.ThreadContext;
 import io.roster.core.process.ProcessSystem;
@@ -57,6 +57,9 @@ public final class JobQueue {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration REPORT_DELAY = Duration.ofSeconds(1);
 
+  /** A full store refuses a failure. The job then stays ready, and may yet succeed. */
+  private static final int FAILURE_REPORTS_MAX = 30;
+
   /** What the queues of a node share. {@code canStore} tells whether workers can store changes. */
   public record Ports(
       ProcessSystem system,
@@ -71,7 +74,7 @@ public final class JobQueue {
   private final Ports ports;
   private final JobCode<?, ?> code;
   private final WorkerType<?, ?, ?> workers;
-  private final RateLimiter warnings = RateLimiter.create(0.1);
+
   private final NavigableSet<String> waiting = new TreeSet<>();
 
   /** From the question whether a job is ready, until its outcome is stored. */
@@ -160,34 +163,35 @@ public final class JobQueue {
     String key = attempt.key();
     switch (outcome) {
       case JobAttempt.Outcome.Returned(Packed result) ->
-          report(key, reply -> new JobMessage.Succeeded(result, reply));
+          report(key, Integer.MAX_VALUE, reply -> new JobMessage.Succeeded(result, reply));
       // Its new node runs it again. The cause may be that this one stops.
       case JobAttempt.Outcome.Threw _ when !belongsHere(key) -> running.remove(key);
       case JobAttempt.Outcome.Threw(Throwable thrown) -> {
         int attemptsMax = code.type().policy().retries().attemptsMax();
         warn(key, "attempt %d of %d failed".formatted(attempt.attempt(), attemptsMax), thrown);
         String reason = DeadLetter.storable(thrown.toString());
-        report(key, reply -> new JobMessage.Failed(attempt.attempt(), reason, reply));
+        report(
+            key,
+            FAILURE_REPORTS_MAX,
+            reply -> new JobMessage.Failed(attempt.attempt(), reason, reply));
       }
     }
   }
 
   private void warn(String key, String what, Throwable thrown) {
-    if (warnings.tryAcquire()) {
-      LOG.warn("{}: {}: {}", workers.nameOf(key), what, thrown.toString());
-    }
-    LOG.debug("{}: {}", workers.nameOf(key), what, thrown);
+    String text = "%s: %s: %s".formatted(workers.nameOf(key), what, thrown);
+    FailureLog.of(ports.system).warn(LOG, workers.alias(), text, thrown);
   }
 
-  private void report(String key, Function<ReplyTo<Boolean>, JobMessage> outcome) {
+  private void report(String key, int triesMax, Function<ReplyTo<Boolean>, JobMessage> outcome) {
     call(
         key,
         outcome,
         reply -> {
-          if (reply.isPresent()) {
+          if (reply.isPresent() || triesMax == 1) {
             running.remove(key);
           } else {
-            var _ = ports.loop.part().after(REPORT_DELAY, () -> report(key, outcome));
+            var _ = ports.loop.part().after(REPORT_DELAY, () -> report(key, triesMax - 1, outcome));
           }
         });
   }

@@ -4,7 +4,7 @@ import io.roster.core.server.Next;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
-import io.roster.net.internal.mail.MailMessage;
+import io.roster.net.internal.mail.OnceCall;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.host.process.NodeWorkerContext;
 import io.roster.node.fleet.internal.mail.Addressee;
@@ -32,6 +32,9 @@ record JobWorker(NodeWorkerContext worker, JobCode<?, ?> code, Consumer<String> 
   static final String READY = "ready";
 
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
+
+  /** About what the state and the tag of a job take besides its input. */
+  private static final int FREED_BYTES = 500;
 
   /** A stored format: append only. */
   enum Phase {
@@ -68,7 +71,8 @@ record JobWorker(NodeWorkerContext worker, JobCode<?, ?> code, Consumer<String> 
   public Next<State> handle(JobMessage message, State state) throws CodecException {
     State next =
         switch (message) {
-          case JobMessage.Begin(StoredJob job) when state.phase == Phase.NONE && isReliableSend() ->
+          case JobMessage.Begin(StoredJob job)
+              when state.phase == Phase.NONE && isStoredMessage() ->
               ready(0, "", job);
           case JobMessage.Take(var reply) -> {
             reply.reply(
@@ -80,7 +84,7 @@ record JobWorker(NodeWorkerContext worker, JobCode<?, ?> code, Consumer<String> 
           }
           case JobMessage.Succeeded(Packed result, var reply) -> {
             reply.reply(true);
-            state.job.ifPresent(job -> send(job.owner(), result));
+            state.job.ifPresent(job -> sendResult(job, result));
             yield initialState();
           }
           case JobMessage.Failed(int attempt, String reason, var reply) -> {
@@ -90,19 +94,20 @@ record JobWorker(NodeWorkerContext worker, JobCode<?, ?> code, Consumer<String> 
           }
           case JobMessage.Retry() when state.phase == Phase.DELAYED ->
               ready(state.failures, state.lastFailure, state.job.orElseThrow());
-          case JobMessage.GiveUp(StoredJob job, String reason) -> {
+          case JobMessage.GiveUp(StoredJob job, String reason) when isStoredMessage() -> {
             send(job.owner(), code.onFailure(job, reason).withTrace(job.traceparent()));
             yield state;
           }
-          case JobMessage.Begin _, JobMessage.Retry _ -> state;
+          case JobMessage.Begin _, JobMessage.GiveUp _, JobMessage.Retry _ -> state;
         };
     return next.phase == Phase.NONE ? Next.stop(ExitReason.normal(), next) : Next.proceed(next);
   }
 
-  /** A client can send any registered message, but must not start a job. */
-  private boolean isReliableSend() {
-    return worker.loop().handlers().current() instanceof Signal.Message message
-        && message.body() instanceof MailMessage.Post;
+  /** A client can send any registered message, but must not run a job's code with its own input. */
+  private boolean isStoredMessage() {
+    return worker.messageId().isPresent()
+        && !(worker.loop().handlers().current() instanceof Signal.Message message
+            && message.body() instanceof OnceCall);
   }
 
   private State ready(int failures, String lastFailure, StoredJob job) {
@@ -123,6 +128,15 @@ record JobWorker(NodeWorkerContext worker, JobCode<?, ?> code, Consumer<String> 
     long jitter = ThreadLocalRandom.current().nextLong(delay / 2 + 1);
     worker.schedule("retry", Duration.ofMillis(delay - jitter), new JobMessage.Retry());
     return new State(Phase.DELAYED, failures, reason, Optional.of(job));
+  }
+
+  /** Jobs that have filled the memory store must be able to end, but not to overfill it. */
+  private void sendResult(StoredJob job, Packed result) {
+    if (result.bytes() <= job.input().length + FREED_BYTES) {
+      worker.loop().handlers().mailbox().enqueueInPlace(job.owner(), result);
+    } else {
+      send(job.owner(), result);
+    }
   }
 
   private void send(Addressee to, Packed message) {
