@@ -172,6 +172,10 @@ final class NodeMetrics implements AutoCloseable {
         "roster.budget.dropped",
         "Refused messages whose senders were not told",
         () -> budget.usage(0).dropped());
+    counter(
+        "roster.budget.disconnected",
+        "Clients that were disconnected for reading too slowly",
+        budget::disconnected);
   }
 
   private void installQuorum(Supplier<QuorumHealth> quorum) {

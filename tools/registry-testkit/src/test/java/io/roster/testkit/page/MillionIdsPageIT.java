@@ -146,7 +146,8 @@ class MillionIdsPageIT {
   }
 
   private void showsTheNodesAndTheStore() {
-    var row = Pattern.compile("\\d+ % of \\d+ cores?[\\d.]+ [MG]B of [\\d.]+ [MG]B$");
+    var row =
+        Pattern.compile("\\d+ % of \\d+ cores?[\\d.]+ [MG]B of [\\d.]+ [MG]B[\\d.]+ [kM]?B of ");
     assertThat(page.locator("#node-table tr:has(td)")).hasText(new Pattern[] {row, row});
     assertThat(page.locator("#store-latency b")).containsText(Pattern.compile("write 99% \\d"));
   }

@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 final class CostLoads {
   private static final int ROUNDS = 5;
   private static final int CALLS = 50;
-  private static final int WORK_MILLIS = 10;
+  private static final int WORK_MILLIS = 20;
   private static final Duration DEADLINE = Duration.ofMillis(500);
 
   private final OverloadStage stage;
@@ -131,13 +131,22 @@ final class CostLoads {
 
   void calls() throws InterruptedException {
     try (var _ = stage.bystander()) {
-      var _ = stage.offer(CALLS, 10, 1, turn -> work(turn, "capacity", OverloadStage.PATIENCE));
+      // Warm code and a mailbox that is never empty: a low capacity would flatter the goodput.
+      var _ =
+          stage.offer(
+              2_000,
+              CALLS,
+              1,
+              turn ->
+                  stage.worker(turn, "capacity").call(OverloadStage.SMALL, OverloadStage.PATIENCE));
+      int calls = 150;
       double millis =
           millisOf(
               () ->
-                  stage.offer(200, 10, 1, turn -> work(turn, "capacity", OverloadStage.PATIENCE)));
+                  stage.offer(
+                      calls, calls, 1, turn -> work(turn, "capacity", OverloadStage.PATIENCE)));
       for (int factor : List.of(2, 10)) {
-        overcall(factor, 200 * 1e3 / millis);
+        overcall(factor, calls * 1e3 / millis);
       }
     }
   }
