@@ -136,7 +136,14 @@ final class Contestant {
     busy.add(prize);
     var decided = new CompletableFuture<Boolean>();
     var _ = decided.thenRun(slots::release);
-    var pid = node.system().spawn(self -> compete(self, prize, manner, decided));
+    // Leases and processes compete for the shared prizes.
+    boolean usesLease = prize.isLeased() || (purpose.equals("shared") && number % 2 == 0);
+    var pid =
+        node.system()
+            .spawn(
+                usesLease
+                    ? new LeaseHolder(log, prize, BRIEFLY, () -> decided.complete(true))
+                    : self -> compete(self, prize, manner, decided));
     node.system()
         .whenExited(
             pid,

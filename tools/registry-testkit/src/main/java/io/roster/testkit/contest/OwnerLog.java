@@ -1,6 +1,8 @@
 package io.roster.testkit.contest;
 
+import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessContext;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.contest.Observation.Ownership;
@@ -9,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -34,18 +37,19 @@ final class OwnerLog {
 
   /** Call this before the process asks for the prize, so that its exit reason cannot be missed. */
   Entry watch(ProcessContext owner, Prize prize) {
-    var entry = new Entry(owner, prize);
-    boolean traps = owner.trapsExits();
+    return watch(owner.system(), owner.pid(), owner.trapsExits(), prize);
+  }
+
+  Entry watch(ProcessSystem system, Pid owner, boolean traps, Prize prize) {
+    var entry = new Entry(() -> system.isAlive(owner), prize);
     entries.add(entry);
-    owner
-        .system()
-        .whenExited(
-            owner.pid(),
-            reason ->
-                entry.end(
-                    traps && reason instanceof ExitReason.Killed
-                        ? Ownership.FORCED
-                        : reason.getClass().getSimpleName()));
+    system.whenExited(
+        owner,
+        reason ->
+            entry.end(
+                traps && reason instanceof ExitReason.Killed
+                    ? Ownership.FORCED
+                    : reason.getClass().getSimpleName()));
     return entry;
   }
 
@@ -70,7 +74,7 @@ final class OwnerLog {
 
   final class Entry {
     private final int id = ids.incrementAndGet();
-    private final ProcessContext owner;
+    private final BooleanSupplier isAlive;
     private final Prize prize;
     private boolean isOwner;
     private boolean isReported;
@@ -79,8 +83,8 @@ final class OwnerLog {
     private long token;
     private String ending = Ownership.OPEN;
 
-    private Entry(ProcessContext owner, Prize prize) {
-      this.owner = owner;
+    private Entry(BooleanSupplier isAlive, Prize prize) {
+      this.isAlive = isAlive;
       this.prize = prize;
     }
 
@@ -91,7 +95,7 @@ final class OwnerLog {
     /** Records that the process has the prize now, unless it has exited. */
     synchronized void confirm() {
       long now = System.nanoTime();
-      if (ending.equals(Ownership.OPEN) && owner.system().isAlive(owner.pid())) {
+      if (ending.equals(Ownership.OPEN) && isAlive.getAsBoolean()) {
         from = isOwner ? from : now;
         to = now;
         isOwner = true;

@@ -19,8 +19,12 @@ public record Prize(Kind kind, String name) {
   }
 
   private static final String NEW = "new-";
+  private static final String LEASED = "leased-";
 
-  /** The prizes that owners never release: the names, and a lock and two workers for each node. */
+  /**
+   * The prizes that owners never release: the names, and a lock and two workers for each node.
+   * Leases keep one more name and lock for each node.
+   */
   public static List<Prize> kept(Kind kind, int nodes, int names) {
     int count =
         switch (kind) {
@@ -28,14 +32,19 @@ public record Prize(Kind kind, String name) {
           case LOCK -> nodes;
           case WORKER -> 2 * nodes;
         };
-    return IntStream.range(0, count)
-        .mapToObj(number -> new Prize(kind, "kept-" + kind + "-" + number))
+    return IntStream.range(0, kind == Kind.WORKER ? count : count + nodes)
+        .mapToObj(
+            number -> new Prize(kind, (number < count ? "kept-" : LEASED) + kind + "-" + number))
         .toList();
   }
 
   /** A prize that had no owner before this round. */
   public static Prize fresh(Kind kind, String round) {
     return new Prize(kind, NEW + round);
+  }
+
+  boolean isLeased() {
+    return name.startsWith(LEASED);
   }
 
   public boolean isFresh() {

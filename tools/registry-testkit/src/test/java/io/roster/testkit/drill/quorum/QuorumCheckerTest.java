@@ -141,20 +141,30 @@ class QuorumCheckerTest {
     request(2, 0, 20, Outcome.GRANTED);
     request(3, 10, 5010, Outcome.REFUSED);
     for (var kind : Kind.values()) {
-      Prize.kept(kind, 3, 1).forEach(prize -> own(kind == Kind.NAME ? 3 : 1, prize, 0, 0, OPEN));
+      Prize.kept(kind, 3, 1)
+          .forEach(
+              prize ->
+                  own(
+                      kind == Kind.NAME ? 3 : 1,
+                      prize,
+                      prize.name().startsWith("kept") ? 0 : 1,
+                      1,
+                      OPEN));
     }
     assertThat(StageGoals.missing(OPTIONS, history, Stage.Kind.CUT, 5 * MS))
         .containsExactly(
             "n2 granted no new name",
             "n2 granted no new lock",
-            "1 of 1 names have no owner on the nodes [1, 2], such as kept-name-0",
+            "4 of 4 names have no owner on the nodes [1, 2], such as kept-name-0",
             "n3 did not promptly refuse a name",
             "n3 did not promptly refuse a lock",
-            "n3 has no majority and still has 1 owners, such as that of name kept-name-0");
+            "n3 has no majority and still has 4 owners, such as that of name kept-name-0");
 
-    var name = Prize.kept(Kind.NAME, 3, 1).getFirst();
-    history.add(new Ownership(3, 0, MS, 1, name, 0, QUORUM_LOST));
-    own(2, name, 30, 30, OPEN);
+    int id = 0;
+    for (var name : Prize.kept(Kind.NAME, 3, 1)) {
+      history.add(new Ownership(3, 0, MS, ++id, name, 0, QUORUM_LOST));
+      own(2, name, 30, 30, OPEN);
+    }
     request(2, 30, 40, Outcome.GRANTED);
     request(3, 30, 40, Outcome.REFUSED);
     assertThat(StageGoals.missing(OPTIONS, history, Stage.Kind.CUT, 5 * MS)).isEmpty();
