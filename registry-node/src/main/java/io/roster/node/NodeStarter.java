@@ -36,7 +36,7 @@ import io.roster.node.internal.http.HttpPort;
 import io.roster.node.internal.http.MessageRoutes;
 import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.links.MemberLinks;
-import io.roster.node.internal.registry.ClientDoor;
+import io.roster.node.internal.registry.ClientRegistrySession;
 import io.roster.node.names.ForwardingNameStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -99,7 +99,9 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             transport,
             services.types(),
             new WorkerResolver(services.names(), services.fleet()),
-            () -> new ClientDoor(services.registry(), options.clientOwns()));
+            () ->
+                new ClientRegistrySession(
+                    services.registry(), options.clientOwns(), system.timers()));
     if (services.fleet() instanceof ShardFleet shards) {
       arbiter.looking(shards::isLooking);
       shards.whileOutside(side -> clients.sendAway(links.addressesOf(side)));

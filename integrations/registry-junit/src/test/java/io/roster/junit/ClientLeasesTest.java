@@ -4,6 +4,7 @@ import static io.roster.junit.Scripted.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Changes;
@@ -13,13 +14,16 @@ import io.roster.net.wire.RegistryReply.Granted;
 import io.roster.net.wire.RegistryReply.Opened;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryReply.Taken;
+import io.roster.net.wire.RegistryRequest;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.net.wire.RegistryRequest.Settle;
+import io.roster.net.wire.RegistryWire;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.internal.registry.ClientRegistrySession;
 import io.roster.node.internal.registry.RegistryService;
 import io.roster.node.locks.LockResult;
 import io.roster.node.names.NameEvent;
@@ -84,6 +88,7 @@ class ClientLeasesTest {
     long token = token(ask("a", lock(first, 0)));
     assertThat(token(ask("c", lock(first, 0)))).isEqualTo(token);
     assertThat(cluster.node("c").locks().tryLock("leader")).isInstanceOf(LockResult.Busy.class);
+    assertThat(cluster.node("a").locks().list().getFirst().owner()).isEqualTo("lease");
     var brief = on("b").submit(lock(second, 1500));
     cluster.advance(Duration.ofSeconds(2));
     assertThat(result(brief)).isInstanceOf(Taken.class);
@@ -314,6 +319,33 @@ class ClientLeasesTest {
       await().atMost(TIMEOUT).until(() -> budget("b").usedBytes() == 0);
       assertFailed(feed.next(TIMEOUT), Problem.FULL, "unread changes");
     }
+  }
+
+  @Test
+  void a_connection_has_a_limit_of_watches_and_loses_those_that_it_does_not_poll()
+      throws Exception {
+    var session =
+        new ClientRegistrySession(on("a"), List.of(), cluster.node("a").system().timers());
+    for (int watch = 0; watch < 256; watch++) {
+      assertThat(poll(session, watch, true)).isInstanceOf(Changes.class);
+    }
+    assertFailed(poll(session, 256, true), Problem.FULL, "256");
+
+    cluster.advance(Duration.ofMinutes(1));
+
+    assertFailed(poll(session, 0, false), Problem.UNAVAILABLE, "watch");
+    assertThat(poll(session, 256, true)).isInstanceOf(Changes.class);
+    session.close();
+    await().atMost(TIMEOUT).until(() -> budget("a").usedBytes() == 0);
+  }
+
+  private static RegistryReply poll(ClientRegistrySession session, long watch, boolean isFirst)
+      throws Exception {
+    var reply = new CompletableFuture<ByteString>();
+    session.serve(
+        RegistryWire.REQUESTS.encode(new RegistryRequest.Poll(watch, "", isFirst)),
+        reply::complete);
+    return RegistryWire.REPLIES.decode(reply.get());
   }
 
   private RegistryService on(String node) {

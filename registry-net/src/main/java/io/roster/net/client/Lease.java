@@ -35,10 +35,10 @@ import java.util.function.LongFunction;
  * <p>The client renews the lease until it is closed. It survives a reconnect and the orderly leave
  * of its node. When it {@linkplain #ended ends}, all its names and locks are released.
  *
- * <p>A request is repeated for about 30 s while no node can decide it. If its outcome is still
- * unknown then, or its thread is interrupted, the lease ends: it never keeps what its holder does
- * not know of. Invalid input causes an {@link IllegalArgumentException}, and any other failure an
- * {@link IllegalStateException}.
+ * <p>A request is repeated for about 30 s beyond its wait while no node can decide it. If its
+ * outcome is still unknown then, or its thread is interrupted, the lease ends: it never keeps what
+ * its holder does not know of. Invalid input causes an {@link IllegalArgumentException}, and any
+ * other failure an {@link IllegalStateException}.
  */
 public final class Lease implements AutoCloseable {
   private static final Duration RENEWAL_GAP_MAX = Duration.ofSeconds(1);
@@ -291,7 +291,7 @@ public final class Lease implements AutoCloseable {
         isInDoubt = true;
         generation.compareAndSet(request.generation(), request.generation() + 1);
       }
-      boolean hasTime = spent().compareTo(Comparators.max(wait, RegistryCalls.TIMEOUT)) < 0;
+      boolean hasTime = spent().minus(RegistryCalls.TIMEOUT).compareTo(wait) < 0;
       if (hasTime && RegistryCalls.isTemporary(failed)) {
         calls.timers.after(RegistryCalls.RETRY, this::send);
       } else if (isInDoubt) {

@@ -27,6 +27,10 @@ final class NameReader implements AutoCloseable {
   List<NameEntry> snapshot() {
     RegistryCalls.retry(
         Changes.class, "list the names with the prefix \"" + prefix + "\"", this::readSnapshot);
+    return entries();
+  }
+
+  List<NameEntry> entries() {
     return List.copyOf(known.values());
   }
 

@@ -38,19 +38,19 @@ public final class NameWatch implements AutoCloseable {
     this.calls = calls;
     this.listener = requireNonNull(listener, "listener");
     reader = new NameReader(calls, prefix);
-    List<NameEntry> first = reader.snapshot();
+    var _ = reader.snapshot();
     calls.track(
         this,
         () -> {
           close();
           return completedFuture(true);
         });
-    Thread.ofVirtual().name("roster-watch").start(() -> run(first));
+    Thread.ofVirtual().name("roster-watch").start(this::run);
   }
 
-  private void run(List<NameEntry> first) {
+  private void run() {
     try (reader) {
-      deliver(listener::onSnapshot, first);
+      deliver(listener::onSnapshot, reader.entries());
       while (!isClosed) {
         if (!reader.readChanges(
             entry -> deliver(listener::onRegistered, entry),

@@ -15,6 +15,7 @@ import io.roster.net.transport.Transport;
 import io.roster.node.internal.listeners.Inline;
 import io.roster.node.internal.listeners.ListenerQueue;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.NameReleases;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.start.StartGate;
@@ -71,7 +72,9 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
       NamesOptions options) {
     var part = new NamesPart(system, transport, membership, store, options);
     part.start();
-    return new GlobalNames(part);
+    var names = new GlobalNames(part);
+    var _ = system.extension(NameReleases.class, () -> names::release);
+    return names;
   }
 
   @Override
@@ -386,10 +389,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     return gate.submit(() -> part.register(name, pid, checked, mode));
   }
 
-  /**
-   * @hidden Internal: only Roster calls it.
-   */
-  public CompletableFuture<Boolean> release(ProcessName name, Pid pid) {
+  private CompletableFuture<Boolean> release(ProcessName name, Pid pid) {
     return gate.follow(() -> part.unregister(name, pid));
   }
 

@@ -34,7 +34,7 @@ public final class ClientAcceptor {
   final MessageTypes types;
   final NameResolver names;
   final Part part;
-  final Supplier<RegistryDoor> registry;
+  final Supplier<RegistrySession> registry;
   final ClientSearches searches;
   private final Map<ClientSession, ClientConversation> conversations = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> deserted = new CompletableFuture<>();
@@ -45,7 +45,7 @@ public final class ClientAcceptor {
       ProcessSystem system,
       MessageTypes types,
       NameResolver names,
-      Supplier<RegistryDoor> registry) {
+      Supplier<RegistrySession> registry) {
     this.registry = registry;
     this.system = system;
     this.types = types;
@@ -59,7 +59,7 @@ public final class ClientAcceptor {
       ClientPort port,
       MessageTypes types,
       NameResolver names,
-      Supplier<RegistryDoor> registry) {
+      Supplier<RegistrySession> registry) {
     var acceptor = new ClientAcceptor(system, types, names, registry);
     // A crash may have interrupted an announcement. Repeating one is harmless.
     acceptor.part.onRestart(acceptor::announceToAll);

@@ -47,7 +47,7 @@ final class ClientConversation {
   private static final int SAMPLE = 32;
 
   final ClientFeed feed;
-  final RegistryDoor registry;
+  final RegistrySession registry;
   private final ByteBudget memory;
   private final AtomicBoolean isTooSlow = new AtomicBoolean();
   private final ClientSession session;

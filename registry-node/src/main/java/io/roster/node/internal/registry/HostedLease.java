@@ -28,6 +28,7 @@ import io.roster.node.names.GlobalNames;
 import io.roster.node.quorum.internal.Leases;
 import io.roster.node.quorum.internal.protocol.NameGate;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -39,6 +40,9 @@ import java.util.concurrent.Executor;
 final class HostedLease {
   static final Failed NO_QUORUM = new Failed(Problem.UNAVAILABLE, NameGate.NO_QUORUM);
   private static final int DEFERRED_MAX = 1024;
+
+  /** For the list of locks. */
+  private static final Map<String, String> LOCK_OWNER = Map.of("owner", "lease");
 
   private enum Phase {
     ACTIVE,
@@ -135,9 +139,11 @@ final class HostedLease {
     if (earlier.isPresent()) {
       return defer(change, earlier.get());
     }
-    return change instanceof Acquire acquire
-        ? names.acquire(name, acquire.metadata())
-        : names.release(name);
+    if (!(change instanceof Acquire acquire)) {
+      return names.release(name);
+    }
+    boolean isPlainLock = acquire.isLock() && acquire.metadata().isEmpty();
+    return names.acquire(name, isPlainLock ? LOCK_OWNER : acquire.metadata());
   }
 
   private CompletableFuture<RegistryReply> defer(Change change, CompletableFuture<?> earlier) {
@@ -188,11 +194,11 @@ final class HostedLease {
   }
 
   /** The process stays until {@code transferred}, because only an owner's names can move. */
-  void movedTo(Pid heir, CompletableFuture<?> transferred) {
-    serial.execute(() -> finish(new Elsewhere(Optional.of(heir.nodeName().value()))));
+  void movedTo(Pid target, CompletableFuture<?> transferred) {
+    serial.execute(() -> finish(new Elsewhere(Optional.of(target.nodeName().value()))));
     var _ =
         transferred.thenRunAsync(
-            () -> SignalGateway.of(system).terminate(pid, new ExitReason.Moved(heir)), serial);
+            () -> SignalGateway.of(system).terminate(pid, new ExitReason.Moved(target)), serial);
   }
 
   int size() {

@@ -14,6 +14,7 @@ import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Elsewhere;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
@@ -83,10 +84,14 @@ final class LeaseLinks {
         });
   }
 
-  /** On the control lane, so that the traffic of users delays no renewal. */
+  /** The traffic of users must delay no renewal, and a flood of changes no other control frame. */
   private Sent send(NodeName node, RegistryWire.BetweenNodes message) {
+    Lane lane =
+        message instanceof RegistryWire.Forwarded(_, Change change)
+            ? Lane.data(change.lease().hashCode())
+            : Lane.control();
     return transport.send(
-        node, Lane.control(), new Frame(Feature.CLIENT, RegistryWire.NODES.encode(message)));
+        node, lane, new Frame(Feature.CLIENT, RegistryWire.NODES.encode(message)));
   }
 
   private void receive(NodeId from, Frame frame) {

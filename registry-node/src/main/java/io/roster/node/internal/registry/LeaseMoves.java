@@ -53,7 +53,8 @@ record LeaseMoves(Membership membership, LeaseLinks links) {
           lease
               .offer()
               .thenCompose(
-                  offer -> offer.map(it -> move(lease, it, heirs())).orElse(completedFuture(true)))
+                  offer ->
+                      offer.map(it -> move(lease, it, targets())).orElse(completedFuture(true)))
               .thenAccept(
                   isDone -> {
                     lost.addAndGet(isDone ? -1 : 0);
@@ -69,7 +70,7 @@ record LeaseMoves(Membership membership, LeaseLinks links) {
     }
   }
 
-  private Iterator<NodeName> heirs() {
+  private Iterator<NodeName> targets() {
     var others = new ArrayList<>(membership.members());
     others.removeIf(member -> !member.isUp() || member.id().equals(membership.self().id()));
     Collections.shuffle(others);
@@ -83,24 +84,24 @@ record LeaseMoves(Membership membership, LeaseLinks links) {
   }
 
   private CompletableFuture<Boolean> move(
-      HostedLease lease, Adopt offer, Iterator<NodeName> heirs) {
-    if (!heirs.hasNext()) {
+      HostedLease lease, Adopt offer, Iterator<NodeName> targets) {
+    if (!targets.hasNext()) {
       return completedFuture(false);
     }
-    NodeName heir = heirs.next();
+    NodeName target = targets.next();
     return links
-        .ask(heir, offer)
+        .ask(target, offer)
         .thenCompose(
             reply -> {
               if (reply instanceof Opened(_, Pid successor)) {
-                var settled = links.ask(heir, new Settle(lease.id));
+                var settled = links.ask(target, new Settle(lease.id));
                 lease.movedTo(successor, settled);
                 return settled.thenApply(_ -> true);
               }
               // Without a reply the node may have the lease, and two nodes must not.
               return reply instanceof Failed failed && failed.problem() == Problem.UNKNOWN
                   ? completedFuture(false)
-                  : move(lease, offer, heirs);
+                  : move(lease, offer, targets);
             });
   }
 }

@@ -15,6 +15,7 @@ import io.roster.net.wire.RegistryReply.Taken;
 import io.roster.net.wire.RegistryRequest.Holding;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.NameReleases;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -132,7 +133,7 @@ final class LeaseNames {
       return completedFuture(new Done());
     }
     room.giveBack(holding.bytes());
-    return change(name, names.release(name, pid), _ -> new Done());
+    return change(name, NameReleases.of(system).release(name, pid), _ -> new Done());
   }
 
   /** Starts the transfer of all the names, or of none if they do not fit. */

@@ -202,13 +202,12 @@ public final class RegistryService implements AutoCloseable {
   /** A node that has just started would report that the names of the others do not exist. */
   private void awaitFirstSync() {
     var waited = Stopwatch.createStarted();
-    while (!hasSynced && waited.elapsed().compareTo(SYNC_WAIT) < 0) {
-      if (membership.members().stream().filter(Member::isUp).allMatch(this::isSynced)) {
-        hasSynced = true;
-      } else {
-        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(20));
-      }
+    while (!hasSynced
+        && waited.elapsed().compareTo(SYNC_WAIT) < 0
+        && !membership.members().stream().filter(Member::isUp).allMatch(this::isSynced)) {
+      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(20));
     }
+    hasSynced = true;
   }
 
   private boolean isSynced(Member member) {

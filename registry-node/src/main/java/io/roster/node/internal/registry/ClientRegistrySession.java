@@ -3,7 +3,8 @@ package io.roster.node.internal.registry;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
-import io.roster.net.internal.entry.RegistryDoor;
+import io.roster.core.time.Timers;
+import io.roster.net.internal.entry.RegistrySession;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryReply.Failed;
@@ -23,17 +24,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** The registry for one connection of a Java client. Thread-safe and non-blocking. */
-public final class ClientDoor implements RegistryDoor {
+public final class ClientRegistrySession implements RegistrySession {
   private static final Duration POLL_WAIT = Duration.ofSeconds(10);
+  private static final Duration IDLE_MAX = Duration.ofMinutes(1);
+  private static final int WATCHES_MAX = 256;
 
   private final RegistryService registry;
   private final List<String> ownable;
+  private final Timers timers;
   private final Map<Long, NameFeed> feeds = new ConcurrentHashMap<>();
-  private final Set<NameFeed> reading = ConcurrentHashMap.newKeySet();
+
+  /** The watches between two polls. A client that polls too late starts with a new snapshot. */
+  private final Map<NameFeed, Timers.Scheduled> idle = new ConcurrentHashMap<>();
+
   private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
 
   /** {@code ownable} has the prefixes of the names and locks that clients may own, or "*". */
-  public ClientDoor(RegistryService registry, List<String> ownable) {
+  public ClientRegistrySession(RegistryService registry, List<String> ownable, Timers timers) {
+    this.timers = timers;
     this.registry = registry;
     this.ownable = ownable;
   }
@@ -54,7 +62,7 @@ public final class ClientDoor implements RegistryDoor {
           reply.accept(new RegistryReply.Members(registry.members(name)));
       case RegistryRequest.Poll poll -> poll(poll, reply);
       case RegistryRequest.Unwatch(long watch) -> {
-        Optional.ofNullable(feeds.remove(watch)).ifPresent(NameFeed::close);
+        unwatch(watch);
         reply.accept(new Done());
       }
       case Open(long ttlMillis) ->
@@ -86,15 +94,21 @@ public final class ClientDoor implements RegistryDoor {
   }
 
   private void poll(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
+
+    if (poll.isFirst() && feeds.size() >= WATCHES_MAX) {
+      reply.accept(new Failed(Problem.FULL, "the client already has " + feeds.size() + " watches"));
+      return;
+    }
+    checkArgument(!poll.isFirst() || !feeds.containsKey(poll.watch()), "expected a new watch");
     NameFeed feed =
         poll.isFirst()
             ? feeds.computeIfAbsent(poll.watch(), _ -> registry.watch(poll.prefix(), _ -> true))
             : feeds.get(poll.watch());
-    if (feed == null) {
-      reply.accept(new Failed(Problem.UNAVAILABLE, "the watch began on another connection"));
+    if (feed == null || !(poll.isFirst() || endIdle(feed))) {
+      reply.accept(new Failed(Problem.UNAVAILABLE, "no such watch waits for a poll"));
       return;
     }
-    checkArgument(reading.add(feed), "expected one poll of a watch at a time");
+
     Thread.startVirtualThread(
         () -> {
           RegistryReply result;
@@ -104,17 +118,36 @@ public final class ClientDoor implements RegistryDoor {
             result = LocalLeases.LEAVING;
           }
           if (result instanceof Failed) {
-            feeds.remove(poll.watch(), feed);
-            feed.close();
+            unwatch(poll.watch());
+          } else {
+            beginIdle(poll.watch(), feed);
           }
-          reading.remove(feed);
           reply.accept(result);
         });
   }
 
+  private void beginIdle(long watch, NameFeed feed) {
+    idle.put(feed, timers.after(IDLE_MAX, () -> unwatch(watch)));
+    if (!feed.equals(feeds.get(watch))) {
+      endIdle(feed);
+    }
+  }
+
+  private boolean endIdle(NameFeed feed) {
+    return Optional.ofNullable(idle.remove(feed)).map(Timers.Scheduled::cancel).isPresent();
+  }
+
+  private void unwatch(long watch) {
+    NameFeed feed = feeds.remove(watch);
+    if (feed != null) {
+      feed.close();
+      endIdle(feed);
+    }
+  }
+
   @Override
   public void close() {
-    feeds.values().forEach(NameFeed::close);
+    feeds.keySet().forEach(this::unwatch);
     cancellations.forEach(Runnable::run);
   }
 }

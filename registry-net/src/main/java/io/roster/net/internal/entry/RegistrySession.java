@@ -7,7 +7,7 @@ import java.util.function.Consumer;
  * Serves the lists, watches and leases of one client's connection. Thread-safe and non-blocking.
  */
 @FunctionalInterface
-public interface RegistryDoor {
+public interface RegistrySession {
   /** Takes an encoded {@code RegistryRequest}, and passes the encoded reply to {@code respond}. */
   void serve(ByteString request, Consumer<ByteString> respond);
 
