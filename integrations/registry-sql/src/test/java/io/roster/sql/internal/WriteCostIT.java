@@ -127,9 +127,9 @@ class WriteCostIT extends PostgresFixture {
     for (int sends : List.of(KEYS / 10, 3 * KEYS / 100, 3 * KEYS / 10)) {
       measure(
           sends + " sends",
-          1,
-          _ -> {
-            call("sender" + sends, 0, 0, sends);
+          3,
+          i -> {
+            call("sender" + sends, i, 0, sends);
             awaitReceived(sends);
           });
     }

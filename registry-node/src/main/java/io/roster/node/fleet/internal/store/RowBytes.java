@@ -51,6 +51,7 @@ public record RowBytes(
   private static final ByteString DELETED = ByteString.copyFromUtf8("\0del");
   private static final int MARK_BYTES = 4;
   private static final int LENGTH_BYTES_MAX = 5;
+  private static final int STREAMED_BYTES_MIN = 4 << 10;
 
   private static final int DUE = 1;
   private static final int LABEL = 2;
@@ -101,7 +102,12 @@ public record RowBytes(
   private static RowBytes read(ByteString row, int lastField) throws IOException {
     int end = endOfHeader(row);
     // A new row is a concatenation. Reading all of it as a stream would allocate a buffer of 4 kB.
-    CodedInputStream in = row.substring(MARK_BYTES, end).newCodedInput();
+    // A patched one has a piece for each write, and only a stream does not visit them all.
+    ByteString header = row.substring(MARK_BYTES, end);
+    CodedInputStream in =
+        lastField < MAIL && end > STREAMED_BYTES_MIN
+            ? CodedInputStream.newInstance(header.newInput())
+            : header.newCodedInput();
     var _ = in.readRawVarint32();
     long dueMillis = 0;
     var labels = new ArrayList<String>(0);
@@ -129,7 +135,14 @@ public record RowBytes(
         default -> in.skipField(tag);
       }
     }
-    var state = Optional.of(row.substring(end)).filter(_ -> !isDeleted(row));
+    ByteString rest = row.substring(end);
+    // A worker keeps its state, and a view of the row would keep the mail after its delivery.
+    var state =
+        Optional.of(
+                mail.size() > rest.size()
+                    ? UnsafeByteOperations.unsafeWrap(rest.toByteArray())
+                    : rest)
+            .filter(_ -> !isDeleted(row));
     return new RowBytes(dueMillis, List.copyOf(labels), version, layout, mail, state, view);
   }
 
