@@ -4,16 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.budget.Weight;
+import io.roster.core.process.SendResult;
+import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.Next;
+import io.roster.core.server.ReplyTo;
+import io.roster.net.rpc.RemoteFunction;
 import io.roster.node.RosterNode;
 import io.roster.worker.Worker;
+import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +32,8 @@ import org.junit.jupiter.api.Timeout;
 class WorkerBudgetTest {
   private static final Duration LONG = Duration.ofMinutes(2);
   private static final int SENDS = 100;
+  private static final RemoteFunction<String, String> SLOW =
+      new RemoteFunction<>("slow", String.class, String.class);
 
   record Put(boolean crashes, String load) {}
 
@@ -44,11 +55,37 @@ class WorkerBudgetTest {
     }
   }
 
+  record Ask(String text, ReplyTo<String> replyTo) {}
+
+  record Echo() implements Worker<Integer, Ask> {
+    @Override
+    public Integer initialState() {
+      return 0;
+    }
+
+    @Override
+    public Next<Integer> handle(Ask ask, Integer count) {
+      ask.replyTo().reply(ask.text().repeat(1_000_000));
+      return Next.proceed(count + 1);
+    }
+  }
+
   private final CountDownLatch gate = new CountDownLatch(1);
   private final AtomicInteger handled = new AtomicInteger();
   private final WorkerType<Integer, Put, String> type =
       WorkerType.perId("sink", Sink.class, _ -> new Sink(this::work));
-  private final TestCluster cluster = TestCluster.start(2, RosterCluster.DATABASE, type);
+  private final TestCluster cluster =
+      TestCluster.start(
+          2,
+          RosterCluster.DATABASE,
+          type,
+          context ->
+              context.function(
+                  SLOW,
+                  _ -> {
+                    work();
+                    return "";
+                  }));
   private final RosterNode owner = startWorker();
   private final RosterNode other = cluster.nodes().get(1 - cluster.nodes().indexOf(owner));
   private final ByteBudget budget = ByteBudget.of(owner.system());
@@ -103,6 +140,69 @@ class WorkerBudgetTest {
     assertAccountedFor(flood(other));
     assertThat(budget.usage(0).dropped()).isPositive();
     assertThat(ByteBudget.of(other.system()).usage(0).dropped()).isZero();
+  }
+
+  @Test
+  void running_functions_draw_from_the_budget() {
+    int accepted = 0;
+    for (int i = 0; i < SENDS; i++) {
+      accepted +=
+          other.rpc().cast(owner.id().name(), SLOW, "x".repeat(50_000))
+                  instanceof SendResult.Delivered
+              ? 1
+              : 0;
+    }
+    assertAccountedFor(accepted);
+  }
+
+  @Test
+  void calls_that_wait_for_a_node_draw_from_the_budget() {
+    var unplaced = WorkerType.perId("echo", Echo.class, _ -> new Echo()).withRole("absent");
+    try (var alone = TestCluster.start(1, unplaced)) {
+      ByteBudget own = ByteBudget.of(alone.node().system());
+      own.setLimit(1 << 20);
+      WorkerRef<Ask> echo = alone.node().worker(unplaced, "id");
+      var calls =
+          Stream.generate(() -> echo.<String>callAsync(to -> new Ask("x".repeat(50_000), to), LONG))
+              .limit(SENDS)
+              .toList();
+
+      assertThat(calls.getLast().join())
+          .isInstanceOfSatisfying(
+              CallResult.Failed.class,
+              it -> assertThat(it.failure()).isInstanceOf(CallFailure.Overloaded.class));
+      assertThat(own.usage(1).largest().getFirst().kind()).isEqualTo("held");
+      calls.forEach(call -> call.cancel(false));
+      await().atMost(LONG).until(() -> own.usedBytes() == 0);
+    }
+  }
+
+  @Test
+  void replies_larger_than_the_budget_arrive() {
+    var echo = WorkerType.perId("echo", Echo.class, _ -> new Echo());
+    try (var alone = TestCluster.start(1, RosterCluster.DATABASE, echo)) {
+      ByteBudget own = ByteBudget.of(alone.node().system());
+      own.setLimit(500_000);
+      var calls =
+          Stream.generate(
+                  () ->
+                      alone
+                          .node()
+                          .worker(echo, "id")
+                          .<String>callAsync(to -> new Ask("x", to), LONG))
+              .limit(10)
+              .toList();
+
+      assertThat(calls)
+          .allSatisfy(call -> assertThat(call.join().orElseThrow()).hasSize(1_000_000));
+      await().atMost(LONG).until(() -> own.usedBytes() == 0);
+    }
+  }
+
+  @Test
+  void a_protobuf_message_weighs_what_it_contains() {
+    assertThat(Weight.of(BytesValue.of(ByteString.copyFrom(new byte[50_000]))).bytes())
+        .isBetween(50_000L, 51_000L);
   }
 
   @Test

@@ -27,20 +27,22 @@ public final class MessageSampler {
    */
   public @Nullable Weight sample(Weight weight, int index, int ahead) {
     long now = System.nanoTime();
-    long fresh = weight.bytes() - (weight.key() == lastKey ? weight.sharedBytes() : 0);
+    boolean isRepeated = weight.key() == lastKey;
+    long fresh = weight.bytes() - (isRepeated ? weight.sharedBytes() : 0);
     boolean isQuick = now - lastNanos < stride * QUICK_NANOS;
     stride =
         isQuick
             ? Math.clamp(STRIDE_BYTES_MAX / (fresh + 1), 1, Math.min(STRIDE_MAX, 2 * stride))
             : 1;
     int uncharged = Math.clamp(index - chargedIndex, 0, Math.max(0, ahead));
-    long total = weight.bytes() + uncharged * Math.min(weight.bytes(), lastBytes);
+    long total =
+        weight.bytes() + Math.min(2 * STRIDE_BYTES_MAX, uncharged * Math.min(fresh, lastBytes));
     lastNanos = now;
-    lastBytes = Math.min(fresh, ByteBudget.SMALL_BYTES);
+    lastBytes = fresh;
     lastKey = weight.key();
     return total < ByteBudget.SMALL_BYTES * Math.max(1L, stride / 8)
         ? null
-        : weight.scaledTo(total);
+        : weight.scaledTo(total, isRepeated);
   }
 
   public void onCharged(int index) {

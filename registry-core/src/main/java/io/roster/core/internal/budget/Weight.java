@@ -17,6 +17,10 @@ public record Weight(long bytes, long sharedBytes, long key, boolean isLocal) {
     return new Weight(bytes + ENVELOPE_BYTES, 0, 0, false);
   }
 
+  public static boolean isBelow(Object value, int bytes) {
+    return new SizeEstimate(value).bytes < bytes;
+  }
+
   /** By estimate. */
   public static Weight of(Object value) {
     return estimate(value, false);
@@ -44,8 +48,12 @@ public record Weight(long bytes, long sharedBytes, long key, boolean isLocal) {
     return new Weight(bytes, Math.min(bytes, size.bulkBytes / (isLocal ? 2 : 1)), key, isLocal);
   }
 
-  /** For a sample that stands for several messages. */
-  Weight scaledTo(long total) {
-    return new Weight(total, (long) ((double) sharedBytes / bytes * total), key, isLocal);
+  /** For a sample that stands for several messages, which may all repeat its shared part. */
+  Weight scaledTo(long total, boolean isRepeated) {
+    return new Weight(
+        total,
+        isRepeated ? sharedBytes : (long) ((double) sharedBytes / bytes * total),
+        key,
+        isLocal);
   }
 }

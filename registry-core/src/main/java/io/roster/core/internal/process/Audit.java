@@ -28,7 +28,8 @@ final class Audit {
   List<String> run() {
     system.processes.all().forEach(this::check);
     // The count is meaningful only if nothing else uses these timers.
-    if (!system.waits.equals(system.timers()) && system.waits.pending() > alarms) {
+    if (!system.waits.equals(system.timers())
+        && alarms + system.backlogTimers.sum() < system.waits.pending()) {
       findings.add(system.waits.pending() + " wait timers are pending, expected " + alarms);
     }
     system.names.audit(findings::add);

@@ -67,6 +67,12 @@ public final class HostedProcess {
     return cell.mailbox().takeCharge();
   }
 
+  /** Blocks while the node has too much output of earlier handlers. */
+  public void awaitRoomForOutput() {
+    MailboxBacklog backlog = cell.mailbox().backlog;
+    system.outputPace.await(backlog != null && backlog.hasHadLargeOutput);
+  }
+
   /** Whether this call waits in the mailbox. */
   public boolean hasQueued(Ref call) {
     return cell.mailbox()

@@ -9,6 +9,7 @@ import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.budget.Weight;
 import io.roster.core.internal.collection.PidChain;
 import io.roster.core.internal.process.Relations.MonitorTarget;
 import io.roster.core.internal.scheduler.AdaptiveSpin;
@@ -51,6 +52,12 @@ final class ProcessCell implements Schedulable {
    * A shorter mailbox is no backlog. A worker's always is, because senders can start many workers.
    */
   private static final int BACKLOG_MIN = 2;
+
+  /** A worker's mailbox needs no {@link MailboxBacklog} for fewer small messages. */
+  private static final int FEW = 8;
+
+  /** The size of a message that is never weighed. */
+  static final int WEIGHTLESS = -1;
 
   private static final VarHandle PHASE =
       fieldVarHandle(lookup(), "phase", VarHandle.class, ProcessCell.class, int.class);
@@ -198,9 +205,21 @@ final class ProcessCell implements Schedulable {
             : mailbox.offerBounded(body, boundary == null || encodedBytes > 0 ? BACKLOG_MIN : 0);
     if (offer == Mailbox.Offer.UNWEIGHED) {
       offer =
-          isAlive() ? backlog().offer(mailbox, body, encodedBytes, false) : Mailbox.Offer.CLOSED;
+          !isAlive() || isLight(body, encodedBytes)
+              ? mailbox.offerWeighed(body, null, false)
+              : backlog().offer(mailbox, body, encodedBytes, false);
     }
     return offered(offer, callerParks);
+  }
+
+  private boolean isLight(Object item, int encodedBytes) {
+    int bytesMax = ByteBudget.SMALL_BYTES / 2;
+    return encodedBytes == WEIGHTLESS
+        || (boundary != null
+            && mailbox.backlog == null
+            && mailbox.length() < FEW
+            && encodedBytes < bytesMax
+            && Weight.isBelow(MailboxBacklog.bodyOf(item), bytesMax));
   }
 
   /** Appends a user message that must not be refused. Returns false if the process is dead. */

@@ -11,6 +11,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.budget.OutputPace;
 import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.internal.collection.ForwardingTable;
 import io.roster.core.internal.collection.PidChain;
@@ -63,6 +64,7 @@ public final class ProcessRuntime implements ProcessSystem {
   final ProcessTable<ProcessCell> processes;
   final ForwardingTable forwards;
   final ByteBudget budget;
+  final OutputPace outputPace;
   final LocalNames names = new LocalNames(this, new ConcurrentHashMap<>());
   final Aliases aliases = new Aliases();
   final SignalGateway gateway = new SignalGateway(this);
@@ -72,6 +74,9 @@ public final class ProcessRuntime implements ProcessSystem {
   final SignalSender sender = new SignalSender(this);
   final TimedSends timedSends = new TimedSends(this);
   final LongAdder refused = new LongAdder();
+
+  /** How many timers of {@link #waits} belong to a {@link MailboxBacklog}. */
+  final LongAdder backlogTimers = new LongAdder();
 
   /** For all code that this system runs: the loader of the thread that built it. */
   final ContextLoader loader = ContextLoader.current();
@@ -108,6 +113,7 @@ public final class ProcessRuntime implements ProcessSystem {
     processes = new ProcessTable<>(node, limits.processesMax());
     forwards = new ForwardingTable(ticker);
     budget = ByteBudget.of(this);
+    outputPace = new OutputPace(budget);
   }
 
   public static ProcessRuntime of(ProcessSystem system) {

@@ -92,7 +92,7 @@ public final class SignalGateway {
 
   /** Queues a message that the host of a local process sends to it. It never yields either. */
   public void inform(Pid to, Object message) {
-    var _ = system.sender.sendAtOnce(to, to, message, false, 0);
+    var _ = system.sender.sendAtOnce(to, to, message, false, ProcessCell.WEIGHTLESS);
   }
 
   /** Ends a local process with {@code reason}, even if it traps exits. */

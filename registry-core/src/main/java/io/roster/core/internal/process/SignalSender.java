@@ -55,14 +55,14 @@ final class SignalSender {
   }
 
   static void hold(ProcessCell from, Executor executor, @Nullable Object message, Runnable send) {
-    if (message != null && executor instanceof SteppedOutput output && output.waitsForWrite()) {
-      Weight weight = Weight.of(message);
-      if (weight.bytes() >= HELD_BYTES_MIN) {
-        output.execute(send, from.backlog().bytes.charge(weight));
-        return;
-      }
+    if (message != null
+        && executor instanceof SteppedOutput output
+        && output.waitsForWrite()
+        && !Weight.isBelow(message, HELD_BYTES_MIN)) {
+      output.execute(send, from.backlog().chargeOutput(Weight.of(message)));
+    } else {
+      executor.execute(send);
     }
-    executor.execute(send);
   }
 
   /** The message as it is now, for a later send across a {@link Boundary}. */

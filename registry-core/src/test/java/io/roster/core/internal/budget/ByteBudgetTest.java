@@ -100,6 +100,20 @@ class ByteBudgetTest {
   }
 
   @Test
+  void large_output_delays_handlers_only_while_the_budget_is_overdrawn() {
+    var pace = new OutputPace(budget);
+    long before = System.nanoTime();
+    Backlog output = open("output");
+    output.add(110 * MIB);
+    assertThat(pace.isPaused(false, () -> before)).isFalse();
+
+    pace.onLargeOutput(10 * MIB);
+    assertThat(pace.isPaused(false, () -> before)).isTrue();
+    output.release(20 * MIB);
+    assertThat(pace.isPaused(true, () -> before)).isFalse();
+  }
+
+  @Test
   void the_estimate_follows_records_and_collections() {
     List<Box> many = Stream.generate(() -> new Box("x".repeat(1_000))).limit(1_000).toList();
 

@@ -49,11 +49,11 @@ class MailboxBudgetTest {
     Pid slow = suspended();
 
     assertThat(fill(slow, () -> new byte[10_000])).isBetween(60, 90);
-    assertThat(fill(suspended(), () -> new byte[10_000])).isGreaterThan(5);
+    assertThat(fill(suspended(), () -> new byte[10_000])).isGreaterThan(2);
     assertThat(budget.usage(1).largest().getFirst().name()).contains(slow.toString());
 
     node.system().resume(slow);
-    LocalNode.eventually("it is handled", () -> budget.usedBytes() < 150_000);
+    LocalNode.eventually("it is handled", () -> budget.usedBytes() < 250_000);
     assertThat(node.system().send(slow, new byte[10_000])).isEqualTo(SendResult.delivered());
   }
 

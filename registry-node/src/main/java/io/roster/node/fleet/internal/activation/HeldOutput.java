@@ -7,7 +7,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +31,7 @@ public final class HeldOutput implements SteppedOutput {
   private long released;
 
   /** Of the sends. One that the budget had no room for counts as {@link #BYTES_MAX}. */
-  private final AtomicLong bytes = new AtomicLong();
+  private volatile long bytes;
 
   /** Whether output of the current message has left before the end of its handler. */
   private volatile boolean hasSentEarly;
@@ -58,7 +57,7 @@ public final class HeldOutput implements SteppedOutput {
 
   /** Whether further handlers should wait for the write. */
   boolean isFull() {
-    return bytes.get() >= BYTES_MAX;
+    return bytes >= BYTES_MAX;
   }
 
   private static long bytesOf(Charge charge) {
@@ -66,11 +65,11 @@ public final class HeldOutput implements SteppedOutput {
   }
 
   /** Releases the charge of a removed entry. */
-  private <T> T settle(Numbered<T> entry) {
+  private synchronized <T> T settle(Numbered<T> entry) {
     if (entry.charge != null) {
       entry.charge.release();
       if (entry.value instanceof Runnable) {
-        bytes.addAndGet(-bytesOf(entry.charge));
+        bytes -= bytesOf(entry.charge);
       }
     }
     return entry.value;
@@ -136,7 +135,7 @@ public final class HeldOutput implements SteppedOutput {
       if (current > released) {
         sends.add(new Numbered<>(current, send, charge));
         if (charge != null) {
-          bytes.addAndGet(bytesOf(charge));
+          bytes += bytesOf(charge);
         }
         if (sends.size() >= sendsMax) {
           flush();

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElseGet;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.HostedProcess;
 import io.roster.core.internal.process.Labelled;
 import io.roster.core.internal.process.SignalGateway;
@@ -163,8 +164,13 @@ public final class WorkerProcess
       }
       case WorkerBoundary.OwnMessage own -> receive(self.envelope(own.body()), own.origin());
       default -> {
-        TypeAdvice.checkForNull(shared.ports, loop.type(), message);
-        yield receive(self.envelope(message), Origin.OTHERS);
+        Signal.Message envelope = self.envelope(message);
+        Ref call = envelope.monitor();
+        // A call from another node has been encoded, so it has no null.
+        if (call == null || call.node().equals(pid.node())) {
+          TypeAdvice.checkForNull(shared.ports, loop.type(), message);
+        }
+        yield receive(envelope, Origin.OTHERS);
       }
     };
   }
@@ -189,6 +195,9 @@ public final class WorkerProcess
         action.run();
       }
       for (boolean goesOn = predecessor == null; goesOn; ) {
+        if (loop.held().size() > 0) {
+          hosted.awaitRoomForOutput();
+        }
         goesOn = loop.take(loop.next(), arrived);
       }
       if (loop.handlers().hasCrashed()) {
