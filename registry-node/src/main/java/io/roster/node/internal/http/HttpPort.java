@@ -166,9 +166,10 @@ public final class HttpPort implements AutoCloseable {
       if (!LeaseRoutes.VERBS.containsAll(route.verbs())) {
         body.requireRoom();
       }
-      var request = new PortRequest(context, token, body.read(context), backlog);
-      request.requireQueryOf(route);
-      route.handler().answer(request);
+      Map<String, String> parameters = PortRequest.parametersOf(context, route);
+      route
+          .handler()
+          .answer(new PortRequest(context, token, parameters, body.read(context), backlog));
     } catch (HttpFailure failure) {
       fail(context, failure);
     } catch (IOException | InterruptedException e) {

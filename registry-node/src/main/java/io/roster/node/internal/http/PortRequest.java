@@ -2,6 +2,8 @@ package io.roster.node.internal.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Splitter;
+import com.google.common.base.Strings;
 import com.google.common.primitives.Ints;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -10,31 +12,40 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.node.internal.http.HttpFailure.Code;
 import java.io.IOException;
-import java.util.Objects;
+import java.net.URLDecoder;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 
 /** A request to the HTTP port with a valid token. Bad input causes an {@link HttpFailure}. */
-record PortRequest(Context context, HttpToken token, String body, Supplier<Backlog> backlogs) {
+record PortRequest(
+    Context context,
+    HttpToken token,
+    Map<String, String> parameters,
+    String body,
+    Supplier<Backlog> backlogs) {
 
   static final Gson JSON = new GsonBuilder().disableHtmlEscaping().serializeNulls().create();
 
   /** A segment with this text takes its value from the query, because proxies rewrite paths. */
   private static final String IN_QUERY = "-";
 
-  /** A misspelled parameter would otherwise change the meaning silently. */
-  void requireQueryOf(HttpRoute route) {
-    context
-        .queryParamMap()
-        .forEach(
-            (name, values) -> {
-              if (!route.query().contains(name)
-                  && !IN_QUERY.equals(context.pathParamMap().get(name))) {
-                throw Code.BAD_REQUEST.expected("one of the parameters " + route.query(), name);
-              }
-              if (values.size() != 1) {
-                throw Code.BAD_REQUEST.expected("one percent-encoded value for " + name, values);
-              }
-            });
+  /** Javalin would decode the query with the charset of the body, and ignore misspelled names. */
+  static Map<String, String> parametersOf(Context context, HttpRoute route) {
+    var parameters = new HashMap<String, String>();
+    for (String pair :
+        Splitter.on('&').omitEmptyStrings().split(Strings.nullToEmpty(context.queryString()))) {
+      String[] parts = pair.split("=", 2);
+      String name = parts[0];
+      if (!route.query().contains(name) && !IN_QUERY.equals(context.pathParamMap().get(name))) {
+        throw Code.BAD_REQUEST.expected("one of the parameters " + route.query(), name);
+      }
+      if (parts.length == 1 || parameters.containsKey(name)) {
+        throw Code.BAD_REQUEST.expected("one value for " + name, "none or several");
+      }
+      parameters.put(name, wellFormed(name, valid(() -> URLDecoder.decode(parts[1], UTF_8))));
+    }
+    return parameters;
   }
 
   String segment(String name) {
@@ -43,10 +54,10 @@ record PortRequest(Context context, HttpToken token, String body, Supplier<Backl
   }
 
   String query(String name, String otherwise) {
-    return wellFormed(name, Objects.requireNonNullElse(context.queryParam(name), otherwise));
+    return parameters.getOrDefault(name, otherwise);
   }
 
-  /** Javalin replaces bytes that are not UTF-8, which would give different names one spelling. */
+  /** Decoding replaces bytes that are not UTF-8, which would give different names one spelling. */
   private static String wellFormed(String name, String value) {
     if (value.indexOf(0xFFFD) >= 0) {
       throw Code.BAD_REQUEST.expected("percent-encoded UTF-8 as " + name, "other bytes");

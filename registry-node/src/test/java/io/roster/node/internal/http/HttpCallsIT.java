@@ -169,7 +169,10 @@ class HttpCallsIT {
       assertThat(post(user, path + "/till.Tip/cast", "{cents:2}").status()).isEqualTo(202);
       await().atMost(Duration.ofMinutes(1)).until(() -> total(path) == 7);
     }
-    assertThat(user.send("POST /v1/names/-/Total" + PATIENT + "&name=plain/1").get("reply"))
+    assertThat(
+            user.with("Content-Type", "text/plain; charset=ISO-8859-1")
+                .send("POST /v1/names/-/till.Total" + PATIENT + "&name=svc/%C3%A9+%2B%25")
+                .get("reply"))
         .hasToString("7");
     assertThat(post(user, "workers/plain/1/Ratio", "").get("reply").getAsString()).isEqualTo("NaN");
   }
