@@ -194,7 +194,7 @@ class ConfigFileTest {
     "roster.wieght, roster.weight",
     "rooster.weight, roster.weight",
     "weight, roster.weight",
-    "roster.bind, roster.admin.bind or roster.listen.bind",
+    "roster.bind, roster.admin.bind or roster.http.bind or roster.listen.bind",
     "roster.cluster, roster.cluster.name",
     "roster.listen.seeds, roster.cluster.seeds",
     "roster.data-directory, roster.data-dir",
