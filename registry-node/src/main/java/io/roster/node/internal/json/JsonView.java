@@ -62,9 +62,14 @@ public final class JsonView {
       super.write(character);
     }
 
+    /** Gson escapes two separators, which a database with the encoding SQL_ASCII could not read. */
     @Override
     public void write(String text) {
-      write(text, 0, text.length());
+      if (text.startsWith("\\u202")) {
+        write(Integer.parseInt(text.substring(2), 16));
+      } else {
+        write(text, 0, text.length());
+      }
     }
 
     @Override
