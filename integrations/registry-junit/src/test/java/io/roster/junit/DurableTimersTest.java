@@ -1,11 +1,15 @@
 package io.roster.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
+import io.roster.core.identity.ProcessName;
 import io.roster.junit.Scripted.Message;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.mail.DeadLetter;
 import io.roster.node.fleet.internal.query.ExportAccess;
+import io.roster.node.fleet.internal.shard.Ring;
 import io.roster.node.internal.export.Exporter;
 import io.roster.node.internal.export.Importer;
 import io.roster.node.toolbox.Toolbox;
@@ -58,6 +62,36 @@ class DurableTimersTest {
       assertThat(words.read(cluster.worker(type, "weekly")))
           .containsExactly("PT168H", "PT336H", "PT504H", "PT672H");
       assertThat(words.read(cluster.worker(type, "later"))).isEmpty();
+    }
+  }
+
+  @Test
+  void among_many_nodes_one_reads_the_timers_and_another_takes_over() {
+    var database = new FailingDatabase(64);
+    List<String> ids = IntStream.range(0, 40).mapToObj(String::valueOf).toList();
+    try (var cluster = database.start(TestCluster.optionsOf(8, false), type)) {
+      Message stamp = stamp(now(cluster));
+      ids.forEach(id -> run(cluster, id, it -> it.scheduleEvery("k", Duration.ofHours(1), stamp)));
+      cluster.advance(Duration.ofSeconds(3_599));
+
+      // The protocols' clock also follows real time, so a stalled machine adds passes.
+      await()
+          .atMost(Scripted.TIMEOUT)
+          .pollInSameThread()
+          .untilAsserted(
+              () -> {
+                database.dueIdsRead.set(0);
+                cluster.skip(Duration.ofSeconds(10));
+                assertThat(database.dueIdsRead).hasValueBetween(5L * ids.size(), 15L * ids.size());
+              });
+
+      cluster.advance(Duration.ofMinutes(10));
+      var ring =
+          new Ring(Maps.toMap(cluster.nodes().stream().map(it -> it.id().name()).toList(), _ -> 1));
+      cluster.kill(ring.owner(new ProcessName("due#0")).orElseThrow().value());
+      cluster.advance(Duration.ofHours(1));
+      ids.forEach(
+          id -> assertThat(words.read(cluster.worker(type, id))).containsExactly("PT1H", "PT2H"));
     }
   }
 

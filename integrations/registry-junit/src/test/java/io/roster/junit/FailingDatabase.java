@@ -12,6 +12,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A database in memory that a test can take away. Thread-safe. */
 public final class FailingDatabase {
@@ -19,6 +20,9 @@ public final class FailingDatabase {
   final InMemoryDatabase contents;
   private final AtomicBoolean losesAnswer = new AtomicBoolean();
   private volatile boolean isAway;
+
+  /** How many ids the searches for due ids have returned as due. */
+  final AtomicLong dueIdsRead = new AtomicLong();
 
   public FailingDatabase(int shards) {
     contents = new InMemoryDatabase("test", shards);
@@ -46,6 +50,14 @@ public final class FailingDatabase {
             (_, method, args) -> {
               if (isAway && method.getExceptionTypes().length > 0) {
                 throw new StoreException("connection refused", false, null);
+              }
+              if (method.getName().equals("due")) {
+                var ids = (List<?>) method.invoke(contents, args);
+                dueIdsRead.addAndGet(
+                    ids.stream()
+                        .filter(id -> ((WorkerStore.Due) id).millis() <= (long) args[2])
+                        .count());
+                return ids;
               }
               if (method.getName().equals("loadSmall")) {
                 return contents.loadSmall(

@@ -225,7 +225,8 @@ final class FleetAssembly {
     casts = new RoutedCasts(system, envelopes, types, locator, checks);
     mailTransport = new MailTransport(system, envelopes, addresses, loop, store);
     topics = new StoredTopics(loop, lanes, mailTransport, ByteBudget.of(system));
-    alarms = new Alarms(node, loop, lanes, mailTransport, ports.clock(), system.timers(), heap);
+    alarms =
+        new Alarms(node, loop, lanes, links, mailTransport, ports.clock(), system.timers(), heap);
     starts =
         new Declarations(
             node, loop, lanes, names, checks, changes, standIn, options.startTimeout());
@@ -238,7 +239,8 @@ final class FleetAssembly {
     admission = new SideAdmission(node.side, membership, seeds, peers::hasNamedStore);
     standing = new StandingWatch(node.side, membership, loop);
     drain = new ShardDrain(node, loop, members, running, store, standIn, options.drainTimeout());
-    traffic = new TrafficReceiver(node, loop, envelopes, names, starts, addresses, freeze);
+    traffic =
+        new TrafficReceiver(node, loop, envelopes, names, starts, addresses, freeze, alarms::onDue);
     frames = new FrameReceiver(traffic, peers, probes, this::onFailed, this::onOldFrame);
 
     // The processes of workers

@@ -32,6 +32,7 @@ public final class ShardLinks {
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardLinks.class);
   private static final int NOTICES_MAX = 1_000;
+  private static final int DUE_IDS_PROTOCOL = 4;
 
   /** The linked nodes that have the same store. */
   public final Set<NodeId> peers = ConcurrentHashMap.newKeySet();
@@ -84,6 +85,15 @@ public final class ShardLinks {
   public void announce(ShardTraffic notice) {
     peers.forEach(peer -> send(peer, notice));
     toSelf.accept(notice);
+  }
+
+  /** A node of an earlier version gets nothing, and reads the store itself. */
+  public void offer(NodeId to, ShardTraffic.DueIds due) {
+    if (to.equals(self)) {
+      toSelf.accept(due);
+    } else if (transport.protocol(to.name()) >= DUE_IDS_PROTOCOL) {
+      var _ = offer(to, Lane.data(0), due);
+    }
   }
 
   /** Sends a frame that may be refused. */

@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,6 +46,14 @@ public final class Placement {
     return byType.keySet();
   }
 
+  /** The nodes on the ring of a type. */
+  public List<NodeId> nodesOf(String type) {
+    Candidates candidates = byType.get(type);
+    return candidates == null
+        ? List.of()
+        : candidates.nodes.values().stream().map(Node::id).toList();
+  }
+
   Set<String> typesOf(NodeId node) {
     return types.getOrDefault(node, Set.of());
   }
@@ -56,6 +65,11 @@ public final class Placement {
 
   boolean hasSuspect() {
     return nodes.values().stream().anyMatch(Node::isSuspect);
+  }
+
+  boolean isSuspect(NodeId node) {
+    Node known = nodes.get(node);
+    return known != null && known.isSuspect;
   }
 
   boolean isLeaving(NodeId node) {

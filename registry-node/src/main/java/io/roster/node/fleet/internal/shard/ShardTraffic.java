@@ -6,8 +6,10 @@ import io.roster.core.server.CallFailure;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import io.roster.node.names.internal.WorkerNames;
 import java.util.List;
+import java.util.Set;
 
 /** Everything that nodes with shards send each other. */
 public sealed interface ShardTraffic
@@ -20,6 +22,7 @@ public sealed interface ShardTraffic
         ShardTraffic.FirstStart,
         ShardTraffic.StartFailed,
         ShardTraffic.Frozen,
+        ShardTraffic.DueIds,
         ShardTraffic.NewKept {
 
   /**
@@ -82,6 +85,13 @@ public sealed interface ShardTraffic
    * @param isSaved whether the sender has stored all changes that it has accepted
    */
   record Frozen(String store, long stamp, boolean isOn, boolean isSaved) implements ShardTraffic {}
+
+  /**
+   * The sender reads the due ids of these types for the receiver.
+   *
+   * @param areSenders whether they have unconfirmed sends instead of timers
+   */
+  record DueIds(Set<String> types, boolean areSenders, List<Due> ids) implements ShardTraffic {}
 
   /** The sender has stored a state for this worker to merge. */
   record NewKept(ProcessName worker) implements ShardTraffic {}

@@ -19,7 +19,9 @@ import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
 import io.roster.node.fleet.internal.side.SideMessage;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import io.roster.node.names.internal.WorkerNames;
+import io.roster.proto.shards.wire.ShardDueIds;
 import io.roster.proto.shards.wire.ShardFrame;
 import io.roster.proto.shards.wire.ShardHeader;
 import io.roster.proto.shards.wire.ShardHeaders;
@@ -61,6 +63,7 @@ public final class ShardWire {
               .setWorker(worker.value())
               .setRetriedGeneration(generation)
               .setFailure(failure);
+      case ShardTraffic.DueIds due -> frame.setDueIds(write(due));
       case ShardTraffic.NewKept(var worker) -> frame.setKept(worker.value());
       case ShardTraffic.Frozen(String store, long stamp, boolean isOn, boolean isSaved) ->
           frame.getFreezeBuilder().setStore(store).setStamp(stamp).setOn(isOn).setSaved(isSaved);
@@ -118,6 +121,7 @@ public final class ShardWire {
             start.getSerial(),
             start.getFailure());
       }
+      case DUE_IDS -> read(frame.getDueIds());
       case KEPT -> new ShardTraffic.NewKept(processName(frame.getKept()));
       case FREEZE -> {
         var it = frame.getFreeze();
@@ -151,6 +155,20 @@ public final class ShardWire {
       case SETTLED -> new ShardMessage.Settled(ownership(frame.getSettled()));
       case KIND_NOT_SET -> null;
     };
+  }
+
+  private static ShardDueIds write(ShardTraffic.DueIds due) {
+    var out = ShardDueIds.newBuilder().addAllTypes(due.types()).setSenders(due.areSenders());
+    due.ids().forEach(id -> out.addIdsBuilder().setMillis(id.millis()).setName(id.name()));
+    return out.build();
+  }
+
+  private static ShardTraffic.DueIds read(ShardDueIds due) throws WireException {
+    var ids = new ArrayList<Due>();
+    for (var id : due.getIdsList()) {
+      ids.add(new Due(id.getMillis(), processName(id.getName()).value()));
+    }
+    return new ShardTraffic.DueIds(Set.copyOf(due.getTypesList()), due.getSenders(), ids);
   }
 
   private static ShardLetter write(Letter letter) {

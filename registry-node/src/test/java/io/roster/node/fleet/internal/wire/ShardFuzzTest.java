@@ -19,6 +19,7 @@ import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
 import io.roster.node.fleet.internal.side.SideMessage;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import io.roster.node.names.internal.WorkerNames;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +53,7 @@ class ShardFuzzTest {
           new ShardTraffic.FirstStart(JOB, 3, 0, "failed"),
           new ShardTraffic.StartFailed(JOB, 3, "failed"),
           new ShardTraffic.NewKept(CART),
+          new ShardTraffic.DueIds(Set.of("cart"), true, List.of(new Due(1, CART.value()))),
           new ShardTraffic.Refusal(CART, 9, Activation.unreachable(CART)),
           new ShardMessage.Resend(),
           new ShardMessage.OfSide(new SideMessage.Beats(7)),

@@ -12,6 +12,7 @@ import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.names.internal.WorkerNames;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Passes each {@link ShardTraffic} to the part that it is for. Thread-safe. */
 public record TrafficReceiver(
@@ -21,7 +22,8 @@ public record TrafficReceiver(
     NameReports names,
     Declarations starts,
     ShardAddresses addresses,
-    Freeze freeze) {
+    Freeze freeze,
+    Consumer<ShardTraffic.DueIds> onDue) {
 
   /** Takes a message of any node, including this one. */
   public void onTraffic(NodeId from, ShardTraffic traffic) {
@@ -40,6 +42,8 @@ public record TrafficReceiver(
       case ShardTraffic.StartFailed failed -> loop.execute(() -> starts.onStartFailed(failed));
       case ShardTraffic.NewKept(var worker) ->
           addresses.activationOf(worker).ifPresent(Activation::load);
+      case ShardTraffic.DueIds _ when !from.equals(node.self) && !node.side.heeds(from) -> {}
+      case ShardTraffic.DueIds due -> loop.execute(() -> onDue.accept(due));
       case ShardTraffic.Frozen frozen -> freeze.onFrozen(from, frozen);
       case ShardMessage.Resend message ->
           loop.execute(

@@ -6,11 +6,13 @@ import com.google.common.collect.Sets;
 import io.roster.core.time.Timers;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
+import io.roster.node.fleet.internal.host.ShardLinks;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.host.limit.HeapWatch;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -27,8 +29,8 @@ import java.util.Set;
 public final class Alarms {
 
   private static final long SCAN_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final int PAGE = 1_000;
-  private static final Due FIRST_TIMER = new Due(Mail.AT_ONCE + 1, "");
+  static final int PAGE = 1_000;
+  static final Due FIRST_TIMER = new Due(Mail.AT_ONCE + 1, "");
 
   private static final Duration TURN = Duration.ofSeconds(2);
 
@@ -36,12 +38,16 @@ public final class Alarms {
   private static final long LATE_MILLIS = 2_000;
 
   private final ShardLoop loop;
-  private final StoreLanes lanes;
   private final MailTransport mailTransport;
   private final InstantSource clock;
   private final Timers timers;
+  private final ShardNode node;
   private final DueStarts senders;
   private final DueStarts sleepers;
+  private final List<DueReader> readers;
+  private final DueInbox senderInbox;
+  private final DueInbox timerInbox;
+  private long secondNanos;
   private Timers.Scheduled next = () -> false;
   private long nextMillis;
   private long scanNanos;
@@ -53,16 +59,24 @@ public final class Alarms {
       ShardNode node,
       ShardLoop loop,
       StoreLanes lanes,
+      ShardLinks links,
       MailTransport mailTransport,
       InstantSource clock,
       Timers timers,
       HeapWatch heap) {
 
     this.loop = loop;
-    this.lanes = lanes;
     this.mailTransport = mailTransport;
     this.clock = clock;
     this.timers = timers;
+    this.node = node;
+    var ports = new DueReader.Ports(node, loop, lanes, links, clock, timers);
+    readers = List.of(new DueReader(ports, true), new DueReader(ports, false));
+    DueInbox.Store stored =
+        (types, after, until) -> lanes.search(it -> it.due(types, after, until, PAGE));
+    senderInbox = new DueInbox(stored);
+    timerInbox = new DueInbox(stored);
+    secondNanos = loop.nowNanos();
     senders = new DueStarts(node, lanes, mailTransport, clock, heap, TURN);
     sleepers =
         new DueStarts(node, lanes, mailTransport, clock, heap, TURN.plusMillis(Mail.AHEAD_MILLIS));
@@ -74,34 +88,48 @@ public final class Alarms {
     return senders.hasTurn(name, loop.nowNanos()) || sleepers.hasTurn(name, loop.nowNanos());
   }
 
+  /** Takes what a reader has found for this node. */
+  public void onDue(ShardTraffic.DueIds due) {
+    (due.areSenders() ? senderInbox : timerInbox).add(due);
+    isUrgent |= !due.ids().isEmpty();
+  }
+
   /** Call it only while workers can store changes. */
   public void tick(WorkerTypes registered) {
     senders.tick(loop.nowNanos());
     sleepers.tick(loop.nowNanos());
+    readers.forEach(reader -> reader.tick(() -> typesWithIds(registered)));
+    if (loop.nowNanos() - secondNanos >= SCAN_NANOS) {
+      secondNanos = loop.nowNanos();
+      senderInbox.onSecond(type -> DueReader.isShared(node, type));
+      timerInbox.onSecond(type -> DueReader.isShared(node, type));
+    }
     if ((isScanning || !isUrgent) && loop.nowNanos() - scanNanos < SCAN_NANOS) {
       return;
     }
     isUrgent = isScanning;
     mailTransport.windows.forgetPromises();
     scanNanos = loop.nowNanos();
-    Set<String> types =
-        Set.copyOf(
-            Sets.filter(registered.runnable(), it -> requireNonNull(registered.get(it)).isPerId()));
+    Set<String> types = typesWithIds(registered);
     if (!types.isEmpty() && !isScanning) {
       isScanning = true;
-      scan(types, FIRST_TIMER);
+      scan(timerInbox.beginPass(types), FIRST_TIMER);
     }
     if (!types.isEmpty() && !isScanningSenders) {
       isScanningSenders = true;
-
-      scanSenders(types, Due.START);
+      scanSenders(senderInbox.beginPass(types), Due.START);
     }
+  }
+
+  private static Set<String> typesWithIds(WorkerTypes registered) {
+    return Set.copyOf(
+        Sets.filter(registered.runnable(), it -> requireNonNull(registered.get(it)).isPerId()));
   }
 
   private void scanSenders(Set<String> types, Due after) {
     var _ =
-        lanes
-            .search(store -> store.due(types, after, Mail.AT_ONCE, PAGE))
+        senderInbox
+            .take(types, after, Mail.AT_ONCE)
             .thenAccept(page -> onSenders(types, page))
             .exceptionally(
                 _ -> {
@@ -121,8 +149,8 @@ public final class Alarms {
   private void scan(Set<String> types, Due after) {
     long until = clock.millis() + Mail.AHEAD_MILLIS;
     var _ =
-        lanes
-            .search(store -> store.due(types, after, until, PAGE))
+        timerInbox
+            .take(types, after, until)
             .thenAccept(page -> onPage(types, page, until))
             .exceptionally(
                 _ -> {
@@ -151,9 +179,12 @@ public final class Alarms {
     if (dueMillis != nextMillis) {
       nextMillis = dueMillis;
       var _ = next.cancel();
-      long delay = dueMillis - Mail.AHEAD_MILLIS - clock.millis();
-      next = timers.after(Duration.ofMillis(Math.max(0, delay)), this::ring);
+      next = timers.after(untilScan(dueMillis, clock), this::ring);
     }
+  }
+
+  static Duration untilScan(long dueMillis, InstantSource clock) {
+    return Duration.ofMillis(Math.max(0, dueMillis - Mail.AHEAD_MILLIS - clock.millis()));
   }
 
   private void ring() {

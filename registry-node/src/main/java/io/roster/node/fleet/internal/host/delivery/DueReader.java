@@ -1,0 +1,162 @@
+package io.roster.node.fleet.internal.host.delivery;
+
+import com.google.common.collect.Sets;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.time.Timers;
+import io.roster.node.fleet.internal.host.ShardLinks;
+import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.storage.StoreLanes;
+import io.roster.node.fleet.internal.mail.Mail;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.ShardTraffic.DueIds;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.WorkerStore.Due;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Reads the due ids of some types for the whole cluster, and sends each node its own. Otherwise
+ * every node would read all of them. The ring chooses a type's reader. It waits for no receiver,
+ * and the next pass repeats what was lost. Confined to the part.
+ */
+final class DueReader {
+
+  /** So few nodes all read for themselves, which lets each read at the pace of its workers. */
+  private static final int FEW_NODES = 4;
+
+  /** Types with the same nodes have the same reader. */
+  private static final ShardId RING_KEY = new ShardId("due", 0);
+
+  private static final long PASS_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** A long backlog is read at 50,000 ids a second at most. */
+  private static final long NANOS_PER_ID = 20_000;
+
+  /** What it uses of its node. */
+  record Ports(
+      ShardNode node,
+      ShardLoop loop,
+      StoreLanes lanes,
+      ShardLinks links,
+      InstantSource clock,
+      Timers timers) {}
+
+  private final Ports ports;
+  private final boolean readsSenders;
+  private Timers.Scheduled alarm = () -> false;
+  private long passNanos;
+  private long idsOfPass;
+  private long announcedNanos;
+  private boolean isReading;
+  private boolean isUrgent = true;
+
+  /** Whether the store has answered since the last announcement, or has completed the last pass. */
+  private boolean isHealthy;
+
+  DueReader(Ports ports, boolean readsSenders) {
+    this.ports = ports;
+    this.readsSenders = readsSenders;
+    announcedNanos = ports.loop.nowNanos();
+  }
+
+  static boolean isShared(ShardNode node, String type) {
+    return node.placement.nodesOf(type).size() > FEW_NODES;
+  }
+
+  void tick(Supplier<Set<String>> runnable) {
+    long now = ports.loop.nowNanos();
+    if (isHealthy && now - announcedNanos >= PASS_NANOS) {
+      announcedNanos = now;
+      isHealthy = !isReading;
+      announce(own(runnable.get()));
+    }
+    if (!isReading
+        && (isUrgent || now - passNanos >= Math.max(PASS_NANOS, idsOfPass * NANOS_PER_ID))) {
+      isUrgent = false;
+      passNanos = now;
+      idsOfPass = 0;
+      Set<String> types = own(runnable.get());
+      isReading = !types.isEmpty();
+      if (isReading) {
+        read(types, readsSenders ? Due.START : Alarms.FIRST_TIMER);
+      }
+    }
+  }
+
+  private Set<String> own(Set<String> types) {
+    ShardNode node = ports.node;
+    return Set.copyOf(
+        Sets.filter(
+            types,
+            it ->
+                isShared(node, it)
+                    && node.placement.place(it, RING_KEY).filter(node.self::equals).isPresent()));
+  }
+
+  private void announce(Set<String> types) {
+    var byNode = new HashMap<NodeId, Set<String>>();
+    for (String type : types) {
+      ports
+          .node
+          .placement
+          .nodesOf(type)
+          .forEach(it -> byNode.computeIfAbsent(it, _ -> new HashSet<>()).add(type));
+    }
+    byNode.forEach(
+        (to, served) -> ports.links.offer(to, new DueIds(served, readsSenders, List.of())));
+  }
+
+  private void read(Set<String> types, Due after) {
+    long until = readsSenders ? Mail.AT_ONCE : ports.clock.millis() + Mail.AHEAD_MILLIS;
+    var _ =
+        ports
+            .lanes
+            .search(store -> store.due(types, after, until, Alarms.PAGE))
+            .thenAccept(page -> onPage(types, page, until))
+            .exceptionally(
+                _ -> {
+                  isReading = false;
+                  isHealthy = false;
+                  return null;
+                });
+  }
+
+  private void onPage(Set<String> types, List<Due> page, long until) {
+    isHealthy = true;
+    idsOfPass += page.size();
+    var byNode = new HashMap<NodeId, List<Due>>();
+    for (Due id : page) {
+      if (id.millis() <= until) {
+        String type = id.name().substring(0, id.name().indexOf('/'));
+        ports
+            .node
+            .placement
+            .place(type, ShardId.of(type, new ProcessName(id.name()), ports.node.shardsPerType))
+            .ifPresent(it -> byNode.computeIfAbsent(it, _ -> new ArrayList<>()).add(id));
+      } else if (!readsSenders) {
+        expect(id.millis());
+      }
+    }
+    byNode.forEach((to, ids) -> ports.links.offer(to, new DueIds(Set.of(), readsSenders, ids)));
+    isReading = page.size() == Alarms.PAGE && page.getLast().millis() <= until;
+    if (isReading) {
+      read(types, page.getLast());
+    }
+  }
+
+  /** Reads in time even if the clock jumps there. */
+  private void expect(long dueMillis) {
+    var _ = alarm.cancel();
+    alarm =
+        ports.timers.after(
+            Alarms.untilScan(dueMillis, ports.clock),
+            () -> ports.loop.execute(() -> isUrgent = true));
+  }
+}
