@@ -26,13 +26,18 @@ final class NodeReadiness {
 
   private static final String QUORUM = "quorum";
 
+  /** How long a starting node waits for its last few links. */
+  private static final Duration LINKS_WAIT = Duration.ofSeconds(15);
+
   private final NodeParts parts;
+  private final long startNanos;
   private final SeedSearch seeds;
   private volatile boolean wasReady;
 
   NodeReadiness(NodeParts parts, boolean hasSeeds) {
     this.parts = parts;
-    seeds = new SeedSearch(hasSeeds, parts.system().ticker().nowNanos());
+    startNanos = parts.system().ticker().nowNanos();
+    seeds = new SeedSearch(hasSeeds, startNanos);
   }
 
   /** The failed checks that have no finding of their own in the verdict. */
@@ -135,15 +140,26 @@ final class NodeReadiness {
             .map(Member::id)
             .filter(id -> !id.equals(self) && !linked.contains(id))
             .toList();
+    if (missing.isEmpty()) {
+      return new Check("linked", true, linked.size() + " links are up" + relays());
+    }
     var problems = parts.transport().problems();
+    boolean hasWaited =
+        wasReady || parts.system().ticker().nowNanos() - startNanos >= LINKS_WAIT.toNanos();
+    return linked(
+        linked.size(),
+        missing.stream().map(id -> "no link to " + id + reason(problems, id)).toList(),
+        hasWaited);
+  }
+
+  /**
+   * A node with three quarters of its links is ready, or one unreachable node would take all others
+   * out of service.
+   */
+  static Check linked(int links, List<String> missing, boolean hasWaited) {
+    boolean isEnough = hasWaited && links >= 3 * missing.size();
     return new Check(
-        "linked",
-        missing.isEmpty(),
-        missing.isEmpty()
-            ? linked.size() + " links are up" + relays()
-            : missing.stream()
-                .map(id -> "no link to " + id + reason(problems, id))
-                .collect(Collectors.joining("; ")));
+        "linked", isEnough, (isEnough ? Doctor.WARNING : "") + String.join("; ", missing));
   }
 
   private String relays() {

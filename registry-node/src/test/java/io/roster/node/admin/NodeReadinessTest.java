@@ -22,6 +22,14 @@ class NodeReadinessTest {
         .isEqualTo(new Check("healed", ok, detail));
   }
 
+  @ParameterizedTest
+  @CsvSource({"98, true, true", "3, true, true", "2, true, false", "98, false, false"})
+  void one_missing_link_among_many_is_a_warning_after_the_start(
+      int links, boolean hasWaited, boolean ok) {
+    assertThat(NodeReadiness.linked(links, List.of("no link to x"), hasWaited))
+        .isEqualTo(new Check("linked", ok, (ok ? Doctor.WARNING : "") + "no link to x"));
+  }
+
   @Test
   void a_hazelcast_member_of_no_node_fails_at_once() {
     assertThat(NodeReadiness.healed(Duration.ZERO, List.of("joining#7"), List.of("192.0.2.9:5701")))

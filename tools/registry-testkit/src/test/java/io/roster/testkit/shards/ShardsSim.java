@@ -80,6 +80,15 @@ final class ShardsSim {
     Plan(int nodes, boolean holdsAnswers) {
       this(nodes, holdsAnswers, false);
     }
+
+    boolean isLarge() {
+      return nodes > 16;
+    }
+
+    /** The ids of {@link #WORKERS} have the same shards with either number. */
+    int shards() {
+      return isLarge() ? Keys.SHARDS : SHARDS;
+    }
   }
 
   final Simulation simulation;
@@ -90,7 +99,7 @@ final class ShardsSim {
   /** With a database: the voters in each node's options. */
   final Function<NodeName, Set<NodeName>> votersOf;
 
-  final InMemoryDatabase database = new InMemoryDatabase("sim", SHARDS);
+  final InMemoryDatabase database;
   final Ledger ledger;
   final List<SimEnvelope> sent = new ArrayList<>();
   final StoreException lost = new StoreException("lost", true, null);
@@ -121,6 +130,7 @@ final class ShardsSim {
     this.votersOf = votersOf;
     this.simulation = simulation;
     this.plan = plan;
+    database = new InMemoryDatabase("sim", plan.shards());
     clock = new SimClock(simulation);
     random = simulation.random();
     ledger = new Ledger(plan.holdsAnswers && !plan.isInMemory);
@@ -171,7 +181,8 @@ final class ShardsSim {
   // Members and links
 
   private NodeName nextName() {
-    return new NodeName(Character.toString('a' + names++));
+    int index = names++;
+    return new NodeName(index < 26 ? Character.toString('a' + index) : "n" + index);
   }
 
   private SimShardNode start(NodeName name) {
@@ -324,7 +335,7 @@ final class ShardsSim {
   }
 
   /** One node always stays, as a rolling restart would see to. */
-  private Runnable drain(SimShardNode node) {
+  Runnable drain(SimShardNode node) {
     if (nodes.stream().noneMatch(other -> !other.equals(node) && !other.isLeaving)) {
       return () -> {};
     }
@@ -485,7 +496,7 @@ final class ShardsSim {
   private boolean isCalm(List<SimShardNode> side) {
     Set<NodeId> ids = side.stream().map(node -> node.id).collect(toSet());
     List<Header> headers = headers(side);
-    return headers.size() == SHARDS + 1
+    return headers.size() == plan.shards() + 1
         && side.stream().flatMap(node -> node.links.values().stream()).noneMatch(it -> it.isBroken)
         && side.stream()
             .allMatch(node -> node.node.side.nodes().equals(ids) && node.node.moves().isEmpty())

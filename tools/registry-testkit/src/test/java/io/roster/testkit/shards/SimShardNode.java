@@ -78,6 +78,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   boolean isAlive = true;
   boolean isLeaving;
   boolean isRefused;
+  boolean hidesTypes;
 
   private final SimStore store;
   private final Optional<SimMemory> memory;
@@ -96,7 +97,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
     store = new SimStore(world, this);
     voters = world.plan.hasQuorum() ? Optional.of(new SimVoters(this)) : Optional.empty();
     router = new Router(id, this);
-    node = new ShardNode(id, ShardsSim.SHARDS, router, this, this::newSide);
+    node = new ShardNode(id, world.plan.shards(), router, this, this::newSide);
     memory = world.plan.isInMemory() ? Optional.of(new SimMemory(this)) : Optional.empty();
     execute(
         () -> {
@@ -226,6 +227,9 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   @Override
   public Sent send(NodeId to, ShardTraffic traffic) {
     var message = (ShardMessage) traffic;
+    if (hidesTypes && message instanceof ShardMessage.Types) {
+      return new Sent.Queued();
+    }
     world.simulation.note(() -> "%s -> %s: %s".formatted(id, to, message));
     Object lane =
         message instanceof ShardMessage.Forwarded(Header ownership) ? ownership.shard() : CONTROL;
@@ -288,7 +292,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
 
   @Override
   public Ring ringOf(Map<NodeName, Integer> weights) {
-    return RINGS.computeIfAbsent(weights, Ring::new);
+    return world.plan.isLarge() ? new Ring(weights, 4) : RINGS.computeIfAbsent(weights, Ring::new);
   }
 
   @Override

@@ -28,11 +28,16 @@ public final class Ring {
 
   /** Weights above 64 count as 64. */
   public Ring(Map<NodeName, Integer> weights) {
+    this(weights, POINTS_PER_WEIGHT);
+  }
+
+  /** A simulation of many nodes builds thousands of rings, and needs fewer points. */
+  public Ring(Map<NodeName, Integer> weights, int pointsPerWeight) {
 
     var owners = new HashMap<Long, NodeName>();
     weights.forEach(
         (node, weight) -> {
-          for (int i = 0; i < Math.clamp(weight, 0, WEIGHT_MAX) * POINTS_PER_WEIGHT; i++) {
+          for (int i = 0; i < Math.clamp(weight, 0, WEIGHT_MAX) * pointsPerWeight; i++) {
             long point = hasher('n', node.value()).putByte((byte) 0).putInt(i).hash().asLong();
             owners.merge(point, node, Comparators::min);
           }

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -50,10 +51,23 @@ public final class ShardNode {
   /** Several joins cause one round of moves. */
   private static final long MOVE_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /**
+   * How long a suspect delays the moves between other nodes. It may be the first sign of a split.
+   */
+  private static final long SUSPECT_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /**
+   * How long the placing waits for the types of a node. Without them, some shards may move twice.
+   */
+  private static final long TYPES_NANOS = Duration.ofSeconds(2).toNanos();
+
   /** How often all headers are read: while envelopes wait, and otherwise. */
   private static final long READ_SOON_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final long READ_NANOS = Duration.ofSeconds(30).toNanos();
+
+  /** The nodes of a large cluster read less often, so that the store's load stays the same. */
+  private static final long READ_NANOS_PER_NODE = Duration.ofSeconds(2).toNanos();
 
   /** How long a lost shard waits for the results of its writes. */
   private static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
@@ -146,6 +160,9 @@ public final class ShardNode {
   private boolean isReadDue = true;
   private long readNanos;
   private long changedNanos;
+
+  /** Since when the placing has waited for the types of a node. */
+  private OptionalLong incompleteNanos = OptionalLong.empty();
 
   private record Keeping(Header ownership, Kept state, Runnable done) {}
 
@@ -403,7 +420,10 @@ public final class ShardNode {
         });
     List<ShardId> waiting = router.tick(host::obstacle);
     waiting.forEach(this::onHolding);
-    long readAfter = waiting.isEmpty() ? READ_NANOS : READ_SOON_NANOS;
+    long readAfter =
+        waiting.isEmpty()
+            ? Math.max(READ_NANOS, READ_NANOS_PER_NODE * side.nodes().size())
+            : READ_SOON_NANOS;
     if (!directory.isReading() && (isReadDue || now - readNanos >= readAfter)) {
       isReadDue = false;
       // Their owners answer with an announcement, which the router may have missed.
@@ -412,7 +432,7 @@ public final class ShardNode {
       directory.beginReading();
       requests.add(readings, true, true);
     }
-    if (side.mayOpen() && hasRead && !unreviewed.isEmpty() && placement.isComplete()) {
+    if (side.mayOpen() && hasRead && !unreviewed.isEmpty() && mayPlace(now)) {
       List<ShardId> due = List.copyOf(unreviewed);
       unreviewed.clear();
       due.stream().filter(shard -> !reconcile(shard)).forEach(unreviewed::add);
@@ -437,6 +457,14 @@ public final class ShardNode {
   }
 
   // Deciding
+
+  private boolean mayPlace(long now) {
+    incompleteNanos =
+        placement.isComplete()
+            ? OptionalLong.empty()
+            : OptionalLong.of(incompleteNanos.orElse(now));
+    return incompleteNanos.isEmpty() || now - incompleteNanos.getAsLong() >= TYPES_NANOS;
+  }
 
   private void onRings(boolean haveChanged) {
     if (haveChanged) {
@@ -522,8 +550,9 @@ public final class ShardNode {
     }
     boolean isCalm =
         isLeaving
-            || (host.nowNanos() - changedNanos >= MOVE_DELAY_NANOS
-                && !placement.hasSuspect()
+            || (host.nowNanos() - changedNanos
+                    >= (placement.hasSuspect() ? SUSPECT_NANOS : MOVE_DELAY_NANOS)
+                && !placement.isSuspect(target.get())
                 && !host.isRebalancing());
     return isCalm
         && !side.isStoreAway()
