@@ -20,7 +20,8 @@ final class NodeProperties {
   /**
    * The numbers that can have a thousands separator and are also valid without their last group.
    */
-  private static final List<String> COUNTS = List.of("roster.mailbox-max", "roster.store-shards");
+  private static final List<String> COUNTS =
+      List.of("roster.mailbox-max", "roster.store-shards", "roster.store-connections");
 
   private NodeProperties() {}
 

@@ -71,6 +71,7 @@ public final class NodeOptions {
     Optional<Path> storePasswordFile = Optional.empty();
     Duration storeTimeout = TestTimeouts.store(Duration.ofSeconds(3));
     int storeShards;
+    int storeConnections = 7;
     List<Path> modules = List.of();
     int weight = 1;
     SortedSet<String> roles = ImmutableSortedSet.of();
@@ -358,6 +359,15 @@ public final class NodeOptions {
     return with(next -> next.storeTimeout = timeout);
   }
 
+  /** Limits the connections to PostgreSQL, including the one for heartbeats. Default: 7. */
+  public NodeOptions withStoreConnections(int connections) {
+    checkArgument(
+        connections >= 2 && connections <= 64,
+        "expected 2 to 64 connections, got: %s",
+        connections);
+    return with(next -> next.storeConnections = connections);
+  }
+
   /** Sets jars that contain a {@code RosterModule}. */
   public NodeOptions withModules(List<Path> jars) {
     return with(next -> next.modules = List.copyOf(jars));
@@ -571,6 +581,10 @@ public final class NodeOptions {
 
   public Duration storeTimeout() {
     return values.storeTimeout;
+  }
+
+  public int storeConnections() {
+    return values.storeConnections;
   }
 
   public List<Path> modules() {

@@ -108,6 +108,7 @@ public final class OptionsReader {
     options = size("roster.message-max", options::withMessageBytesMax);
     options = number("roster.store-shards", options::withStoreShards);
     options = duration("roster.store-timeout", options::withStoreTimeout);
+    options = number("roster.store-connections", options::withStoreConnections);
     NodeOptions withoutOwners = options;
     options =
         words(

@@ -48,6 +48,13 @@ class StoreOptionsTest {
   }
 
   @Test
+  void a_node_needs_two_connections() {
+    assertThat(read(Map.of("ROSTER_STORE_CONNECTIONS", "2")).storeConnections()).isEqualTo(2);
+    assertThatThrownBy(() -> read(Map.of("ROSTER_STORE_CONNECTIONS", "1")))
+        .hasMessageContainingAll("roster.store-connections", "2 to 64");
+  }
+
+  @Test
   void the_timeout_has_a_range() {
     assertThat(read(Map.of("ROSTER_STORE_TIMEOUT", "30s")).storeTimeout()).hasSeconds(30);
     assertThatThrownBy(() -> read(Map.of("ROSTER_STORE_TIMEOUT", "30ms")))

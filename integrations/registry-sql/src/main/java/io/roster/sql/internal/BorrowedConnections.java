@@ -24,11 +24,12 @@ final class BorrowedConnections implements Connections {
 
   private final DataSource source;
   private final TimeLimits limits;
-  private final Semaphore shared = new Semaphore(SHARED, true);
+  private final Semaphore shared;
   private final AtomicReference<@Nullable Connection> forHeartbeats = new AtomicReference<>();
   private volatile boolean isClosed;
 
-  BorrowedConnections(DataSource source, TimeLimits limits) {
+  BorrowedConnections(DataSource source, TimeLimits limits, int connectionsMax) {
+    shared = new Semaphore(connectionsMax - 1, true);
     this.source = source;
     this.limits = limits;
   }

@@ -9,6 +9,7 @@ final class PostgresErrors {
   static final String READ_ONLY = "25006";
   static final String COMPLETION_UNKNOWN = "40003";
   static final String NO_PRIVILEGE = "42501";
+  static final String TOO_MANY_CONNECTIONS = "53300";
   static final String LOCK_TIMEOUT = "55P03";
 
   static final String NOT_PRIMARY =
@@ -35,7 +36,7 @@ final class PostgresErrors {
 
   /** As PostgreSQL, the driver and PgBouncer report it. */
   static boolean isRefusedLogin(SQLException failure) {
-    return has(failure, "28...|08004|08P01");
+    return has(failure, "28...|08004|08P01|" + TOO_MANY_CONNECTIONS);
   }
 
   static boolean has(SQLException failure, String states) {

@@ -1,5 +1,6 @@
 package io.roster.sql.internal;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.internal.StoreUrl;
 import java.sql.Connection;
@@ -11,6 +12,8 @@ import java.util.Properties;
 
 /** Opens connections for a URL. The driver logs URLs, so credentials are passed beside it. */
 final class PostgresLogin {
+
+  private static final int ATTEMPTS_WHILE_FULL = 20;
 
   private final String url;
   private final TimeLimits limits;
@@ -35,14 +38,28 @@ final class PostgresLogin {
     properties.setProperty("logServerErrorDetail", "false");
   }
 
-  /** For the start of a node, where a failure is final. */
+  /**
+   * For the start of a node, where a failure is final. Other nodes may soon close their spare
+   * connections.
+   */
   Connection connectPatiently() throws SQLException {
-    return connect(
+    var timeouts =
         Map.of(
             "connectTimeout",
             seconds(limits.atStart(5)),
             "socketTimeout",
-            seconds(limits.atStart(10))));
+            seconds(limits.atStart(10)));
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return connect(timeouts);
+      } catch (SQLException e) {
+        if (attempt == ATTEMPTS_WHILE_FULL
+            || !PostgresErrors.has(e, PostgresErrors.TOO_MANY_CONNECTIONS)) {
+          throw e;
+        }
+        Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(500));
+      }
+    }
   }
 
   /** For a pool, which tries again. */

@@ -50,6 +50,7 @@ final class SqlDatabase implements Database {
   private final ClusterKey cluster;
   private final int shardsPerType;
   private final WriteMarks marks;
+  private final NodeTable nodes;
   private volatile int schema;
 
   private SqlDatabase(Backend backend, ClusterKey cluster, int shardsPerType) {
@@ -57,6 +58,7 @@ final class SqlDatabase implements Database {
     this.cluster = cluster;
     this.shardsPerType = shardsPerType;
     marks = new WriteMarks(backend, cluster);
+    nodes = new SqlNodeTable(backend, cluster.id(), new PostgresHeartbeat(cluster.id()));
   }
 
   /** Finds or creates the cluster's row. {@code shards} is zero for the default. */
@@ -501,7 +503,7 @@ final class SqlDatabase implements Database {
 
   @Override
   public NodeTable nodes() {
-    return new SqlNodeTable(backend, cluster.id());
+    return nodes;
   }
 
   @Override

@@ -29,7 +29,7 @@ public final class SqlDatabases implements Databases.Provider {
   private static Backend connect(NodeOptions options) throws StoreException {
     var limits = new TimeLimits(options.storeTimeout());
     if (options.storeDataSource().isPresent()) {
-      return connect(options.storeDataSource().get(), limits);
+      return connect(options.storeDataSource().get(), limits, options.storeConnections());
     }
     return switch (StoreUrl.parse(options.storeUrl().orElseThrow())) {
       case StoreUrl.Sqlite(Path file) -> SqliteBackend.open(file, limits);
@@ -38,7 +38,8 @@ public final class SqlDatabases implements Databases.Provider {
         var login = new PostgresLogin(url, options, reasons);
         try (Connection first = login.connectPatiently()) {
           PostgresSetup.prepare(first, limits);
-          var connections = new PooledConnections(login, limits, reasons);
+          var connections =
+              new PooledConnections(login, limits, reasons, options.storeConnections());
           yield new PostgresBackend(url.location(), connections, limits, reasons);
         } catch (SQLException e) {
           throw Failures.notSent(url.location(), Failures.describe(e));
@@ -47,7 +48,8 @@ public final class SqlDatabases implements Databases.Provider {
     };
   }
 
-  private static Backend connect(DataSource source, TimeLimits limits) throws StoreException {
+  private static Backend connect(DataSource source, TimeLimits limits, int connectionsMax)
+      throws StoreException {
     String location = "in the application's DataSource";
     try (Connection first = BorrowedConnections.borrow(source, limits.atStart(10))) {
       String product = first.getMetaData().getDatabaseProductName();
@@ -56,7 +58,10 @@ public final class SqlDatabases implements Databases.Provider {
           location = locationOf(first.getMetaData().getURL()).orElse(location);
           PostgresSetup.prepare(first, limits);
           yield new PostgresBackend(
-              location, new BorrowedConnections(source, limits), limits, new ReasonLog(location));
+              location,
+              new BorrowedConnections(source, limits, connectionsMax),
+              limits,
+              new ReasonLog(location));
         }
         // Durability depends on the settings of each connection, so the node opens its own.
         case "SQLite" -> SqliteBackend.open(SqliteBackend.fileOf(first), limits);

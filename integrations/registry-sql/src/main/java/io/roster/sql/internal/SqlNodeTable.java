@@ -14,7 +14,8 @@ import java.sql.SQLException;
 import java.util.List;
 
 /** The nodes of one cluster, and its working side. */
-record SqlNodeTable(Backend backend, long cluster) implements NodeTable {
+record SqlNodeTable(Backend backend, long cluster, PostgresHeartbeat heartbeat)
+    implements NodeTable {
 
   private record Line(Presence presence, Side side) {
 
@@ -33,20 +34,31 @@ record SqlNodeTable(Backend backend, long cluster) implements NodeTable {
   public Roll beat(Presence own) throws StoreException {
     // The scope of an IPv6 address names an interface of this machine.
     String host = own.gossip().getAddress().getHostAddress().replaceFirst("%.*", "");
-    List<Line> lines =
+    Roll roll =
         backend.call(
             HEARTBEAT,
             session ->
-                session.query(
-                    SqlRequest.BEAT,
-                    Line::read,
-                    cluster,
-                    Columns.text(own.node()),
-                    host,
-                    own.gossip().getPort(),
-                    Columns.text(own.reaches()),
-                    own.beats()));
-    return new Roll(lines.stream().map(Line::presence).toList(), first(lines).side());
+                session instanceof PostgresSession remote
+                    ? heartbeat.beat(remote, own, host)
+                    : beatLocally(session, own, host));
+    var _ = first(roll.nodes());
+    return roll;
+  }
+
+  private Roll beatLocally(Backend.Session session, Presence own, String host) throws SQLException {
+    List<Line> lines =
+        session.query(
+            SqlRequest.BEAT,
+            Line::read,
+            cluster,
+            Columns.text(own.node()),
+            host,
+            own.gossip().getPort(),
+            Columns.text(own.reaches()),
+            own.beats());
+    return new Roll(
+        lines.stream().map(Line::presence).toList(),
+        lines.isEmpty() ? Side.NONE : lines.getFirst().side());
   }
 
   @Override

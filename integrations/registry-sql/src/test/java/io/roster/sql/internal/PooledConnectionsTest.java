@@ -16,10 +16,22 @@ class PooledConnectionsTest {
     assertThat(intervalsAfter("08001")).containsOnly(150L);
   }
 
+  @Test
+  void a_pool_grows_with_long_waits_or_load_and_shrinks_at_rest() {
+    long milli = 1_000_000;
+    var size = new PoolSize(3, 0);
+
+    assertThat(size.afterWait(0, 60 * milli)).isEqualTo(1);
+    assertThat(size.afterUse(1_990 * milli, 2_000 * milli)).isEqualTo(1);
+    assertThat(size.afterWait(2_000 * milli, 2_060 * milli)).isEqualTo(1);
+    assertThat(size.afterWait(2_000 * milli, 2_060 * milli)).isEqualTo(2);
+    assertThat(size.afterUse(2_000 * milli, 5_000 * milli)).isEqualTo(3);
+    assertThat(size.afterUse(6_990 * milli, 7_000 * milli)).isEqualTo(1);
+  }
+
   private static Stream<Long> intervalsAfter(String state) {
     var failure = new SQLException("", state);
-    return Stream.iterate(
-            Duration.ofMillis(150), it -> PooledConnections.intervalAfter(failure, it))
+    return Stream.iterate(Duration.ofMillis(150), it -> ElasticPool.intervalAfter(failure, it))
         .limit(7)
         .map(Duration::toMillis);
   }

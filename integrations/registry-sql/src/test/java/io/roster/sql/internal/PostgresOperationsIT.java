@@ -5,6 +5,7 @@ import static io.roster.node.fleet.internal.store.Change.Result.REFUSED;
 import static io.roster.sql.internal.SqlStoreContract.execute;
 import static io.roster.sql.internal.SqlStoreContract.failureOf;
 import static io.roster.sql.internal.SqlStoreContract.printedSql;
+import static io.roster.sql.internal.StoreContract.A;
 import static io.roster.sql.internal.StoreContract.B;
 import static io.roster.sql.internal.StoreContract.opening;
 import static io.roster.sql.internal.StoreContract.row;
@@ -13,9 +14,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.NodeTable.Presence;
+import io.roster.node.fleet.internal.store.NodeTable.Side;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.testkit.postgres.LocalPgBouncer;
@@ -29,12 +34,17 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 @Requires(Requirement.POSTGRES)
@@ -99,6 +109,75 @@ class PostgresOperationsIT extends PostgresFixture {
     }
 
     assertThat(proxy.roundTrips).hasValue(20);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void a_node_works_with_the_connections_that_it_gets(int limit) throws Exception {
+    String user = "limited" + limit;
+    server.sql("CREATE USER " + user + " PASSWORD 'hunter2' CONNECTION LIMIT " + limit);
+    execute(server.url(), printedSql("postgresql", "--store-user", user));
+    onUpdate("PERFORM pg_sleep(0.3)");
+    Database node = connect(as(user));
+
+    var writer = inBackground(() -> assertThat(write(node, 1, "two")).isEqualTo(COMMITTED));
+    do {
+      assertThat(read(node).state()).isPresent();
+      assertThat(node.nodes().beat(StoreContract.presence(A, 1)).nodes()).hasSize(1);
+    } while (!writer.isDone());
+
+    assertThat(writer.get()).isNull();
+  }
+
+  @Test
+  void a_slow_call_gets_a_connection_of_its_own_and_an_idle_node_keeps_two() throws Exception {
+    String count = "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'elastic'";
+    Database node = connect(options.withStore(server.url() + "&ApplicationName=elastic"));
+    onUpdate("PERFORM pg_sleep(600)");
+    var slow = inBackground(() -> write(node, 1, "two"));
+    server.await("SELECT count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
+
+    assertThat(read(node)).isEqualTo(row(1, "one"));
+
+    server.sql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'");
+    assertThat(slow.get()).isNotNull();
+    eventually()
+        .pollInterval(Duration.ofMillis(500))
+        .until(() -> !node.counts().isEmpty() && server.sql(count).equals("2"));
+  }
+
+  @Test
+  void a_heartbeat_among_100_nodes_is_small_and_has_the_current_list_of_a_rival() throws Exception {
+    var all =
+        IntStream.rangeClosed(1, 100)
+            .mapToObj(i -> new NodeId(new NodeName("shop-" + i), 1L << 40))
+            .toList();
+    var address = StoreContract.address("127.0.0.1", 1);
+    for (NodeId id : all) {
+      store.nodes().beat(new Presence(id, address, Set.copyOf(all), 1));
+    }
+    store.nodes().choose(new Side(2, Set.copyOf(all)));
+    var proxy = closeLater(new PostgresProxy(server));
+    Connection only = closeLater(DriverManager.getConnection(proxy.url()));
+    var table =
+        connect(
+                options.withStore(
+                    PostgresStoreIT.lending(new LinkedBlockingQueue<>(List.of(only)))))
+            .nodes();
+    var reached = Set.copyOf(all.subList(0, 67));
+    for (int beats = 1; beats <= 10; beats++) {
+      proxy.bytes.set(0);
+      assertThat(table.beat(new Presence(A, address, reached, beats)).nodes()).hasSize(101);
+    }
+    assertThat(proxy.bytes).hasValueBetween(100, 1_500);
+
+    var rival = new Presence(all.getLast(), address, Set.of(B), 2);
+    store.nodes().beat(rival);
+    // As after a crash of the database, which loses heartbeats.
+    server.sql("UPDATE roster_nodes SET beats = 3, reaches = '' WHERE node = 'a#1'");
+    var own = new Presence(A, address, reached, 11);
+    assertThat(table.beat(own).nodes()).contains(rival);
+    assertThat(store.nodes().beat(rival).nodes()).contains(own);
   }
 
   @Test

@@ -21,6 +21,7 @@ final class PostgresProxy implements AutoCloseable {
   static final int EXECUTE_BYTES = 10;
 
   final AtomicInteger roundTrips = new AtomicInteger();
+  final AtomicInteger bytes = new AtomicInteger();
   private final AtomicInteger bytesToLose = new AtomicInteger();
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.1"));
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
@@ -57,7 +58,11 @@ final class PostgresProxy implements AutoCloseable {
     untilClosed(
         () -> {
           try (client) {
-            server.getInputStream().transferTo(client.getOutputStream());
+            var buffer = new byte[8_192];
+            for (int count; (count = server.getInputStream().read(buffer)) > 0; ) {
+              bytes.addAndGet(count);
+              client.getOutputStream().write(buffer, 0, count);
+            }
           }
         });
     untilClosed(() -> forward(new DataInputStream(client.getInputStream()), server));
@@ -78,6 +83,7 @@ final class PostgresProxy implements AutoCloseable {
           lost = bytesToLose.getAndSet(0);
         }
         roundTrips.incrementAndGet();
+        bytes.addAndGet(request.size());
         server.getOutputStream().write(request.toByteArray(), 0, request.size() - lost);
         request.reset();
       }

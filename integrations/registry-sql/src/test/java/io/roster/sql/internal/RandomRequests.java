@@ -91,7 +91,8 @@ final class RandomRequests {
     var presence =
         new Presence(
             any(NODES), StoreContract.address("127.0.0.1", step), Set.copyOf(some(NODES)), step);
-    same(it -> it.nodes().beat(presence));
+    same(it -> Set.copyOf(it.nodes().beat(presence).nodes()));
+    same(it -> it.nodes().beat(presence).side());
     long version = model.nodes().beat(presence).side().version() + random.nextInt(3);
     var side = new Side(version, Set.copyOf(some(NODES)));
     same(it -> it.nodes().choose(side));

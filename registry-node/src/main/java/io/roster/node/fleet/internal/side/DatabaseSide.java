@@ -206,7 +206,7 @@ public final class DatabaseSide implements WorkingSide {
 
   private void beat() {
     beatNanos = host.nowNanos() + Witness.BEAT_NANOS;
-    NodeTable.Presence own = gossip.presence(witness.toPublish(reached), ++beats);
+    NodeTable.Presence own = gossip.presence(witness.beginBeat(reached), ++beats);
     long askedNanos = host.nowNanos();
     ask(
         _ -> table.get().beat(own),

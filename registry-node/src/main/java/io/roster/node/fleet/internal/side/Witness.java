@@ -69,6 +69,11 @@ final class Witness {
       this.row = row;
       changedNanos = nowNanos;
     }
+
+    void onReached() {
+      answerNanos = OptionalLong.empty();
+      isRival = false;
+    }
   }
 
   private final NodeId self;
@@ -95,8 +100,12 @@ final class Witness {
     rollNanos = nowNanos;
   }
 
-  /** What this node's row lists as reached. */
-  Set<NodeId> toPublish(Set<NodeId> reached) {
+  /**
+   * Returns what this node's row lists as reached. The roll may have outdated lists for those
+   * nodes, so none of them is a rival in it, even if it goes out of reach meanwhile.
+   */
+  Set<NodeId> beginBeat(Set<NodeId> reached) {
+    seen.values().stream().filter(it -> reached.contains(it.row.node())).forEach(Seen::onReached);
     return Set.copyOf(voters.isEmpty() ? reached : Sets.union(reached, Set.of(votersTag)));
   }
 
@@ -171,8 +180,7 @@ final class Witness {
       known.isStale =
           !isRefreshed && (known.isStale || nowNanos - known.changedNanos > STALE_NANOS);
       if (row.node().equals(self) || reached.contains(row.node())) {
-        known.answerNanos = OptionalLong.empty();
-        known.isRival = false;
+        known.onReached();
       } else if (known.answerNanos.isEmpty()) {
         known.answerNanos = OptionalLong.of(nowNanos + (wasAway ? STALE_NANOS : ANSWER_NANOS));
       } else {

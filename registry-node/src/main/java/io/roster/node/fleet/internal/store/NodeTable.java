@@ -25,12 +25,13 @@ public interface NodeTable {
     public static final Side NONE = new Side(0, Set.of());
   }
 
-  /** All rows, and the side. */
+  /** All rows in any order, and the side. */
   record Roll(List<Presence> nodes, Side side) {}
 
   /**
    * Writes a node's row and reads the table, including that row. Rows that have not been refreshed
-   * for an hour may be deleted.
+   * for an hour may be deleted. For a node that {@code own} reaches, {@code reaches} may be from
+   * any earlier beat.
    */
   Roll beat(Presence own) throws StoreException;
 
