@@ -27,9 +27,6 @@ enum Cost {
   ID_HEAP("stored id: heap", "B"),
   REST_BYTES("one of each, at rest: traffic", "B/min");
 
-  /** A node's name, its incarnation and two separators, as text in the database. */
-  private static final int NODE_ID_BYTES = 19;
-
   final String title;
   final String unit;
 
@@ -47,10 +44,10 @@ enum Cost {
       case IDLE_GOSSIP -> 1_450 * probing;
       case IDLE_LINKS -> 70 * (n - 1);
       case IDLE_HAZELCAST -> 170 * (n - 1) + 142 * commands;
-      case IDLE_DATABASE -> 10 * n * n * NODE_ID_BYTES + 3_000;
-      case IDLE_PACKETS -> 20 * probing + 5 * (n - 1) + (hasDatabase ? 12 : 2 * commands);
+      case IDLE_DATABASE -> 45 * n + 5_000;
+      case IDLE_PACKETS -> 20 * probing + 5 * (n - 1) + (hasDatabase ? 18 : 2 * commands);
       case IDLE_CPU -> 60;
-      case CONNECTIONS -> 4 * (n - 1) + (hasDatabase ? 7 : 0);
+      case CONNECTIONS -> 4 * (n - 1) + (hasDatabase ? 2 : 0);
       case THREADS -> 65;
       case NAME_PACKETS -> 1 + 2 / n;
       case NAME_BYTES -> 80 + 580 / n;

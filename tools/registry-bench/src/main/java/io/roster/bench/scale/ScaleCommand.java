@@ -8,6 +8,7 @@ import io.roster.bench.load.Rig;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.JsonOption;
 import io.roster.node.cli.RosterCommand;
+import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.testkit.report.JsonLine;
 import io.roster.testkit.report.Numbers;
@@ -21,6 +22,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -84,9 +87,21 @@ public final class ScaleCommand implements RosterCommand {
   @Option(names = "--postgres", description = "Store the workers in a temporary PostgreSQL.")
   private boolean hasDatabase;
 
+  @Option(
+      names = "--large",
+      paramLabel = "N",
+      arity = "0..1",
+      fallbackValue = "20",
+      description =
+          "Instead, measure the load on a temporary PostgreSQL: with N nodes in this JVM, from 3 to 40, and with the store clients of 40 and 100 nodes. Default for N: 20.")
+  private @Nullable Integer largeSize;
+
   @Override
   public Integer call() throws Exception {
     check();
+    if (largeSize != null) {
+      return measureLarge(largeSize);
+    }
     var measured = new TreeMap<Integer, Map<Cost, Double>>();
     try (var server = hasDatabase ? LocalPostgres.start() : null) {
       var rig = rig(server == null ? BenchStore.MEMORY : new BenchStore(server.url()));
@@ -103,6 +118,43 @@ public final class ScaleCommand implements RosterCommand {
     return OK;
   }
 
+  private int measureLarge(int size) throws Exception {
+    within("--large", size, 3, 40);
+    var figures = new ArrayList<DatabaseMeter.Figure>();
+    try (var server = LocalPostgres.start()) {
+      var meter =
+          new DatabaseMeter(
+              server,
+              Duration.ofSeconds(seconds),
+              figure -> {
+                figures.add(figure);
+                BenchOptions.print(spec.commandLine().getErr(), String.join(" ", figure.cells()));
+              });
+      StoreClients.measure(meter, 40);
+      ManyNodes.measure(meter, size);
+      server.set("max_connections", "250");
+      server.kill();
+      server.restart();
+      StoreClients.measure(meter, 100);
+    } catch (IllegalStateException | StoreException | TimeoutException e) {
+      throw CommandFailure.failed(String.valueOf(e.getMessage()));
+    }
+    var out = spec.commandLine().getOut();
+    out.println(
+        json.isOn()
+            ? new JsonLine()
+                .put("suite", "scale")
+                .put("store", "postgres")
+                .put("rows", figures.stream().map(DatabaseMeter.Figure::json).toList())
+            : new ReportTable(
+                    List.of("cluster", "figure", "measured", "unit"),
+                    figures.stream().map(DatabaseMeter.Figure::cells).toList())
+                .text()
+                .strip());
+    out.flush();
+    return OK;
+  }
+
   private void check() {
     sizes.forEach(size -> within("--nodes", size, 3, 32));
     within("--count", count, 100, 50_000);
@@ -110,7 +162,7 @@ public final class ScaleCommand implements RosterCommand {
     if (!Program.areInstalled("ss")) {
       throw CommandFailure.failed("expected the program ss on the path: install iproute2");
     }
-    if (hasDatabase && LocalPostgres.missing().isPresent()) {
+    if ((hasDatabase || largeSize != null) && LocalPostgres.missing().isPresent()) {
       throw CommandFailure.failed(LocalPostgres.missing().orElseThrow());
     }
   }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * What the open sockets of some TCP connections have sent, as Linux counts it. On loopback, that
@@ -30,6 +31,19 @@ record TcpFlow(long sockets, long bytes, long packets) {
         lines.size(),
         sum(lines, "bytes_sent") - sum(lines, "bytes_retrans"),
         sum(lines, "data_segs_out"));
+  }
+
+  /** What the sockets of the later listing have sent since the earlier one. */
+  static long bytesBetween(String earlier, String later, Set<Integer> ports) {
+    Set<String> open = later.lines().map(TcpFlow::ends).collect(Collectors.toSet());
+    String same =
+        earlier.lines().filter(line -> open.contains(ends(line))).collect(Collectors.joining("\n"));
+    return of(later, ports).bytes - of(same, ports).bytes;
+  }
+
+  private static String ends(String line) {
+    var found = PORTS.matcher(line);
+    return found.find() ? found.group(1) + " " + found.group(2) : "";
   }
 
   private static boolean uses(String line, Set<Integer> ports) {
