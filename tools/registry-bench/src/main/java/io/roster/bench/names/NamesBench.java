@@ -64,7 +64,10 @@ public final class NamesBench {
   @Option(
       names = "--warm-up",
       paramLabel = "SECONDS",
-      description = "The longest warm-up of each cluster. Default: " + WARM_UP_SECONDS + ".")
+      description =
+          "The longest warm-up of each cluster; its clients get a third. Default: "
+              + WARM_UP_SECONDS
+              + ".")
   private @Nullable Integer warmUp;
 
   @Option(

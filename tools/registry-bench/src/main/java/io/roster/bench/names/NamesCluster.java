@@ -146,7 +146,9 @@ final class NamesCluster implements AutoCloseable {
 
   /** Warms up with the registrations of the first node. */
   Rates warmUp() throws InterruptedException {
-    return new Rates(plan, this, node(0)).warmUp("single", "many");
+    // Uses every name once. Later rounds then add no tombstones, which would blur the heap.
+    var _ = node(0).ask("many " + plan.warmUp().dividedBy(3));
+    return new Rates(plan, this, node(0)).warmUp("single", "many", plan.warmUp());
   }
 
   /** Starts a JVM whose arguments are the addresses to connect to, one for each client. */

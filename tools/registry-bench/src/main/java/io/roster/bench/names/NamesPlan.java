@@ -19,6 +19,11 @@ record NamesPlan(
     Path logs,
     Consumer<String> progress) {
 
+  /** The longest warm-up of a JVM with clients. */
+  Duration clientWarmUp() {
+    return warmUp.dividedBy(3);
+  }
+
   /** The size that growth is measured from, and the number of conflicts. */
   int tenth() {
     return names / 10;

@@ -117,7 +117,10 @@ final class NamesRun implements AutoCloseable {
   }
 
   Rates startLeaseClients() throws Exception {
-    return started.get().addClients(LeaseClients.class).warmUp("single", "many");
+    return warm.get()
+        .cluster()
+        .addClients(LeaseClients.class)
+        .warmUp("single", "many", plan.clientWarmUp());
   }
 
   Rates startHttpCallers() throws Exception {
@@ -133,7 +136,9 @@ final class NamesRun implements AutoCloseable {
             String.valueOf((int) entry.ask("open-echo")),
             NamesNode.SERVER + entry.name(),
             remote);
-    return cluster.addClients(HttpCallers.class, arguments).warmUp("echo", "remote");
+    return cluster
+        .addClients(HttpCallers.class, arguments)
+        .warmUp("echo", "remote", plan.clientWarmUp());
   }
 
   void stopClients() {

@@ -12,18 +12,17 @@ record Rates(NamesPlan plan, NamesCluster cluster, LoadNode driver) {
   private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
 
   /** Runs windows of two workloads until their rates are steady or the time is over. */
-  Rates warmUp(String first, String second) throws InterruptedException {
+  Rates warmUp(String first, String second, Duration limit) throws InterruptedException {
     var windows = new ArrayList<Steadiness.Window>();
     long begun = System.nanoTime();
     var reported = Duration.ZERO;
-    // Uses every name once. Later rounds then add no tombstones, which would blur the heap.
-    var _ = driver.ask(second + " " + plan.warmUp().dividedBy(3));
-    for (boolean isOver = plan.warmUp().isZero(); !isOver; ) {
+
+    for (boolean isOver = limit.isZero(); !isOver; ) {
       var window = window(first, second);
       windows.add(window);
       var time = LoadCluster.since(begun);
       boolean isSteady = Steadiness.isSteady(windows);
-      isOver = isSteady || time.compareTo(plan.warmUp()) >= 0;
+      isOver = isSteady || time.compareTo(limit) >= 0;
       if (isOver || time.minus(reported).compareTo(REPORT_EVERY) >= 0) {
         reported = time;
         cluster.report(

@@ -27,15 +27,14 @@ final class ZooKeeperRun implements AutoCloseable {
 
   ZooKeeperRun(NamesPlan plan) {
     cluster = new NamesCluster(plan, "zookeeper");
-    var started = new Once<>(this::start);
-    var warm = new Once<>(() -> started.get().warmUp());
+    var warm = new Once<>(() -> startWarm(plan));
     var clients =
         new Once<>(
             () ->
-                started
-                    .get()
+                warm.get()
+                    .cluster()
                     .addClients(ZooKeeperClients.class)
-                    .warmUp("single-uncached", "many-uncached"));
+                    .warmUp("single-uncached", "many-uncached", plan.clientWarmUp()));
     var race = new Once<>(() -> Race.run(warm.get().cluster(), !plan.warmUp().isZero()));
     cached =
         new Baseline(
@@ -63,11 +62,11 @@ final class ZooKeeperRun implements AutoCloseable {
                 _ -> clients.get().rate("many-uncached")));
   }
 
-  private NamesCluster start() throws IOException, InterruptedException {
+  private Rates startWarm(NamesPlan plan) throws IOException, InterruptedException {
     data = Files.createTempDirectory("roster-bench-zookeeper");
     cluster.startZooKeeper(data);
 
-    return cluster;
+    return new Rates(plan, cluster, cluster.node(0)).warmUp("single", "many", plan.warmUp());
   }
 
   @Override
