@@ -17,8 +17,9 @@ public record Weight(long bytes, long sharedBytes, long key, boolean isLocal) {
     return new Weight(bytes + ENVELOPE_BYTES, 0, 0, false);
   }
 
+  /** For a limit of at least 512 bytes. */
   public static boolean isBelow(Object value, int bytes) {
-    return new SizeEstimate(value).bytes < bytes;
+    return FixedSize.isSmall(value) || new SizeEstimate(value).bytes < bytes;
   }
 
   /** By estimate. */

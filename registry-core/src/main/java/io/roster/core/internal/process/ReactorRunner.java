@@ -6,7 +6,6 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.Mailbox.SystemTask;
 import io.roster.core.internal.process.Reactor.Reaction;
-import io.roster.core.internal.scheduler.AdaptiveSpin;
 import io.roster.core.internal.scheduler.Deadlines;
 import io.roster.core.internal.scheduler.Dispatcher;
 import io.roster.core.internal.scheduler.ThreadContext;
@@ -33,16 +32,13 @@ final class ReactorRunner implements Runner {
 
   private static final int CLOCK_CHECK_INTERVAL = 32;
 
-  /** How long consecutive turns may keep a JDK carrier before other threads get it. */
-  private static final long STREAK_NANOS = 2_000_000;
-
   private final Reactor reactor;
   private final RunsOn runsOn;
 
   /** Acts as the parent of a server that another node started. */
   private final @Nullable Pid partner;
 
-  private final AdaptiveSpin spin = new AdaptiveSpin();
+  private final @Nullable TurnStreak streak = Dispatcher.ON_CARRIERS ? null : new TurnStreak();
 
   private volatile @Nullable Request current;
 
@@ -60,16 +56,6 @@ final class ReactorRunner implements Runner {
   private long handled;
   private long busyNanos;
 
-  /*
-   * One thread at a time accesses these times. A streak is a series of turns without a pause. A
-   * pause does not count if the last turn began late, because it was then probably caused by load.
-   */
-
-  private long streakBegan;
-  private long scheduledAt;
-  private long turnBegan;
-  private long turnEnded;
-
   ReactorRunner(Reactor reactor, RunsOn runsOn, StartRelations relations) {
     this.partner = relations.partner().orElse(null);
     this.reactor = reactor;
@@ -80,7 +66,7 @@ final class ReactorRunner implements Runner {
   @Override
   public void schedule(ProcessCell cell, boolean callerParks) {
     Dispatcher dispatcher = cell.system().dispatcher;
-    if (!Dispatcher.ON_CARRIERS && isStreakOver()) {
+    if (streak != null && streak.onScheduled(!begun)) {
       dispatcher.runBehindOthers(runsOn, cell);
     } else if (callerParks) {
       dispatcher.runForCaller(runsOn, cell);
@@ -89,28 +75,11 @@ final class ReactorRunner implements Runner {
     }
   }
 
-  private boolean isStreakOver() {
-    long now = System.nanoTime();
-    boolean wasLate = turnBegan - scheduledAt > STREAK_NANOS;
-    if (!begun || (now - turnEnded > STREAK_NANOS && !wasLate)) {
-      streakBegan = now;
-    }
-    scheduledAt = now;
-    if (now - streakBegan <= STREAK_NANOS) {
-      return false;
-    }
-    streakBegan = now;
-    return true;
-  }
-
   @Override
   public void run(ProcessCell cell, ThreadContext context) {
     do {
       turn(cell, context);
-      if (!Dispatcher.ON_CARRIERS
-          && turnEnded - streakBegan > STREAK_NANOS
-          && cell.isAlive()
-          && !cell.mailbox().isEmpty()) {
+      if (streak != null && streak.isOver() && cell.isAlive() && !cell.mailbox().isEmpty()) {
         schedule(cell, false);
         return;
       }
@@ -176,12 +145,15 @@ final class ReactorRunner implements Runner {
   }
 
   private void turn(ProcessCell cell, ThreadContext context) {
-    turnBegan = System.nanoTime();
+    long turnBegan = System.nanoTime();
     cell.enter(Thread.currentThread());
     try {
-      drain(cell, context);
+      drain(cell, context, turnBegan);
     } finally {
-      turnEnded = System.nanoTime();
+      long turnEnded = System.nanoTime();
+      if (streak != null) {
+        streak.onTurn(turnBegan, turnEnded);
+      }
       busyNanos += turnEnded - turnBegan;
       leave(cell);
     }
@@ -196,7 +168,7 @@ final class ReactorRunner implements Runner {
     }
   }
 
-  private void drain(ProcessCell cell, ThreadContext context) {
+  private void drain(ProcessCell cell, ThreadContext context, long turnBegan) {
     if (!begun && cell.isAlive()) {
       begun = true;
       if (!perform(cell, () -> reactor.begin(new LocalContext(cell)))) {
@@ -208,8 +180,8 @@ final class ReactorRunner implements Runner {
     long sliceBegan = turnBegan;
     while (cell.isAlive() && !cell.isSuspended()) {
       Object item = next(cell);
-      if (item == null && taken > 0 && maySpin(cell, context)) {
-        item = spin.await(() -> next(cell), wasCall ? 1 : SPIN_PAUSES);
+      if (item == null && taken > 0 && streak != null && maySpin(cell, context)) {
+        item = streak.spin.await(() -> next(cell), wasCall ? 1 : SPIN_PAUSES);
       }
       if (item == null) {
         if (late != null) {
@@ -223,9 +195,9 @@ final class ReactorRunner implements Runner {
       if (!take(cell, item)) {
         break;
       }
-      if (!Dispatcher.ON_CARRIERS
+      if (streak != null
           && taken % CLOCK_CHECK_INTERVAL == 0
-          && System.nanoTime() - streakBegan > STREAK_NANOS) {
+          && streak.isOverAt(System.nanoTime())) {
         break;
       }
       if (taken % BATCH == 0 && System.nanoTime() - sliceBegan > SLICE_NANOS) {

@@ -78,7 +78,7 @@ public record RowBytes(
   /** Reads neither the mail nor the state. A damaged row has no index, and fails when it loads. */
   public static Index indexOf(ByteString row) {
     try {
-      if (isBare(row)) {
+      if (hasNoIndex(row) || isBare(row)) {
         return Index.NONE;
       }
       RowBytes start = read(row, LABEL);
@@ -86,6 +86,18 @@ public record RowBytes(
     } catch (IOException _) {
       return Index.NONE;
     }
+  }
+
+  /**
+   * Spares most rows a parser: their header is short, and lacks the indexed fields, which come
+   * first.
+   */
+  private static boolean hasNoIndex(ByteString row) {
+    if (row.size() <= MARK_BYTES + 1 || row.byteAt(MARK_BYTES) < 0) {
+      return false;
+    }
+    int first = WireFormat.getTagFieldNumber(row.byteAt(MARK_BYTES + 1));
+    return first >= VERSION && first <= MAIL;
   }
 
   /** Throws {@link IllegalArgumentException} if the row is damaged. */

@@ -16,15 +16,15 @@ final class UserCodeRuns implements HandlerWatch.Watched {
   private long runs;
   private boolean isWatched;
 
-  /** The number of the current run, or zero. */
-  private long run;
+  private boolean isRunning;
 
   UserCodeRuns(WorkerProcess process) {
     this.process = process;
   }
 
   synchronized void enter() {
-    run = ++runs;
+    runs++;
+    isRunning = true;
     if (!isWatched) {
       isWatched = true;
       process.shared.handlers().add(this);
@@ -32,19 +32,19 @@ final class UserCodeRuns implements HandlerWatch.Watched {
   }
 
   synchronized void leave() {
-    run = 0;
+    isRunning = false;
     Thread.interrupted(); // the code may have left the flag set; a kill has marked the process dead
   }
 
   @Override
   public synchronized long currentRun() {
-    isWatched = run != 0;
-    return run;
+    isWatched = isRunning;
+    return isRunning ? runs : 0;
   }
 
   @Override
   public synchronized void onRunning(long id, Duration duration, boolean isReportDue) {
-    if (run != id) {
+    if (!isRunning || runs != id) {
       return;
     }
 

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.host.process;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.budget.FixedSize;
 import io.roster.core.internal.process.Boundary;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.Signal;
@@ -106,7 +107,7 @@ final class WorkerBoundary implements Boundary {
     if (mailbox != null && isOwnThread()) {
       mailbox.onReply(call, reply);
     }
-    if (handlers().canUndo(call)) {
+    if (handlers().canUndo(call) && !FixedSize.isSmall(reply)) {
       codec()
           .refusalOf(reply, process.shared.messageBytesMax(), CodecException.Kind.LIMIT::equals)
           .map(it -> it + (it instanceof SendResult.TooLarge ? " (roster.message-max)" : ""))
