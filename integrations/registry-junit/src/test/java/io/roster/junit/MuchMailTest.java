@@ -44,6 +44,29 @@ class MuchMailTest {
   }
 
   @Test
+  void workers_that_send_in_a_circle_overfill_their_outboxes_and_go_on() {
+    var narrow = words.perId.withOutboxMax(1);
+    try (var cluster = TestCluster.start(1, narrow)) {
+      Scripted.Message message = words.add("end");
+      for (int hop = 0; hop < 6; hop++) {
+        Scripted.Message next = message;
+        String to = "w" + hop % 2;
+        message =
+            words.tell(
+                turn -> {
+                  turn.worker().send(narrow, to, next);
+                  turn.worker().send(narrow, to, next);
+                });
+      }
+      cluster.worker(narrow, "w0").cast(message);
+
+      await()
+          .atMost(Scripted.TIMEOUT)
+          .until(() -> words.read(cluster.worker(narrow, "w0")).size() == 64);
+    }
+  }
+
+  @Test
   void keys_timers_and_sends_outlast_a_kill_and_the_keys_a_deletion() {
     try (var cluster = TestCluster.start(3, type)) {
       setTimers(cluster);

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -47,6 +48,12 @@ final class StartTurns {
 
   private static final int STARTING_MAX = 1_000;
 
+  /**
+   * Beside workers that do not end after their turns, others start one by one, up to so many
+   * shares.
+   */
+  private static final int STUCK_SHARES_MAX = 4;
+
   /** A turn is a second longer for each 10 MB, which take time to load and to write. */
   private static final int NANOS_PER_BYTE = 100;
 
@@ -62,6 +69,9 @@ final class StartTurns {
 
     /** Whether its start may be waiting for its shard. */
     boolean isStarting = true;
+
+    /** When it was first asked to make room. */
+    OptionalLong askedNanos = OptionalLong.empty();
 
     Turn(Due id, long rowBytes, long bytes) {
       this.id = id;
@@ -84,6 +94,10 @@ final class StartTurns {
   private final Map<String, Turn> running = new LinkedHashMap<>();
   private long bytes;
   private int starting;
+
+  /** How many running workers may still make room. */
+  private int hopeful;
+
   private long nowNanos;
   private long checkedNanos;
   private boolean hasNews;
@@ -137,17 +151,22 @@ final class StartTurns {
 
   private void startSome() {
     var served = new HashSet<Integer>();
-    var dispensable = new ArrayList<Due>();
+    var dispensable = new ArrayList<Turn>();
+    hopeful = 0;
     bytes = 0;
     for (Turn turn : running.values()) {
+      hopeful += nowNanos - turn.askedNanos.orElse(nowNanos) < turnNanos ? 1 : 0;
       bytes += turn.bytes;
       if (isServed(turn, served) || nowNanos - turn.endNanos >= 0) {
-        dispensable.add(turn.id);
+        dispensable.add(turn);
       }
     }
     var batch = new ArrayList<Turn>();
     if (!choose(batch, served)) {
-      dispensable.forEach(workers::evict);
+      for (Turn turn : dispensable) {
+        turn.askedNanos = OptionalLong.of(turn.askedNanos.orElse(nowNanos));
+        workers.evict(turn.id);
+      }
     }
     if (batch.isEmpty()) {
       return;
@@ -192,7 +211,8 @@ final class StartTurns {
   }
 
   private boolean fits(Turn turn) {
-    return bytes == 0 || bytes + turn.bytes <= bytesMax.getAsLong();
+    long share = bytesMax.getAsLong();
+    return bytes + turn.bytes <= share || (hopeful == 0 && bytes < STUCK_SHARES_MAX * share);
   }
 
   private boolean admit(Turn turn, List<Turn> batch) {
@@ -201,6 +221,7 @@ final class StartTurns {
     }
     loads.add(turn.rowBytes);
     starting++;
+    hopeful++;
     bytes += turn.bytes;
     return batch.add(turn);
   }

@@ -69,12 +69,14 @@ class StartTurnsTest implements StartTurns.Workers {
   }
 
   @Test
-  void a_worker_that_is_too_busy_to_end_keeps_its_room() {
+  void beside_workers_that_are_too_busy_to_end_others_start_one_by_one_up_to_a_limit() {
     isBusy = true;
     IDS.forEach(id -> add(id, 10));
-    tick(40, TURN);
+    tick(4, TURN);
+    assertThat(started).hasSize(11);
 
-    assertThat(started).hasSize(10);
+    tick(200, TURN);
+    assertThat(started).hasSize(40);
   }
 
   @Test
@@ -97,7 +99,7 @@ class StartTurnsTest implements StartTurns.Workers {
     for (int i = 0; i < times; i++) {
       now += step.toNanos();
       turns.tick(now);
-      assertThat(running).hasSizeLessThanOrEqualTo(10);
+      assertThat(running).hasSizeLessThanOrEqualTo(isBusy ? 40 : 10);
     }
   }
 
