@@ -9,6 +9,7 @@ import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
+import io.roster.worker.RosterModule;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
@@ -29,6 +30,8 @@ final class BacklogNode {
       WorkerType.perId("source", Counter.class, Counter::new);
   private static final WorkerType<Integer, Message, String> SINK =
       WorkerType.perId("sink", Counter.class, Counter::new).withRole("sink");
+
+  private static final RosterModule MESSAGES = it -> it.message("message", Message.class);
 
   private static volatile boolean hasRestarted;
 
@@ -83,12 +86,12 @@ final class BacklogNode {
 
   public static void main(String[] args) throws Exception {
     NodeOptions options = NodeOptions.loopback("a").withStore(args[0]).withStoreTimeout(TIMEOUT);
-    try (var node = RosterNode.start(options, SOURCE, SINK);
+    try (var node = RosterNode.start(options, SOURCE, SINK, MESSAGES);
         var callers = Executors.newVirtualThreadPerTaskExecutor()) {
       IntStream.range(0, IDS).forEach(id -> callers.execute(() -> fill(node, id)));
     }
     hasRestarted = true;
-    try (var node = RosterNode.start(options.withRoles(List.of("sink")), SOURCE, SINK)) {
+    try (var node = RosterNode.start(options.withRoles(List.of("sink")), SOURCE, SINK, MESSAGES)) {
       await()
           .atMost(TIMEOUT)
           .untilAsserted(
