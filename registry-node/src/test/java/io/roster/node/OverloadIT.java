@@ -63,7 +63,9 @@ class OverloadIT {
   @BeforeEach
   void start() throws Exception {
     a = RosterNode.start(NodeOptions.loopback("a"), type);
-    b = RosterNode.start(NodeOptions.loopback("b", HostPort.of(a.gossipAddress())), type);
+    b =
+        RosterNode.start(
+            NodeOptions.loopback("b", HostPort.of(a.gossipAddress())).withDrainTimeout(LONG), type);
     assertThat(b.awaitReady(LONG)).isTrue();
   }
 
@@ -74,11 +76,14 @@ class OverloadIT {
   }
 
   private RosterClient clientOf(RosterNode node) {
-    return RosterClient.builder("roster", Cookie.DEVELOPMENT)
-        .address(node.linkAddress())
-        .withoutDiscovery()
-        .module(type)
-        .connect();
+    var client =
+        RosterClient.builder("roster", Cookie.DEVELOPMENT)
+            .address(node.linkAddress())
+            .withoutDiscovery()
+            .module(type)
+            .open();
+    assertThat(client.awaitConnected(LONG)).isTrue();
+    return client;
   }
 
   private static int count(WorkerRef<Message> sink, int bytes) {

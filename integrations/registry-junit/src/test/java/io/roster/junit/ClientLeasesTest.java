@@ -27,6 +27,7 @@ import io.roster.node.internal.registry.ClientRegistrySession;
 import io.roster.node.internal.registry.RegistryService;
 import io.roster.node.locks.LockResult;
 import io.roster.node.names.NameEvent;
+import io.roster.node.names.NamesOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -52,10 +54,12 @@ class ClientLeasesTest {
   }
 
   private static TestCluster start(String... voters) {
+    return start(options -> options.withQuorum(voters));
+  }
+
+  private static TestCluster start(UnaryOperator<NodeOptions> change) {
     return TestCluster.start(
-        Stream.of("a", "b", "c")
-            .map(name -> NodeOptions.loopback(name).withQuorum(voters))
-            .toList());
+        Stream.of("a", "b", "c").map(name -> change.apply(NodeOptions.loopback(name))).toList());
   }
 
   @AfterEach
@@ -90,7 +94,9 @@ class ClientLeasesTest {
     assertThat(cluster.node("c").locks().tryLock("leader")).isInstanceOf(LockResult.Busy.class);
     assertThat(cluster.node("a").locks().list().getFirst().owner()).isEqualTo("lease");
     var brief = on("b").submit(lock(second, 1500));
-    cluster.advance(Duration.ofSeconds(2));
+    cluster.advance(Duration.ofSeconds(1));
+    assertThat(brief).isNotDone();
+    cluster.advance(Duration.ofSeconds(1));
     assertThat(result(brief)).isInstanceOf(Taken.class);
 
     var wait = on("b").submit(lock(second, 60_000));
@@ -136,6 +142,10 @@ class ClientLeasesTest {
 
   @Test
   void a_full_lease_moves_to_a_node_with_room_and_keeps_its_deadline() {
+    // Both limits run in real time, and must cover the transfer of all names.
+    var names = NamesOptions.DEFAULT.withRegisterTimeout(TIMEOUT);
+    cluster.close();
+    cluster = start(options -> options.withNames(names).withDrainTimeout(TIMEOUT.multipliedBy(2)));
     String lease = open("a");
     for (int batch = 0; batch < 10_000; batch += 200) {
       IntStream.range(batch, batch + 200)
@@ -293,6 +303,7 @@ class ClientLeasesTest {
   void a_watch_has_a_snapshot_and_then_the_latest_states() throws Exception {
     String lease = open("a");
     Stream.of("s/1", "s/2", "s/hidden", "other").forEach(it -> ask("a", name(lease, it)));
+    cluster.settle();
     try (var feed = on("a").watch("s/", name -> !name.contains("hidden"))) {
       var snapshot = (Changes) feed.next(TIMEOUT);
       assertThat(snapshot.isSynced()).isTrue();
@@ -302,6 +313,7 @@ class ClientLeasesTest {
 
       ask("a", new Release(lease, "s/1", false, 0));
       Stream.of("s/3", "s/hidden2", "another").forEach(it -> ask("a", name(lease, it)));
+      cluster.settle();
 
       var third = List.of(on("a").name("s/3").orElseThrow());
       assertThat(feed.next(TIMEOUT)).isEqualTo(new Changes(third, List.of("s/1"), true));
