@@ -37,11 +37,14 @@ final class ElasticPool {
     config.setPoolName(name);
     config.setDataSource(source);
     config.setMaximumPoolSize(1);
+    // On a full server, another client would take the place of a retired connection.
+    config.setMaxLifetime(0);
     config.setValidationTimeout(Math.max(250, limits.timeout().toMillis() / 6));
     config.setInitializationFailTimeout(-1);
     config.validate();
     pool = new HikariPool(config);
     source.isWanted = this::lacksConnections;
+    source.isShutOut = this::isShutOut;
   }
 
   private boolean lacksConnections() {
@@ -85,7 +88,8 @@ final class ElasticPool {
   }
 
   private synchronized boolean evictIfSpare(Connection connection, long takenNanos) {
-    config.setMaximumPoolSize(size.afterUse(takenNanos, System.nanoTime()));
+    config.setMaximumPoolSize(
+        size.afterUse(takenNanos, System.nanoTime(), pool.getActiveConnections() == 1));
     boolean isSpare = pool.getTotalConnections() > config.getMaximumPoolSize();
     if (isSpare) {
       pool.evictConnection(connection);
@@ -135,6 +139,7 @@ final class ElasticPool {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable SQLException lastFailure;
     private volatile BooleanSupplier isWanted = () -> true;
+    private volatile BooleanSupplier isShutOut = () -> false;
 
     Reconnecting(PostgresLogin login, ReasonLog reasons) {
       this.login = login;
@@ -161,7 +166,7 @@ final class ElasticPool {
             if (closed.getCount() > 0) {
               reasons.add(Failures.describe(e));
             }
-            interval = intervalAfter(e, interval);
+            interval = isShutOut.getAsBoolean() ? LOGIN_INTERVAL : intervalAfter(e, interval);
             next += interval.toNanos();
           }
         }

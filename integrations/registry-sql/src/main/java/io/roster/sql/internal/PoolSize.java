@@ -10,6 +10,7 @@ final class PoolSize {
 
   private static final long PERIOD_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long WAITS_NANOS_MAX = Duration.ofMillis(100).toNanos();
+  private static final long WAIT_NANOS_MAX = Duration.ofMillis(20).toNanos();
   private static final int HEADROOM = 4;
 
   private final int max;
@@ -26,18 +27,19 @@ final class PoolSize {
   /** A call has waited while all connections were in use. */
   int afterWait(long startNanos, long nowNanos) {
     waitedNanos += nowNanos - startNanos;
-    if (waitedNanos >= WAITS_NANOS_MAX) {
+    if (waitedNanos >= WAITS_NANOS_MAX || nowNanos - startNanos >= WAIT_NANOS_MAX) {
       resize(size + 1L, nowNanos);
     }
     return size;
   }
 
-  /** A call has ended. */
-  int afterUse(long startNanos, long nowNanos) {
+  /** A call has ended. The pool shrinks only after the last one, because the others may be long. */
+  int afterUse(long startNanos, long nowNanos, boolean isLast) {
     usedNanos += nowNanos - startNanos;
     long period = nowNanos - sinceNanos;
-    if (period >= PERIOD_NANOS) {
-      resize(Math.ceilDiv(HEADROOM * usedNanos, period), nowNanos);
+    long wanted = Math.ceilDiv(HEADROOM * usedNanos, Math.max(1, period));
+    if (period >= PERIOD_NANOS && (isLast || wanted >= size)) {
+      resize(wanted, nowNanos);
     }
     return size;
   }

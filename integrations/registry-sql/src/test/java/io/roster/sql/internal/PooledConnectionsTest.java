@@ -21,12 +21,12 @@ class PooledConnectionsTest {
     long milli = 1_000_000;
     var size = new PoolSize(3, 0);
 
-    assertThat(size.afterWait(0, 60 * milli)).isEqualTo(1);
-    assertThat(size.afterUse(1_990 * milli, 2_000 * milli)).isEqualTo(1);
-    assertThat(size.afterWait(2_000 * milli, 2_060 * milli)).isEqualTo(1);
-    assertThat(size.afterWait(2_000 * milli, 2_060 * milli)).isEqualTo(2);
-    assertThat(size.afterUse(2_000 * milli, 5_000 * milli)).isEqualTo(3);
-    assertThat(size.afterUse(6_990 * milli, 7_000 * milli)).isEqualTo(1);
+    assertThat(size.afterWait(0, 10 * milli)).isEqualTo(1);
+    assertThat(size.afterUse(1_990 * milli, 2_000 * milli, true)).isEqualTo(1);
+    assertThat(size.afterWait(2_000 * milli, 2_025 * milli)).isEqualTo(2);
+    assertThat(size.afterUse(4_500 * milli, 4_501 * milli, false)).isEqualTo(2);
+    assertThat(size.afterUse(2_000 * milli, 5_000 * milli, true)).isEqualTo(3);
+    assertThat(size.afterUse(6_990 * milli, 7_000 * milli, true)).isEqualTo(1);
   }
 
   private static Stream<Long> intervalsAfter(String state) {
