@@ -25,6 +25,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code WorkerContext.schedule} is stored with the state, and wakes the worker. */
 class DurableTimersTest {
@@ -92,6 +94,27 @@ class DurableTimersTest {
       cluster.advance(Duration.ofHours(1));
       ids.forEach(
           id -> assertThat(words.read(cluster.worker(type, id))).containsExactly("PT1H", "PT2H"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 5})
+  void a_timer_is_not_read_again_for_each_one_that_follows(int nodes) {
+    var database = new FailingDatabase(64);
+    try (var cluster = database.start(TestCluster.optionsOf(nodes, false), type)) {
+      for (int i = 0; i < 100; i++) {
+        Duration delay = Duration.ofHours(1).plusMillis(10L * i);
+        run(cluster, "id" + i, it -> it.schedule("k", delay, words.add("rung")));
+      }
+      cluster.advance(Duration.ofSeconds(3_590));
+      long start = System.nanoTime();
+
+      cluster.advance(Duration.ofSeconds(20));
+
+      // Each second of real time adds a pass.
+      long passes = 15 + Duration.ofNanos(System.nanoTime() - start).toSeconds();
+      assertThat(database.dueIdsRead).hasValueBetween(100L, 100 * passes);
+      assertThat(words.read(cluster.worker(type, "id99"))).containsExactly("rung");
     }
   }
 

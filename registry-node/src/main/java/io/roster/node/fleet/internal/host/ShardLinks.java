@@ -87,13 +87,17 @@ public final class ShardLinks {
     toSelf.accept(notice);
   }
 
-  /** A node of an earlier version gets nothing, and reads the store itself. */
-  public void offer(NodeId to, ShardTraffic.DueIds due) {
+  /**
+   * Returns whether it is on its way. A node of an earlier version gets nothing, and reads the
+   * store itself.
+   */
+  public boolean offer(NodeId to, ShardTraffic.DueIds due) {
     if (to.equals(self)) {
       toSelf.accept(due);
-    } else if (transport.protocol(to.name()) >= DUE_IDS_PROTOCOL) {
-      var _ = offer(to, Lane.data(0), due);
+      return true;
     }
+    return transport.protocol(to.name()) >= DUE_IDS_PROTOCOL
+        && offer(to, Lane.data(0), due) instanceof Sent.Queued;
   }
 
   /** Sends a frame that may be refused. */

@@ -432,6 +432,9 @@ public final class ShardNode {
       directory.beginReading();
       requests.add(readings, true, true);
     }
+    if (incompleteNanos.isPresent() && placement.isComplete()) {
+      incompleteNanos = OptionalLong.empty();
+    }
     if (side.mayOpen() && hasRead && !unreviewed.isEmpty() && mayPlace(now)) {
       List<ShardId> due = List.copyOf(unreviewed);
       unreviewed.clear();
@@ -459,11 +462,11 @@ public final class ShardNode {
   // Deciding
 
   private boolean mayPlace(long now) {
-    incompleteNanos =
-        placement.isComplete()
-            ? OptionalLong.empty()
-            : OptionalLong.of(incompleteNanos.orElse(now));
-    return incompleteNanos.isEmpty() || now - incompleteNanos.getAsLong() >= TYPES_NANOS;
+    if (placement.isComplete()) {
+      return true;
+    }
+    incompleteNanos = OptionalLong.of(incompleteNanos.orElse(now));
+    return now - incompleteNanos.getAsLong() >= TYPES_NANOS;
   }
 
   private void onRings(boolean haveChanged) {

@@ -90,8 +90,10 @@ public sealed interface ShardTraffic
    * The sender reads the due ids of these types for the receiver.
    *
    * @param areSenders whether they have unconfirmed sends instead of timers
+   * @param untilMillis with types: the receiver has got all timers up to this time
    */
-  record DueIds(Set<String> types, boolean areSenders, List<Due> ids) implements ShardTraffic {}
+  record DueIds(Set<String> types, boolean areSenders, List<Due> ids, long untilMillis)
+      implements ShardTraffic {}
 
   /** The sender has stored a state for this worker to merge. */
   record NewKept(ProcessName worker) implements ShardTraffic {}

@@ -158,7 +158,11 @@ public final class ShardWire {
   }
 
   private static ShardDueIds write(ShardTraffic.DueIds due) {
-    var out = ShardDueIds.newBuilder().addAllTypes(due.types()).setSenders(due.areSenders());
+    var out =
+        ShardDueIds.newBuilder()
+            .addAllTypes(due.types())
+            .setSenders(due.areSenders())
+            .setUntilMillis(due.untilMillis());
     due.ids().forEach(id -> out.addIdsBuilder().setMillis(id.millis()).setName(id.name()));
     return out.build();
   }
@@ -168,7 +172,8 @@ public final class ShardWire {
     for (var id : due.getIdsList()) {
       ids.add(new Due(id.getMillis(), processName(id.getName()).value()));
     }
-    return new ShardTraffic.DueIds(Set.copyOf(due.getTypesList()), due.getSenders(), ids);
+    return new ShardTraffic.DueIds(
+        Set.copyOf(due.getTypesList()), due.getSenders(), ids, due.getUntilMillis());
   }
 
   private static ShardLetter write(Letter letter) {

@@ -53,7 +53,7 @@ class ShardFuzzTest {
           new ShardTraffic.FirstStart(JOB, 3, 0, "failed"),
           new ShardTraffic.StartFailed(JOB, 3, "failed"),
           new ShardTraffic.NewKept(CART),
-          new ShardTraffic.DueIds(Set.of("cart"), true, List.of(new Due(1, CART.value()))),
+          new ShardTraffic.DueIds(Set.of("cart"), true, List.of(new Due(1, CART.value())), 9),
           new ShardTraffic.Refusal(CART, 9, Activation.unreachable(CART)),
           new ShardMessage.Resend(),
           new ShardMessage.OfSide(new SideMessage.Beats(7)),

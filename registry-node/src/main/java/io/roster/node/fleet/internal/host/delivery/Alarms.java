@@ -90,7 +90,7 @@ public final class Alarms {
 
   /** Takes what a reader has found for this node. */
   public void onDue(ShardTraffic.DueIds due) {
-    (due.areSenders() ? senderInbox : timerInbox).add(due);
+    (due.areSenders() ? senderInbox : timerInbox).add(due, clock.millis());
     isUrgent |= !due.ids().isEmpty();
   }
 

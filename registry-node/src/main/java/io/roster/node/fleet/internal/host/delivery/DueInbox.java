@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.host.delivery;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Sets;
 import io.roster.node.fleet.internal.shard.ShardTraffic.DueIds;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
@@ -23,6 +24,9 @@ final class DueInbox {
   /** A reader that is silent for so many seconds has failed, or has no link. */
   private static final int SILENCE_MAX = 3;
 
+  /** A reader must be ahead of this node's clock by the time until its next pass. */
+  private static final long LEAD_MILLIS = 1_000;
+
   /** Reads one page of the store. */
   interface Store {
     CompletableFuture<List<Due>> due(Set<String> types, Due after, long untilMillis);
@@ -33,12 +37,21 @@ final class DueInbox {
   private final Map<String, Integer> silence = new HashMap<>();
   private boolean hasOverflowed;
 
+  /** The store is read from the start once a second. Other passes skip what is before this. */
+  private Due unread = Due.START;
+
+  private boolean isFullPassDue;
+
   DueInbox(Store store) {
     this.store = store;
   }
 
-  void add(DueIds sent) {
-    sent.types().forEach(type -> silence.put(type, 0));
+  void add(DueIds sent, long nowMillis) {
+    if (sent.areSenders() || sent.untilMillis() >= nowMillis + LEAD_MILLIS) {
+      sent.types().forEach(type -> silence.put(type, 0));
+    } else {
+      isFullPassDue |= silence.keySet().removeAll(sent.types());
+    }
     for (Due id : sent.ids()) {
       if (ids.add(id) && ids.size() > IDS_MAX) {
         ids.removeLast();
@@ -49,6 +62,7 @@ final class DueInbox {
 
   /** Counting calls instead of time keeps a pause of this node from looking like silence. */
   void onSecond(Predicate<String> hasReader) {
+    isFullPassDue = true;
     silence.replaceAll((_, seconds) -> seconds + 1);
     silence.entrySet().removeIf(it -> it.getValue() >= SILENCE_MAX || !hasReader.test(it.getKey()));
   }
@@ -57,6 +71,10 @@ final class DueInbox {
   Set<String> beginPass(Set<String> types) {
     Set<String> unserved =
         hasOverflowed ? types : Set.copyOf(Sets.difference(types, silence.keySet()));
+    if (isFullPassDue || hasOverflowed) {
+      unread = Due.START;
+    }
+    isFullPassDue = false;
     hasOverflowed = false;
     return unserved;
   }
@@ -68,8 +86,19 @@ final class DueInbox {
     CompletableFuture<List<Due>> stored =
         unserved.isEmpty()
             ? CompletableFuture.completedFuture(List.of())
-            : store.due(unserved, after, untilMillis);
-    return stored.thenApply(read -> ids.isEmpty() ? read : merge(read, after, untilMillis));
+            : read(unserved, after, untilMillis);
+    return stored.thenApply(
+        read -> {
+          List<Due> page = ids.isEmpty() ? read : merge(read, after, untilMillis);
+          if (page.size() < Alarms.PAGE) {
+            unread = new Due(untilMillis + 1, "");
+          }
+          return page;
+        });
+  }
+
+  private CompletableFuture<List<Due>> read(Set<String> types, Due after, long untilMillis) {
+    return store.due(types, Comparators.max(after, unread, Due.ORDER), untilMillis);
   }
 
   private List<Due> merge(List<Due> read, Due after, long untilMillis) {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -51,11 +52,24 @@ final class DueReader {
   private final Ports ports;
   private final boolean readsSenders;
   private Timers.Scheduled alarm = () -> false;
+
+  /**
+   * The nodes that have missed ids, each with the number of that full pass. They must read for
+   * themselves.
+   */
+  private final Map<NodeId, Long> missed = new HashMap<>();
+
+  private long fullPasses;
+  private long fullPassNanos;
+
+  /** How far the last pass has read. Between two full passes, the next one continues there. */
+  private long untilMillis;
+
   private long passNanos;
   private long idsOfPass;
   private long announcedNanos;
   private boolean isReading;
-  private boolean isUrgent = true;
+  private boolean isUrgent;
 
   /** Whether the store has answered since the last announcement, or has completed the last pass. */
   private boolean isHealthy;
@@ -64,6 +78,7 @@ final class DueReader {
     this.ports = ports;
     this.readsSenders = readsSenders;
     announcedNanos = ports.loop.nowNanos();
+    fullPassNanos = announcedNanos - PASS_NANOS;
   }
 
   static boolean isShared(ShardNode node, String type) {
@@ -77,15 +92,20 @@ final class DueReader {
       isHealthy = !isReading;
       announce(own(runnable.get()));
     }
-    if (!isReading
-        && (isUrgent || now - passNanos >= Math.max(PASS_NANOS, idsOfPass * NANOS_PER_ID))) {
+    boolean isFull = now - fullPassNanos >= Math.max(PASS_NANOS, idsOfPass * NANOS_PER_ID);
+    if (!isReading && (isFull || isUrgent || now - passNanos >= PASS_NANOS)) {
       isUrgent = false;
       passNanos = now;
-      idsOfPass = 0;
+      if (isFull) {
+        fullPassNanos = now;
+        fullPasses++;
+        idsOfPass = 0;
+      }
       Set<String> types = own(runnable.get());
       isReading = !types.isEmpty();
       if (isReading) {
-        read(types, readsSenders ? Due.START : Alarms.FIRST_TIMER);
+        Due first = readsSenders ? Due.START : Alarms.FIRST_TIMER;
+        read(types, (isFull || untilMillis == 0) ? first : new Due(untilMillis + 1, ""));
       }
     }
   }
@@ -109,8 +129,10 @@ final class DueReader {
           .nodesOf(type)
           .forEach(it -> byNode.computeIfAbsent(it, _ -> new HashSet<>()).add(type));
     }
+    byNode.keySet().removeAll(missed.keySet());
     byNode.forEach(
-        (to, served) -> ports.links.offer(to, new DueIds(served, readsSenders, List.of())));
+        (to, served) ->
+            ports.links.offer(to, new DueIds(served, readsSenders, List.of(), untilMillis)));
   }
 
   private void read(Set<String> types, Due after) {
@@ -144,10 +166,18 @@ final class DueReader {
         expect(id.millis());
       }
     }
-    byNode.forEach((to, ids) -> ports.links.offer(to, new DueIds(Set.of(), readsSenders, ids)));
+    byNode.forEach(
+        (to, ids) -> {
+          if (!ports.links.offer(to, new DueIds(Set.of(), readsSenders, ids, 0))) {
+            missed.put(to, fullPasses);
+          }
+        });
     isReading = page.size() == Alarms.PAGE && page.getLast().millis() <= until;
     if (isReading) {
       read(types, page.getLast());
+    } else {
+      untilMillis = until;
+      missed.values().removeIf(pass -> pass < fullPasses);
     }
   }
 
