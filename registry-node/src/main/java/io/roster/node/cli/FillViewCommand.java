@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
     name = "fill-view",
     description = {
       "Derives the SQL view roster_states for all stored ids of a type, while the cluster works.",
-      "Exits with 1 if that fails for an id, or if the type has no view. Repeating it is harmless."
+      "Exits with 1 if that fails for an id. Repeating it is harmless."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 final class FillViewCommand implements RosterCommand {
@@ -101,6 +101,9 @@ final class FillViewCommand implements RosterCommand {
         admin.print(
             result,
             _ -> "filled: %d, without a view: %d, failed: %d".formatted(filled, skipped, failed));
-    return failed > 0 || (filled == 0 && skipped > 0) ? FAILED : OK;
+    if (filled == 0 && failed == 0 && skipped > 0) {
+      note("the type has no view on its nodes, so roster_states has no rows of it");
+    }
+    return failed > 0 ? FAILED : OK;
   }
 }
