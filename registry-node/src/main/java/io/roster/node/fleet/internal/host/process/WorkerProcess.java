@@ -347,10 +347,7 @@ public final class WorkerProcess
 
   @Override
   public boolean isAlive() {
-    HostedProcess known = hosted; // saves a lookup; another thread may see an earlier one, or none
-    if (known != null && known.isAlive()) {
-      return true;
-    }
+    
     Pid process = pid;
     return shared.system.isAlive(process) || predecessor != null || !process.equals(pid);
   }
