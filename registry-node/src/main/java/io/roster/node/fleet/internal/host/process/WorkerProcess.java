@@ -347,7 +347,7 @@ public final class WorkerProcess
 
   @Override
   public boolean isAlive() {
-    
+
     Pid process = pid;
     return shared.system.isAlive(process) || predecessor != null || !process.equals(pid);
   }
