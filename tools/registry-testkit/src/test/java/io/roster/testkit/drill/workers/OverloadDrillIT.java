@@ -1,0 +1,28 @@
+package io.roster.testkit.drill.workers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.testkit.requirement.Requirement;
+import io.roster.testkit.requirement.Requires;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The short form of the drill. It judges no speed. */
+@Timeout(900)
+@Tag("slow")
+@Tag("alone")
+class OverloadDrillIT {
+  @Test
+  @Requires(Requirement.POSTGRES)
+  void no_node_dies_and_every_message_is_handled_or_counted(@TempDir Path logs) throws Exception {
+    var loads = EnumSet.of(Overload.CASTS, Overload.STALLED, Overload.SENDS);
+
+    var verdict = OverloadDrill.run(StoreChoice.POSTGRES, loads, logs, System.err::println);
+
+    assertThat(verdict.isSafe()).as("%s", verdict.toJson()).isTrue();
+  }
+}
