@@ -49,6 +49,11 @@ public final class MessageSampler {
     chargedIndex = index + 1;
   }
 
+  /** The message may be offered again, and is then no repeat of one that waits. */
+  public void onRefused() {
+    lastKey = 0;
+  }
+
   /** The distance to the next message that is weighed. */
   public int stride() {
     return stride;

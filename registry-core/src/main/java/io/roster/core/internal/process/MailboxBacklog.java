@@ -52,6 +52,7 @@ final class MailboxBacklog {
       charge = mustTake ? bytes.charge(weight) : bytes.offer(weight);
       isRefusing = charge == null;
       if (charge == null) {
+        sampler.onRefused();
         mailbox.weighAt(index);
         return Mailbox.Offer.FULL;
       }

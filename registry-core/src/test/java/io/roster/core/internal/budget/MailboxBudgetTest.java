@@ -1,5 +1,6 @@
 package io.roster.core.internal.budget;
 
+import org.junit.jupiter.api.RepeatedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
@@ -69,8 +70,8 @@ class MailboxBudgetTest {
     assertThat(fill(suspended(), () -> shared)).isGreaterThan(5_000);
   }
 
-  @Test
-  void own_messages_are_never_refused_and_count_while_they_are_skipped() {
+  /** Repeated, because only warm code sends fast enough for messages to be skipped. */
+@RepeatedTest(20) void own_messages_are_never_refused_and_count_while_they_are_skipped() {
     node.inProcess(
         self -> {
           for (int i = 0; i < 200; i++) {
