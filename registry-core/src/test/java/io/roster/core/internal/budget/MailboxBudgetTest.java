@@ -1,6 +1,5 @@
 package io.roster.core.internal.budget;
 
-import org.junit.jupiter.api.RepeatedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
@@ -9,6 +8,7 @@ import io.roster.core.support.LocalNode;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -71,7 +71,8 @@ class MailboxBudgetTest {
   }
 
   /** Repeated, because only warm code sends fast enough for messages to be skipped. */
-@RepeatedTest(20) void own_messages_are_never_refused_and_count_while_they_are_skipped() {
+  @RepeatedTest(20)
+  void own_messages_are_never_refused_and_count_while_they_are_skipped() {
     node.inProcess(
         self -> {
           for (int i = 0; i < 200; i++) {
