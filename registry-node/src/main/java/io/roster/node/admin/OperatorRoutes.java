@@ -136,7 +136,10 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     try {
       Object reply = HttpFailure.valueOf(to.call(call::message, timeout(request)), "call " + name);
       body.put("reply", JsonCall.write(reply, messages::write));
-      body.put("typedReply", JsonCall.write(reply, messages::writeReply));
+      var typed = JsonCall.write(reply, messages::writeReply);
+      if (!typed.equals(body.get("reply"))) {
+        body.put("typedReply", typed);
+      }
     } catch (HttpFailure failure) {
       status = 409;
       body.putAll(failure.body());

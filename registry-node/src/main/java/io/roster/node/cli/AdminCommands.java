@@ -107,9 +107,7 @@ final class AdminCommands {
             .client()
             .request("POST", path, json.orElse("{}"), Duration.ofMillis(timeoutMs).plusSeconds(5));
     var typed = response.getAsJsonObject().get("typedReply");
-    if (!admin.isJson()
-        && typed != null
-        && !typed.equals(response.getAsJsonObject().get("reply"))) {
+    if (!admin.isJson() && typed != null) {
       admin.err().println("with the names of variants: " + typed);
     }
     return admin.print(response, result -> result.get("reply").toString());
