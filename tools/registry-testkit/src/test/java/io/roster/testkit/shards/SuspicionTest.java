@@ -17,13 +17,16 @@ class SuspicionTest {
   private final List<SimShardNode> owners = world.nodes();
 
   @Test
-  void shards_move_to_a_new_node_only_when_no_node_is_suspected() {
+  void a_suspicion_delays_the_moves_to_a_new_node_for_five_seconds() {
     List<Header> before = world.database.headers();
     suspectEachOther(true);
 
     var _ = world.inject(new FaultSchedule.Fault<>(ShardsSim.Kind.JOIN, 0, 0, 0, 0));
-    world.simulation.runFor(Duration.ofSeconds(10));
+    world.simulation.runFor(Duration.ofSeconds(4));
     assertThat(world.database.headers()).isEqualTo(before);
+
+    world.simulation.runFor(Duration.ofSeconds(6));
+    assertThat(world.database.headers()).isNotEqualTo(before);
 
     suspectEachOther(false);
     world.awaitCalm();
