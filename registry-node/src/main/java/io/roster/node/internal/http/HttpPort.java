@@ -192,6 +192,8 @@ public final class HttpPort implements AutoCloseable {
     var failure = code.because(String.valueOf(request.getAttribute(ErrorHandler.ERROR_MESSAGE)));
     response.setStatus(code.status);
     response.getHeaders().put("Content-Type", "application/json");
+    // Jetty closes it anyway, and a client that is not told would lose its next request.
+    response.getHeaders().put("Connection", "close");
     response.write(true, ByteBuffer.wrap(PortRequest.line(failure.body())), done);
     return true;
   }

@@ -239,6 +239,19 @@ class HttpCallsIT {
   }
 
   @Test
+  void a_connection_that_ends_after_a_malformed_request_says_so() throws Exception {
+    var address = a.httpAddress().orElseThrow();
+    try (var socket = new Socket(address.getAddress(), address.getPort())) {
+      socket
+          .getOutputStream()
+          .write("POST /v1/names/%00/x HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(UTF_8));
+
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .contains("bad_request", "Connection: close");
+    }
+  }
+
+  @Test
   void a_failure_says_whether_the_call_may_have_run() throws Exception {
     serve("failing");
     post(user, "names/nobody/till.Total", "").isRefusal(404, "no_such_name");
