@@ -11,9 +11,12 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.cluster.impl.MembersViewMetadata;
 import com.hazelcast.internal.cluster.impl.operations.FetchMembersViewOp;
 import com.hazelcast.internal.cluster.impl.operations.HeartbeatOp;
+import com.hazelcast.internal.networking.nio.NioNetworking;
+import com.hazelcast.internal.networking.nio.NioThread;
 import com.hazelcast.internal.nio.ConnectionListener;
 import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.internal.server.ServerConnection;
+import com.hazelcast.internal.server.tcp.TcpServer;
 import com.hazelcast.map.impl.MapEntries;
 import com.hazelcast.map.impl.MapService;
 import com.hazelcast.map.impl.operation.MultipleEntryOperation;
@@ -152,11 +155,33 @@ record HazelcastInternals(HazelcastInstance instance) {
   }
 
   <T> InvocationFuture<T> invoke(String service, Operation operation, int partition) {
-    return engine()
-        .getOperationService()
-        .createInvocationBuilder(service, operation, partition)
-        .setAsync() // allows calls from Hazelcast's own threads
-        .invoke();
+    InvocationFuture<T> future =
+        engine()
+            .getOperationService()
+            .createInvocationBuilder(service, operation, partition)
+            .setAsync() // allows calls from Hazelcast's own threads
+            .invoke();
+    if (Thread.currentThread() instanceof NioThread) {
+      wakeWriters();
+    }
+    return future;
+  }
+
+  /**
+   * The thread that reads a response also sends the next batch. If that write leaves work for the
+   * output thread, Hazelcast takes the one I/O thread for the other and wakes nobody, so the whole
+   * connection would stall for up to a second.
+   */
+  private void wakeWriters() {
+    if (node().getServer() instanceof TcpServer server
+        && server.getNetworking() instanceof NioNetworking networking) {
+      NioThread[] writers = networking.getOutputThreads(); // null once the member has stopped
+      if (writers != null) {
+        for (NioThread writer : writers) {
+          writer.getSelector().wakeup();
+        }
+      }
+    }
   }
 
   /**
