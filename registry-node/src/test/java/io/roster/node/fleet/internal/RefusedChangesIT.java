@@ -10,10 +10,12 @@ import io.roster.node.fleet.internal.FleetCluster.Node;
 import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.worker.Durability;
 import io.roster.worker.Worker;
+import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
@@ -47,7 +49,41 @@ final class RefusedChangesIT {
     }
   }
 
-  private final TallyFleet tallies = new TallyFleet(TIMEOUT, List.of(TEXT));
+  /** Sends itself two messages, of which the first enlarges its state once the store is full. */
+  final class Diary implements Worker<String, String> {
+    private final WorkerContext worker;
+
+    Diary(WorkerContext worker) {
+      this.worker = worker;
+    }
+
+    @Override
+    public String initialState() {
+      return "";
+    }
+
+    @Override
+    public Next<String> handle(String message, String text) {
+      if (message.equals("begin")) {
+        worker.send(diary, worker.id(), "append a letter");
+        worker.send(diary, worker.id(), "end");
+      } else if (message.equals("end")) {
+        lastText.complete(text);
+      } else {
+        cluster.storeBytesMax = 1;
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> a.fleet.memoryStatus().filter(it -> it.fill() >= 1).isPresent());
+        return Next.proceed(text + "x");
+      }
+      return Next.proceed(text);
+    }
+  }
+
+  private final CompletableFuture<String> lastText = new CompletableFuture<>();
+  private final WorkerType<String, String, String> diary =
+      WorkerType.perId("diary", Diary.class, Diary::new);
+  private final TallyFleet tallies = new TallyFleet(TIMEOUT, List.of(TEXT, diary));
   private final FleetCluster cluster = tallies.cluster;
   private final Node a = cluster.start("a");
 
@@ -66,6 +102,14 @@ final class RefusedChangesIT {
     CallResult<Integer> result = text.call(reply -> new Grow(true, reply), TIMEOUT);
 
     assertThat(result).asString().contains("NotSent", "the memory store is full");
+  }
+
+  @Test
+  void a_full_store_delivers_a_reliable_send_that_frees_more_than_its_handler_adds()
+      throws Exception {
+    var _ = a.fleet.worker(diary, "1").cast("begin", TIMEOUT).orElseThrow();
+
+    assertThat(lastText.get()).isEqualTo("x");
   }
 
   @Test

@@ -144,7 +144,7 @@ final class WorkerRow<S> {
     } else if (before == null
         || worker.type.durability().holdsAnswers()
         || before.size() < TIMED_BYTES) {
-      worker.server.accept(next.state(), gate);
+      worker.server.accept(next.state(), forState(gate));
     } else {
       acceptTimed(next.state(), gate);
     }
@@ -154,6 +154,15 @@ final class WorkerRow<S> {
       worker.server.revertTo(before);
       throw e;
     }
+  }
+
+  /**
+   * A state may grow by the size of the reliable send that it handles, which its sender then
+   * deletes. Otherwise sends that have filled the store could never leave it.
+   */
+  private ChangeGate forState(ChangeGate gate) {
+    int freed = mail == null ? 0 : mail.mailbox.receivedBytes();
+    return freed == 0 ? gate : (before, after) -> gate.refuseChange(before, after - freed);
   }
 
   private void acceptTimed(S state, ChangeGate gate) {

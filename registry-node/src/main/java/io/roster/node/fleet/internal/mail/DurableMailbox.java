@@ -486,6 +486,11 @@ public final class DurableMailbox {
     return new StoredOutbox(origin, number, outbox.stampMillis(), all);
   }
 
+  /** The size of the reliable send that is being handled; zero for any other message. */
+  public int receivedBytes() {
+    return step != null && step.subject instanceof Post post ? post.message().bytes() : 0;
+  }
+
   /** Whether the running handler has made a reliable send. */
   public boolean isSending() {
     return step != null && !step.sends.isEmpty();
