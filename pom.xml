@@ -54,7 +54,6 @@
     <japicmp.version>0.26.5</japicmp.version>
     <javalin.version>7.2.3</javalin.version>
     <jctools.version>4.0.7</jctools.version>
-    <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.14.4</junit.version>
     <logback.version>1.6.6</logback.version>
@@ -344,11 +343,6 @@
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
         <scope>provided</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.openjdk.jmh</groupId>
-        <artifactId>jmh-core</artifactId>
-        <version>${jmh.version}</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>

@@ -78,7 +78,7 @@
 
   <profiles>
     <profile>
-      <!-- Only "./roster bench" needs Pekko and JMH. -->
+      <!-- Only "./roster bench" needs Pekko and ZooKeeper. -->
       <id>bench</id>
       <dependencies>
         <dependency>

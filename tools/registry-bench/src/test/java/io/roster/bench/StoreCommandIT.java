@@ -75,7 +75,7 @@ class StoreCommandIT {
   @Test
   @Timeout(300)
   void the_memory_store_has_a_figure_in_every_row_for_ids(@TempDir Path logs) {
-    var rows = quickRun(logs, "--only=running", "--only=idle", "--peers=none");
+    var rows = quickRun(logs);
 
     assertThat(rows).hasSize(11).allMatch(row -> has(row, "ours") && !has(row, "theirs"));
   }

@@ -1,25 +1,22 @@
 package io.roster.bench.command;
 
+import com.google.common.collect.Maps;
 import io.roster.bench.BenchOptions;
 import io.roster.bench.Suite;
-import io.roster.bench.jmh.ProcessBenchmark;
 import io.roster.bench.local.FootprintWorkloads;
 import io.roster.bench.local.MessageWorkloads;
 import io.roster.bench.local.RegistryWorkloads;
 import io.roster.bench.local.SupervisionWorkloads;
 import io.roster.bench.names.NamesBench;
-import io.roster.bench.remote.BenchCluster;
 import io.roster.bench.remote.RemoteWorkloads;
 import io.roster.bench.scale.ScaleCommand;
 import io.roster.bench.store.StoreBench;
 import io.roster.bench.stress.StressWorkloads;
-import io.roster.bench.workers.CallWorkloads;
-import io.roster.bench.workers.FleetWorkloads;
+import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import java.util.List;
-import java.util.regex.Pattern;
-import org.openjdk.jmh.runner.Runner;
-import org.openjdk.jmh.runner.options.OptionsBuilder;
+import java.util.Map;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,12 +35,25 @@ public final class BenchCommand implements RosterCommand {
       "%nExit codes: 0 success; 1 a measurement failed, or --check found a missed goal;"
           + " 2 invalid arguments.";
 
+  private static final Map<String, String> ROWS_OF_JMH =
+      Map.of(
+          "callRoundTrip",
+          "call 1→1",
+          "cast",
+          "cast 1→1",
+          "mailboxHandOver",
+          "plain send",
+          "registryLookup",
+          "registry lookup",
+          "spawnAndExit",
+          "spawn and exit");
+
   @Spec private CommandSpec spec;
 
   @Override
   public Integer call() {
     throw new ParameterException(
-        spec.commandLine(), "expected a suite: local, remote, names, workers, scale or jmh");
+        spec.commandLine(), "expected a suite: local, remote, names, workers or scale");
   }
 
   @Command(description = "Processes on one node.", footer = EXIT_CODES)
@@ -78,26 +88,16 @@ public final class BenchCommand implements RosterCommand {
 
   @Command(
       description =
-          "Workers on three nodes: in memory, compared with Hazelcast, an earlier Roster and"
-              + " Pekko; or with --store in a database, compared with Pekko and bare PostgreSQL.",
+          "Workers on three nodes: in memory, or with --store in a database,"
+              + " compared with Pekko and bare PostgreSQL.",
       footer = EXIT_CODES)
   int workers(@Mixin BenchOptions options, @Mixin StoreBench store) throws Exception {
-    if (store.isChosen()) {
-      return store.run(options, spec);
-    }
-    try (var ids = store.inMemory(options, spec);
-        var cluster = BenchCluster.start("bench-b", "bench-c")) {
-      var groups =
-          List.of(
-              new CallWorkloads(cluster).group(),
-              new FleetWorkloads(cluster).group(),
-              ids.runningGroup().after(cluster::close),
-              ids.idleGroup().after(cluster::close));
-      return options.run(new Suite("workers", groups), spec);
-    }
+    return store.run(options, spec);
   }
 
-  @Command(description = "Single operations on one node, measured with JMH.")
+  @Command(
+      hidden = true,
+      description = "Deprecated: use bench local. Runs its rows for single operations.")
   int jmh(
       @Option(
               names = "--only",
@@ -106,8 +106,12 @@ public final class BenchCommand implements RosterCommand {
               description = "Run only the benchmarks whose name contains WORD.")
           String only)
       throws Exception {
-    String named = Pattern.quote(ProcessBenchmark.class.getName()) + ".*" + Pattern.quote(only);
-    var _ = new Runner(new OptionsBuilder().include(named).shouldFailOnError(true).build()).run();
-    return OK;
+    BenchOptions.print(spec.commandLine().getErr(), "jmh is deprecated: use bench local");
+    var rows = Maps.filterKeys(ROWS_OF_JMH, name -> name.contains(only)).values();
+    if (rows.isEmpty()) {
+      throw CommandFailure.usage("expected a part of a benchmark's name, got: " + only);
+    }
+    String[] arguments = rows.stream().map(row -> "--only=" + row).toArray(String[]::new);
+    return local(CommandLine.populateCommand(new BenchOptions(), arguments));
   }
 }

@@ -13,15 +13,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes entries in batches, with one operation in flight per partition. Thread-safe. */
 final class Batches {
 
+  static final int PARTITIONS = 61;
+
   private final NodeEngineImpl engine;
-  private final BiFunction<Set<Data>, List<String>, Operation> write;
+  private final Function<Set<Data>, Operation> write;
 
   /** Handles replies, because Hazelcast's own threads must not start operations. */
   private final Executor thread =
@@ -31,12 +33,11 @@ final class Batches {
 
   private record Pending(String key, CompletableFuture<Boolean> stored) {}
 
-  /** {@code write} gets the keys of a batch, serialized and as text. */
-  Batches(HazelcastInstance instance, BiFunction<Set<Data>, List<String>, Operation> write) {
+  /** {@code write} gets the serialized keys of a batch. */
+  Batches(HazelcastInstance instance, Function<Set<Data>, Operation> write) {
     this.write = write;
     engine = ((HazelcastInstanceProxy) instance).getOriginal().node.nodeEngine;
-    partitions =
-        Stream.iterate(0, id -> id + 1).limit(RecordMember.PARTITIONS).map(Partition::new).toList();
+    partitions = Stream.iterate(0, id -> id + 1).limit(PARTITIONS).map(Partition::new).toList();
   }
 
   CompletableFuture<Boolean> write(String key) {
@@ -79,7 +80,7 @@ final class Batches {
       List<String> names = batch.stream().map(Pending::key).toList();
       var keys = HashSet.<Data>newHashSet(names.size());
       names.forEach(name -> keys.add(engine.getSerializationService().toData(name)));
-      var operation = write.apply(keys, names);
+      var operation = write.apply(keys);
       var _ =
           engine
               .getOperationService()

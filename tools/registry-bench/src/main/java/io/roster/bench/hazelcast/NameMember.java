@@ -1,5 +1,7 @@
 package io.roster.bench.hazelcast;
 
+import com.hazelcast.config.Config;
+import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.internal.serialization.Data;
@@ -25,6 +27,7 @@ import java.util.concurrent.atomic.LongAdder;
  */
 public final class NameMember {
 
+  private static final String MAP = "records";
   private static final int FACTORY_ID = 1;
   private static final int PUT = 1;
   private static final int REPLICATED = 2;
@@ -36,15 +39,14 @@ public final class NameMember {
   private final LongAdder failed = new LongAdder();
 
   private NameMember(HazelcastInstance instance) {
-    map = instance.getMap(RecordMember.MAP);
-    batches = new Batches(instance, (keys, _) -> new Replicated(keys));
+    map = instance.getMap(MAP);
+    batches = new Batches(instance, Replicated::new);
   }
 
   /** Arguments: this member's port, and all ports. */
   public static void main(String[] arguments) throws Exception {
-    var config = RecordMember.config(arguments[0], arguments[1]);
-    // As in a node: it saves two wake-ups for each write.
-    config.setProperty("hazelcast.operation.response.thread.count", "0");
+    var config = config(arguments[0], arguments[1]);
+
     config
         .getSerializationConfig()
         .addDataSerializableFactory(
@@ -57,6 +59,40 @@ public final class NameMember {
     requests.on("many", time -> member.many(Duration.parse(time)));
     requests.on("failed", _ -> member.failed.sumThenReset());
     requests.serve(arguments[0]);
+  }
+
+  private static Config config(String port, String ports) {
+    var config = new Config().setClusterName("roster-bench-" + ports);
+    Map.of(
+            "hazelcast.phone.home.enabled",
+            "false",
+            "hazelcast.logging.type",
+            "none",
+            "hazelcast.partition.count",
+            String.valueOf(Batches.PARTITIONS),
+            "hazelcast.operation.thread.count",
+            "2",
+            // As in a node: it saves two wake-ups for each write.
+            "hazelcast.operation.response.thread.count",
+            "0",
+            "hazelcast.io.input.thread.count",
+            "1",
+            "hazelcast.io.output.thread.count",
+            "1",
+            "hazelcast.wait.seconds.before.join",
+            "0")
+        .forEach(config::setProperty);
+    config.getMetricsConfig().setEnabled(false);
+    var network = config.getNetworkConfig();
+    network.setPort(Integer.parseInt(port)).setPortAutoIncrement(false);
+    network.getInterfaces().setEnabled(true).addInterface("127.0.0.1");
+    network.getJoin().getAutoDetectionConfig().setEnabled(false);
+    network.getJoin().getMulticastConfig().setEnabled(false);
+    var members = network.getJoin().getTcpIpConfig().setEnabled(true);
+    for (String member : ports.split(",", -1)) {
+      members.addMember("127.0.0.1:" + member);
+    }
+    return config.addMapConfig(new MapConfig(MAP).setBackupCount(1).setAsyncBackupCount(1));
   }
 
   private static double awaitMembers(HazelcastInstance instance, int count) throws Exception {
@@ -137,7 +173,7 @@ public final class NameMember {
     Replicated() {}
 
     Replicated(Set<Data> keys) {
-      super(RecordMember.MAP, keys, new Put(CLAIM_BYTES));
+      super(MAP, keys, new Put(CLAIM_BYTES));
     }
 
     @Override

@@ -1,4 +1,4 @@
-/** Plain Hazelcast writes: the baseline for workers. */
+/** Plain Hazelcast writes: the baseline for names. */
 @NullMarked
 package io.roster.bench.hazelcast;
 

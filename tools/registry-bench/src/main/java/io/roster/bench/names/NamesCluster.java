@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.primitives.Doubles;
 import io.roster.bench.ResultLines;
-import io.roster.bench.hazelcast.HazelcastPeer;
 import io.roster.bench.hazelcast.NameMember;
 import io.roster.bench.load.LoadNode;
 import io.roster.bench.zookeeper.ZooKeeperMember;
@@ -12,6 +11,8 @@ import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.Place;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -59,14 +60,14 @@ final class NamesCluster implements AutoCloseable {
   }
 
   void startHazelcast() throws IOException, InterruptedException {
-    List<String> ports = HazelcastPeer.freePorts(NODES);
+    List<String> ports = freePorts(NODES);
     String all = String.join(",", ports);
     start(number -> add(NameMember.class, List.of(ports.get(number - 1), all), Place.HERE));
   }
 
   /** The leader becomes the first node, which registers, because its writes take one hop less. */
   void startZooKeeper(Path data) throws IOException, InterruptedException {
-    String ports = String.join(",", HazelcastPeer.freePorts(NODES * ZooKeeperMember.PORTS));
+    String ports = String.join(",", freePorts(NODES * ZooKeeperMember.PORTS));
     start(
         number ->
             add(
@@ -74,6 +75,21 @@ final class NamesCluster implements AutoCloseable {
                 List.of(String.valueOf(number), ports, data.resolve(nextName()).toString()),
                 Place.HERE));
     Collections.swap(nodes, 0, Doubles.indexOf(askAll("leads"), 1));
+  }
+
+  /** Different free ports on loopback. */
+  private static List<String> freePorts(int count) throws IOException {
+    var ports = new ArrayList<String>();
+    var sockets = new ArrayList<ServerSocket>();
+    for (int i = 0; i < count; i++) {
+      var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+      sockets.add(socket);
+      ports.add(String.valueOf(socket.getLocalPort()));
+    }
+    for (ServerSocket socket : sockets) {
+      socket.close();
+    }
+    return ports;
   }
 
   /** Starts a node of Roster, with further arguments for {@link NamesNode#main}. */

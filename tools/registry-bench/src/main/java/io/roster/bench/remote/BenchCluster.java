@@ -11,14 +11,12 @@ import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
-import io.roster.testkit.cluster.JvmNode;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
 /** Nodes on loopback: one in this JVM and the others in child JVMs. */
-public final class BenchCluster implements AutoCloseable {
+final class BenchCluster implements AutoCloseable {
 
   private final RosterNode node;
   private final JvmCluster others;
@@ -30,19 +28,17 @@ public final class BenchCluster implements AutoCloseable {
     this.certificates = certificates;
   }
 
-  /** Starts {@code bench-a} in this JVM and the other nodes, and waits until they are ready. */
-  public static BenchCluster start(String... others) throws Exception {
-    return start(Files.createTempDirectory("roster-bench"), Path.of(""), others);
-  }
-
-  /** Logs go to {@code folder}. An empty {@code certificates} path disables TLS. */
+  /**
+   * Starts {@code bench-a} in this JVM and the other nodes, and waits until they are ready. Logs go
+   * to {@code folder}. An empty {@code certificates} path disables TLS.
+   */
   static BenchCluster start(Path folder, Path certificates, String... others) throws Exception {
     var node = BenchNode.start("bench-a", certificates);
     var jvms = JvmCluster.open(folder, line -> line.startsWith(BenchNode.READY));
     var cluster = new BenchCluster(node, jvms, certificates);
     try {
       for (String name : others) {
-        var _ = cluster.join(name);
+        cluster.join(name);
       }
       cluster.awaitLinks(others.length);
       return cluster;
@@ -53,7 +49,7 @@ public final class BenchCluster implements AutoCloseable {
   }
 
   /** Starts another node and returns when it runs. */
-  public JvmNode join(String name) throws InterruptedException {
+  private void join(String name) throws InterruptedException {
     var seed = new HostPort("127.0.0.1", node.gossipAddress().getPort());
     var arguments = List.of(name, certificates.toString(), seed.toString());
     var joined =
@@ -62,7 +58,6 @@ public final class BenchCluster implements AutoCloseable {
                 .withJvmOptions(
                     List.of("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch", JvmLaunch.NODE_LOGGING)));
     var _ = joined.awaitReady(TIMEOUT);
-    return joined;
   }
 
   private void awaitLinks(int peers) throws InterruptedException {
@@ -76,18 +71,13 @@ public final class BenchCluster implements AutoCloseable {
   }
 
   /** The node in this JVM. */
-  public RosterNode node() {
+  RosterNode node() {
     return node;
   }
 
-  public ServerRef<BenchServer.Message> echoServer(String name) {
+  ServerRef<BenchServer.Message> echoServer(String name) {
     var server = new Named(new ProcessName(BenchModule.SERVER), new NodeName(name));
     return ServerRef.of(node.system(), server);
-  }
-
-  /** The nodes in child JVMs, in start order. */
-  public List<JvmNode> others() {
-    return others.nodes();
   }
 
   @Override

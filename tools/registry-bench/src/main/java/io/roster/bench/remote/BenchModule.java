@@ -2,7 +2,6 @@ package io.roster.bench.remote;
 
 import io.roster.bench.BenchServer;
 import io.roster.bench.Harness;
-import io.roster.bench.StoredCounter;
 import io.roster.core.identity.Pid;
 import io.roster.core.process.PlainProcess;
 import io.roster.core.process.ProcessContext;
@@ -21,7 +20,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The servers, functions and worker type of every bench node. */
+/** The servers and functions of every bench node. */
 final class BenchModule implements NodeModule {
 
   static final String SERVER = "bench-echo";
@@ -55,7 +54,7 @@ final class BenchModule implements NodeModule {
 
   @Override
   public void install(ModuleContext context) {
-    StoredCounter.register(context);
+
     context
         .message("bench.add", BenchServer.Add.class)
         .message("bench.get", BenchServer.Get.class)

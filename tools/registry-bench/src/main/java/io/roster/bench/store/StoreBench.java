@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** The options of {@code roster bench workers} for its clusters with ids, as a picocli mixin. */
+/** The options of {@code roster bench workers}, as a picocli mixin. */
 public final class StoreBench {
 
   private static final String OWN_SERVER = "postgres";
@@ -47,7 +47,8 @@ public final class StoreBench {
   @Option(
       names = "--peers",
       paramLabel = "WHICH",
-      description = "Which peers run: all, bare (all but Pekko) or none. Default: all.")
+      description =
+          "With --store, which peers run: all, bare (all but Pekko) or none. Default: all.")
   private StoreWorkloads.Peers peers = StoreWorkloads.Peers.ALL;
 
   @Option(
@@ -83,17 +84,17 @@ public final class StoreBench {
       description = "The folder for the nodes' logs. Default: a temporary one.")
   private @Nullable Path logs;
 
-  /** Whether {@code --store} is given. Throws if only an option that needs it is. */
-  public boolean isChosen() {
+  /** Runs the benchmark and returns the exit code. */
+  public int run(BenchOptions options, CommandSpec spec) throws Exception {
     if (url == null && idleIds != null) {
       throw CommandFailure.usage("expected --store with --idle-ids");
     }
-    return url != null;
-  }
-
-  /** Runs the benchmark on the database and returns the exit code. */
-  public int run(BenchOptions options, CommandSpec spec) throws Exception {
     var full = fullPlan();
+    if (url == null) {
+      try (var workloads = new MemoryWorkloads(rig(BenchStore.MEMORY, options, spec))) {
+        return options.run(workloads.suite(full.ids()), spec);
+      }
+    }
     try (var server = OWN_SERVER.equals(url) ? startServer(progress(spec)) : null) {
       var store = new BenchStore(server == null ? withCredentials() : server.url());
       check(store);
@@ -101,12 +102,6 @@ public final class StoreBench {
         return options.run(workloads.suite(full.ids(), full.idleIds()), spec);
       }
     }
-  }
-
-  /** The rows for the memory store. Their nodes start when the first of them is measured. */
-  public MemoryWorkloads inMemory(BenchOptions options, CommandSpec spec) throws IOException {
-    int titleIds = fullPlan().ids();
-    return new MemoryWorkloads(rig(BenchStore.MEMORY, options, spec), peers, titleIds);
   }
 
   private Plan fullPlan() {
