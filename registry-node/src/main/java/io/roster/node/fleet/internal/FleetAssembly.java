@@ -485,6 +485,11 @@ final class FleetAssembly {
     }
 
     @Override
+    public boolean isStarting(NodeId peer) {
+      return members.isStarting(peer);
+    }
+
+    @Override
     public String obstacle(ShardId shard) {
       return obstacles.of(shard);
     }

@@ -79,6 +79,8 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   boolean isLeaving;
   boolean isRefused;
   boolean hidesTypes;
+  boolean isStarting;
+  boolean isFull;
 
   private final SimStore store;
   private final Optional<SimMemory> memory;
@@ -302,7 +304,12 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
 
   @Override
   public boolean hasRoomFor(int workers) {
-    return true;
+    return !isFull;
+  }
+
+  @Override
+  public boolean isStarting(NodeId peer) {
+    return world.node(peer).isStarting;
   }
 
   @Override

@@ -119,8 +119,11 @@ final class Handovers {
     return leaving.isEmpty() && arriving.isEmpty();
   }
 
-  boolean hasRoom() {
-    long doublings = isDraining() ? (host.nowNanos() - slowedNanos) / HURRY_NANOS : 0;
+  boolean hasRoomFor(Shard shard) {
+    if (!isDraining()) {
+      return moving == 0 || moving + shard.size() < window;
+    }
+    long doublings = (host.nowNanos() - slowedNanos) / HURRY_NANOS;
     return moving < Math.clamp(Math.pow(2, (double) doublings), window, WORKERS_MAX);
   }
 
@@ -241,6 +244,13 @@ final class Handovers {
     onChanged(shard);
   }
 
+  /** A quick refusal does not show that the target keeps up, so the window stays. */
+  private void onDeclined(Move move) {
+    moving -= move.weight;
+    move.weight = 0;
+    abort(move, "node " + move.peer.name() + " cannot run it now");
+  }
+
   private void abort(Move move, String reason) {
     ShardId id = move.ownership.shard();
     Retry last = retries.get(id);
@@ -354,8 +364,7 @@ final class Handovers {
         case ShardMessage.Taken taken
             when move.stage == Stage.OFFERED && taken.serials().size() == move.workers.size() ->
             onTaken(move, taken);
-        case ShardMessage.Declined _ when move.stage == Stage.OFFERED ->
-            abort(move, "node " + from.name() + " cannot run it now");
+        case ShardMessage.Declined _ when move.stage == Stage.OFFERED -> onDeclined(move);
         case ShardMessage.Forwarded _ when move.stage == Stage.ARRIVING -> arrive(move);
         case ShardMessage.Settled _ when move.stage == Stage.SETTLING -> end(move);
         default -> {}

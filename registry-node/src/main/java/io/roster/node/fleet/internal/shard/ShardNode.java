@@ -56,6 +56,12 @@ public final class ShardNode {
    */
   private static final long SUSPECT_NANOS = Duration.ofSeconds(5).toNanos();
 
+  /** How long a large shard waits for a target that is starting, and has little CPU time left. */
+  private static final long STARTING_NANOS = Duration.ofSeconds(10).toNanos();
+
+  /** Shards with fewer running workers do not wait for that, and warm up the target's code. */
+  private static final int LARGE_SHARD = 32;
+
   /**
    * How long the placing waits for the types of a node. Without them, some shards may move twice.
    */
@@ -93,6 +99,9 @@ public final class ShardNode {
     default boolean isRebalancing() {
       return false;
     }
+
+    /** Whether that node is still starting its other parts. */
+    boolean isStarting(NodeId peer);
 
     /** The exception: this blocks, on a thread of the store. */
     default List<Header> readHeaders(WorkerStore store) throws StoreException {
@@ -556,12 +565,19 @@ public final class ShardNode {
             || (host.nowNanos() - changedNanos
                     >= (placement.hasSuspect() ? SUSPECT_NANOS : MOVE_DELAY_NANOS)
                 && !placement.isSuspect(target.get())
+                && !awaitsStart(shard, target.get())
                 && !host.isRebalancing());
     return isCalm
         && !side.isStoreAway()
-        && handovers.hasRoom()
+        && handovers.hasRoomFor(shard)
         && host.peers().contains(target.get())
         && handovers.begin(shard, target.get());
+  }
+
+  private boolean awaitsStart(Shard shard, NodeId target) {
+    return host.nowNanos() - changedNanos < STARTING_NANOS
+        && shard.size() >= LARGE_SHARD
+        && host.isStarting(target);
   }
 
   boolean mayTake(Header ownership, int workers) {
