@@ -118,6 +118,16 @@ public final class HeldMessages {
     return items.stream().filter(Signal.Message.class::isInstance).map(Signal.Message.class::cast);
   }
 
+  /** Whether all held messages are mail. Each new id asks, so it avoids a stream. */
+  boolean hasOnlyMail() {
+    for (Object item : items) {
+      if (item instanceof Signal.Message && !WorkerMail.isMail(item)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Removes and returns the messages that match. */
   List<Signal.Message> remove(Predicate<Signal.Message> isUnwanted) {
     var removed = new ArrayList<Signal.Message>();

@@ -163,7 +163,7 @@ final class Starter<S> {
     }
     // The wake after a split is for the merge, which creates the id if the other side has a state.
     return (past == Past.REMAINS && !loaded.kept().isEmpty())
-        || (!loop.activation.hasWake() && loop.held.messages().allMatch(WorkerMail::isMail));
+        || (!loop.activation.hasWake() && loop.held.hasOnlyMail());
   }
 
   private Optional<String> refuseNewId() {

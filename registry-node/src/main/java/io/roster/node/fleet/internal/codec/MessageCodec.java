@@ -180,6 +180,9 @@ public final class MessageCodec {
   }
 
   public Object decodeValue(Type type, ByteString bytes) throws CodecException {
+    if (type.equals(String.class) && bytes.equals(noArgs)) {
+      return "";
+    }
     StoredArgs stored = StoredArgs.decode(bytes);
     local.checkPacked(type, stored.layouts().toByteArray());
     return local.loadValue(type, stored.value(), replies::replyTo);

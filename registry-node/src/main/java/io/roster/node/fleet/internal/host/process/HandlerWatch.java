@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.process;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
@@ -58,10 +59,13 @@ public final class HandlerWatch {
     lastRoundNanos = nowNanos;
     Map<Watched, Run> before = watched;
     watched = new HashMap<>();
+    // Taken first, because a worker can add itself again after its check.
+    var fresh = new ArrayList<Watched>();
     for (Watched worker = added.poll(); worker != null; worker = added.poll()) {
-      before.putIfAbsent(worker, NOT_SEEN);
+      fresh.add(worker);
     }
     before.forEach((worker, run) -> check(worker, run, nowNanos));
+    fresh.forEach(worker -> check(worker, NOT_SEEN, nowNanos));
   }
 
   private void check(Watched worker, Run known, long nowNanos) {
