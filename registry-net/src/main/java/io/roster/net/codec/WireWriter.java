@@ -166,6 +166,7 @@ final class WireWriter {
     size += value.size();
   }
 
+  @SuppressWarnings("deprecation") // that getBytes is right for ASCII, and copies in bulk
   void string(String value) throws CodecException {
     int length;
     try {
@@ -176,13 +177,11 @@ final class WireWriter {
     varint(length);
     ensure(length);
     if (length == value.length()) {
-      for (int i = 0; i < length; i++) {
-        bytes[size++] = (byte) value.charAt(i);
-      }
+      value.getBytes(0, length, bytes, size);
     } else {
       System.arraycopy(value.getBytes(StandardCharsets.UTF_8), 0, bytes, size, length);
-      size += length;
     }
+    size += length;
   }
 
   /** Starts an embedded message. Pass the result to {@link #end}. */
