@@ -236,9 +236,7 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
     Optional<StateChange> patch = patchTo(row);
     if (stored != null
         && stored != row
-        && (patch.isPresent()
-            ? patch.get().equals(StateChange.NONE)
-            : stored.bytes().equals(row.bytes()))) {
+        && (patch.isPresent() ? patch.get().equals(StateChange.NONE) : isSame(stored, row))) {
       stored = row;
     }
     if (stored != row || !merged.isEmpty() || isForced) {
@@ -246,6 +244,17 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
     } else if (isAwaited) {
       send(Change.Kind.CONFIRM, row, Optional.empty(), false);
     }
+  }
+
+  /** Most changes show in the states, which are faster to compare than the concatenated rows. */
+  private static boolean isSame(Snapshot one, Snapshot other) {
+    boolean statesDiffer =
+        one instanceof RowSnapshot a
+            && other instanceof RowSnapshot b
+            && a.state != null
+            && b.state != null
+            && !a.state.bytes().equals(b.state.bytes());
+    return !statesDiffer && one.bytes().equals(other.bytes());
   }
 
   /** Begins the write that deletes the worker. */
