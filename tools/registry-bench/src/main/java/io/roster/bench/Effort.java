@@ -1,7 +1,6 @@
 package io.roster.bench;
 
 import java.lang.management.ManagementFactory;
-import java.util.Arrays;
 import java.util.concurrent.Callable;
 
 /** How thoroughly to measure. */
@@ -20,14 +19,14 @@ public enum Effort {
   private final int warmUps;
   private final double warmUpSeconds;
   private final int rounds;
-  private final int programs;
+  private final int slowRounds;
   private final int divisor;
 
-  Effort(int warmUps, double warmUpSeconds, int rounds, int programs, int divisor) {
+  Effort(int warmUps, double warmUpSeconds, int rounds, int slowRounds, int divisor) {
     this.warmUps = warmUps;
     this.warmUpSeconds = warmUpSeconds;
     this.rounds = rounds;
-    this.programs = programs;
+    this.slowRounds = slowRounds;
     this.divisor = divisor;
   }
 
@@ -49,32 +48,24 @@ public enum Effort {
     return count(full, 1);
   }
 
-  /**
-   * The median rate over all rounds. Each run of {@code body} performs {@code count} operations.
-   */
-  public double perSecond(int count, Body body) throws Exception {
+  /** The rate of each round. Each run of {@code body} performs {@code count} operations. */
+  public Rounds perSecond(int count, Body body) throws Exception {
     warmUp(body);
-    var rates = new double[rounds];
-    for (int i = 0; i < rounds; i++) {
-      long started = System.nanoTime();
-      body.run();
-      rates[i] = count * NANOS_PER_SECOND / (System.nanoTime() - started);
-    }
-    return median(rates);
+    return repeat(
+        () -> {
+          long started = System.nanoTime();
+          body.run();
+          return count / secondsSince(started);
+        });
   }
 
-  /** The median over several JVMs, because JIT compilation differs between runs. */
-  public double medianOfJvms(Callable<Double> probe) throws Exception {
-    var figures = new double[programs];
-    for (int i = 0; i < programs; i++) {
-      figures[i] = probe.call();
-    }
-    return median(figures);
+  public Rounds repeat(Callable<Double> round) throws Exception {
+    return Rounds.repeat(rounds, round);
   }
 
-  private static double median(double[] figures) {
-    Arrays.sort(figures);
-    return figures[figures.length / 2];
+  /** Fewer rounds, for a measurement that takes seconds or starts a JVM. */
+  public Rounds repeatSlow(Callable<Double> round) throws Exception {
+    return Rounds.repeat(slowRounds, round);
   }
 
   /** Runs {@code body} until the JIT compiler is idle or the time limit is reached. */

@@ -18,5 +18,5 @@ public interface Peer {
   }
 
   /** Runs the workloads with these keys and returns the results by key. */
-  Map<String, Double> measure(Set<String> keys, Effort effort) throws Exception;
+  Map<String, Rounds> measure(Set<String> keys, Effort effort) throws Exception;
 }

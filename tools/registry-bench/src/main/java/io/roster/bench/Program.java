@@ -72,7 +72,7 @@ public final class Program implements AutoCloseable {
    * Runs {@code main} in a child JVM and returns its results. The child inherits the class path and
    * the {@code --add-opens} flags, which Roster's scheduler needs.
    */
-  public static Map<String, Double> runJava(
+  public static Map<String, Rounds> runJava(
       Class<?> main, List<String> flags, List<String> arguments)
       throws IOException, InterruptedException {
     var command = new ArrayList<String>();

@@ -1,13 +1,16 @@
 package io.roster.bench;
 
+import com.google.common.base.Joiner;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * The output format of child programs. A result is a line with the word {@code figure}, a key and a
- * number, separated by tabs. Other lines are ignored.
+ * The output format of child programs. A result is a line with the word {@code figure}, a key and
+ * the rounds, separated by tabs. The rounds are numbers, separated by spaces. Other lines are
+ * ignored.
  */
 public final class ResultLines {
 
@@ -15,16 +18,16 @@ public final class ResultLines {
 
   private ResultLines() {}
 
-  public static void print(String key, double value) {
-    System.out.println(String.format(Locale.ROOT, "%s\t%s\t%.6f", WORD, key, value));
+  public static void print(String key, Rounds rounds) {
+    System.out.println(WORD + "\t" + key + "\t" + Joiner.on(' ').join(rounds.figures()));
   }
 
-  public static Map<String, Double> parse(String output) throws IOException {
-    var figures = new LinkedHashMap<String, Double>();
+  public static Map<String, Rounds> parse(String output) throws IOException {
+    var figures = new LinkedHashMap<String, Rounds>();
     for (String line : output.lines().toList()) {
       if (line.startsWith(WORD + "\t")) {
         String[] words = line.split("\t", -1);
-        if (words.length != 3 || figures.put(words[1], number(words[2], line)) != null) {
+        if (words.length != 3 || figures.put(words[1], rounds(words[2], line)) != null) {
           throw malformed(line);
         }
       }
@@ -32,11 +35,11 @@ public final class ResultLines {
     return figures;
   }
 
-  private static double number(String word, String line) throws IOException {
+  private static Rounds rounds(String numbers, String line) throws IOException {
     try {
-      double value = Double.parseDouble(word);
-      if (Double.isFinite(value) && value >= 0) {
-        return value;
+      var values = Stream.of(numbers.split(" ", -1)).map(Double::valueOf).toList();
+      if (values.stream().allMatch(value -> Double.isFinite(value) && value >= 0)) {
+        return new Rounds(values);
       }
     } catch (NumberFormatException e) {
       // Reported below.

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import io.roster.node.cli.Table;
 import java.io.PrintWriter;
 import java.util.Locale;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Prints results as a table and as one line of JSON. */
@@ -17,14 +18,18 @@ final class ResultPrinter {
   private ResultPrinter() {}
 
   static void print(Suite.Result result, PrintWriter out, boolean json) {
-    var table = new Table("work", "unit", "ours", "peer", "theirs", "ratio", "goal", "met");
+    var table =
+        new Table(
+            "work", "unit", "ours", "rounds", "peer", "theirs", "rounds", "ratio", "goal", "met");
     for (ResultRow row : result.rows()) {
       table.row(
           row.work(),
           row.unit(),
           figure(row.ours()),
+          count(row.ours()),
           row.peer() == null ? "-" : row.peer(),
           figure(row.theirs()),
+          count(row.theirs()),
           ratio(row.ratio()),
           goal(row.goal()),
           row.met() == null ? "-" : row.met() ? "yes" : "no");
@@ -49,9 +54,9 @@ final class ResultPrinter {
     var object = new JsonObject();
     object.addProperty("work", row.work());
     object.addProperty("unit", row.unit());
-    object.addProperty("ours", row.ours());
+    add(object, "ours", row.ours());
     object.addProperty("peer", row.peer());
-    object.addProperty("theirs", row.theirs());
+    add(object, "theirs", row.theirs());
     object.addProperty("ratio", row.ratio());
     switch (row.goal()) {
       case Threshold.None() -> object.addProperty("goal", (Double) null);
@@ -61,6 +66,15 @@ final class ResultPrinter {
     }
     object.addProperty("met", row.met());
     return object;
+  }
+
+  private static void add(JsonObject row, String side, @Nullable Rounds rounds) {
+    row.addProperty(side, rounds == null ? null : rounds.median());
+    if (rounds != null) {
+      row.addProperty(side + "Lowest", rounds.lowest());
+      row.addProperty(side + "Highest", rounds.highest());
+      row.addProperty(side + "Rounds", rounds.count());
+    }
   }
 
   private static String goal(Threshold goal) {
@@ -77,8 +91,12 @@ final class ResultPrinter {
     return String.format(Locale.ROOT, "%,." + digits + "f", value);
   }
 
-  private static String figure(@Nullable Double value) {
-    return value == null ? "-" : ResultLines.text(value);
+  private static String figure(@Nullable Rounds rounds) {
+    return Objects.toString(rounds, "-");
+  }
+
+  private static String count(@Nullable Rounds rounds) {
+    return rounds == null ? "-" : String.valueOf(rounds.count());
   }
 
   private static String ratio(@Nullable Double value) {

@@ -2,13 +2,16 @@ package io.roster.bench;
 
 import org.jspecify.annotations.Nullable;
 
-/** One row of the results. Missing values are null. A ratio above 1 means that Roster is better. */
+/**
+ * One row of the results. Missing values are null. The ratio compares the medians, and above 1 it
+ * means that Roster is better.
+ */
 public record ResultRow(
     String work,
     String unit,
-    @Nullable Double ours,
+    @Nullable Rounds ours,
     @Nullable String peer,
-    @Nullable Double theirs,
+    @Nullable Rounds theirs,
     @Nullable Double ratio,
     Threshold goal,
     @Nullable Boolean met) {
@@ -16,10 +19,11 @@ public record ResultRow(
   static ResultRow of(
       Workload work,
       Workload.Comparison comparison,
-      @Nullable Double ours,
-      @Nullable Double theirs) {
+      @Nullable Rounds ours,
+      @Nullable Rounds theirs) {
     Peer peer = comparison.peer();
-    Double ratio = ours == null || theirs == null ? null : work.unit().ratio(ours, theirs);
+    Double ratio =
+        ours == null || theirs == null ? null : work.unit().ratio(ours.median(), theirs.median());
     ratio = ratio != null && Double.isFinite(ratio) ? ratio : null; // JSON has no infinity
     return new ResultRow(
         work.title(),
@@ -29,6 +33,6 @@ public record ResultRow(
         theirs,
         ratio,
         comparison.goal(),
-        comparison.goal().isMet(ours, ratio));
+        comparison.goal().isMet(ours == null ? null : ours.median(), ratio));
   }
 }

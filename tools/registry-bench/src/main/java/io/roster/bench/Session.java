@@ -40,31 +40,26 @@ public final class Session {
 
   private void measure(Group group) throws InterruptedException {
     reportCoreLatency();
-    var ours = new HashMap<Workload, Double>();
+    var ours = new HashMap<Workload, Rounds>();
     for (Workload work : group.workloads()) {
       measured++;
-      Double figure = ours(work);
+      Rounds figure = ours(work);
       if (figure != null) {
         ours.put(work, figure);
         progress.accept(
             "[%d/%d] %s: %s %s"
-                .formatted(
-                    measured,
-                    workloads,
-                    work.title(),
-                    ResultLines.text(figure),
-                    work.unit().symbol()));
+                .formatted(measured, workloads, work.title(), figure, work.unit().symbol()));
       }
     }
     reportCoreLatency();
-    var theirs = new HashMap<Peer, Map<String, Double>>();
+    var theirs = new HashMap<Peer, Map<String, Rounds>>();
     for (var asked : group.keysByPeer().entrySet()) {
       theirs.put(asked.getKey(), theirs(group, asked.getKey(), asked.getValue()));
     }
     for (Workload work : group.workloads()) {
       for (Workload.Comparison comparison : work.rows()) {
         Peer peer = comparison.peer();
-        Double figure =
+        Rounds figure =
             peer == null ? null : theirs.getOrDefault(peer, Map.of()).get(comparison.key());
         rows.add(ResultRow.of(work, comparison, ours.get(work), figure));
       }
@@ -76,7 +71,7 @@ public final class Session {
     progress.accept("core-to-core latency: %d ns".formatted(CoreLatency.nanos()));
   }
 
-  private @Nullable Double ours(Workload work) throws InterruptedException {
+  private @Nullable Rounds ours(Workload work) throws InterruptedException {
     try {
       return work.measurement().measure(effort);
     } catch (InterruptedException e) {
@@ -87,7 +82,7 @@ public final class Session {
     }
   }
 
-  private Map<String, Double> theirs(Group group, Peer peer, Set<String> keys)
+  private Map<String, Rounds> theirs(Group group, Peer peer, Set<String> keys)
       throws InterruptedException {
     if (!peer.isInstalled()) {
       progress.accept(peer.title() + " " + peer.absence() + ": no comparison of " + group.title());
@@ -95,7 +90,8 @@ public final class Session {
     }
     progress.accept(peer.title() + ": " + group.title());
     try {
-      Map<String, Double> figures = peer.measure(keys, effort);
+      Map<String, Rounds> figures = peer.measure(keys, effort);
+      figures.forEach((key, rounds) -> progress.accept(peer.title() + ", " + key + ": " + rounds));
       for (String key : keys) {
         if (!figures.containsKey(key)) {
           failures.add(peer.title() + ": expected a figure for " + key + ", got: none");

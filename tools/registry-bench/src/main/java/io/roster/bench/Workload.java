@@ -11,6 +11,11 @@ public record Workload(
   /** Warms up, measures, and returns the result in the workload's unit. */
   public interface Measurement {
 
+    Rounds measure(Effort effort) throws Exception;
+  }
+
+  /** One round of a measurement. */
+  public interface Round {
     double measure(Effort effort) throws Exception;
   }
 
@@ -19,6 +24,11 @@ public record Workload(
 
   public static Workload of(String title, Unit unit, Measurement measurement) {
     return new Workload(title, unit, measurement, List.of());
+  }
+
+  /** A workload with only one round. */
+  public static Workload single(String title, Unit unit, Round round) {
+    return of(title, unit, effort -> Rounds.of(round.measure(effort)));
   }
 
   public static Workload rate(String title, Measurement measurement) {
@@ -44,7 +54,8 @@ public record Workload(
     return with(new Comparison(null, "", goal));
   }
 
-  Workload after(Effort.Body step) {
+  /** Runs {@code step} before the measurement. */
+  public Workload after(Effort.Body step) {
     Measurement both =
         effort -> {
           step.run();

@@ -16,9 +16,9 @@ import picocli.CommandLine.Spec;
 class BenchOptionsTest {
 
   private static final Workload MET =
-      Workload.rate("met", _ -> 2).withGoal(new Threshold.AtLeast(1));
+      Workload.rate("met", _ -> Rounds.of(2)).withGoal(new Threshold.AtLeast(1));
   private static final Workload MISSED =
-      Workload.rate("missed", _ -> 2).withGoal(new Threshold.AtLeast(3));
+      Workload.rate("missed", _ -> Rounds.of(2)).withGoal(new Threshold.AtLeast(3));
   private static final Workload BROKEN =
       Workload.rate(
               "broken",

@@ -74,10 +74,17 @@ class LocalCommandIT {
     assertThat(out.toString()).isEmpty();
   }
 
+  @Test
+  void the_deprecated_jmh_refuses_an_unknown_benchmark() {
+    assertThat(run("bench", "jmh", "--only", "teleport")).isEqualTo(RosterCommand.USAGE);
+
+    assertThat(err.toString()).contains("use bench local", "got: teleport");
+  }
+
   private static void checkForm(JsonObject row) {
     assertThat(row.keySet())
         .containsSubsequence("work", "unit", "ours", "peer", "theirs", "ratio", "met")
-        .hasSize(8);
+        .hasSize(row.get("theirs").isJsonNull() ? 11 : 14);
     assertThat(row.get("ours").getAsDouble()).as(row.toString()).isNotNegative();
     boolean isBound = row.has("atMost") || row.has("atLeast");
     assertThat(isBound).as(row.toString()).isNotEqualTo(row.has("goal"));

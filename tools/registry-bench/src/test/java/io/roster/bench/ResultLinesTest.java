@@ -12,11 +12,12 @@ class ResultLinesTest {
 
   @Test
   void results_are_parsed_and_other_lines_ignored() throws Exception {
-    String output = "a warning\nfigure\tcall_1_1\t360000.125\nfigures follow\nfigure\tspawn\t1.0\n";
+    String output =
+        "a warning\nfigure\tcall_1_1\t360000.125\nfigures follow\nfigure\tspawn\t1.0 2.0e7\n";
 
     assertThat(ResultLines.parse(output))
-        .containsEntry("call_1_1", 360000.125)
-        .containsEntry("spawn", 1.0)
+        .containsEntry("call_1_1", Rounds.of(360000.125))
+        .containsEntry("spawn", Rounds.of(1, 2e7))
         .hasSize(2);
   }
 

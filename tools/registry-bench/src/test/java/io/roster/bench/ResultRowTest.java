@@ -71,7 +71,11 @@ class ResultRowTest {
 
   private static ResultRow row(
       Unit unit, Threshold goal, @Nullable Double ours, @Nullable Double theirs) {
-    var work = Workload.of("work", unit, _ -> 0).versus(StubPeer.ABSENT, "key", goal);
-    return ResultRow.of(work, work.comparisons().getFirst(), ours, theirs);
+    var work = Workload.of("work", unit, _ -> Rounds.of(0)).versus(StubPeer.ABSENT, "key", goal);
+    return ResultRow.of(
+        work,
+        work.comparisons().getFirst(),
+        ours == null ? null : Rounds.of(ours),
+        theirs == null ? null : Rounds.of(theirs));
   }
 }

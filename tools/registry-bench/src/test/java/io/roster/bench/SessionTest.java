@@ -9,14 +9,14 @@ import org.junit.jupiter.api.Test;
 
 class SessionTest {
 
-  private static final Workload FAST = Workload.rate("fast", _ -> 300);
+  private static final Workload FAST = Workload.rate("fast", _ -> Rounds.of(300));
 
   private final List<String> progress = new ArrayList<>();
 
   @Test
   void one_measurement_gives_a_row_per_comparison() throws Exception {
     int[] measured = {0};
-    var work = Workload.rate("cast", _ -> ++measured[0]);
+    var work = Workload.rate("cast", _ -> Rounds.of(++measured[0]));
     var one = StubPeer.with(Map.of("cast", 0.5));
     var other = StubPeer.with(Map.of("tell", 0.25));
 
@@ -33,7 +33,7 @@ class SessionTest {
     var result = run(FAST.versus(StubPeer.ABSENT, "fast", 2));
 
     assertThat(result.failures()).isEmpty();
-    assertThat(result.rows().getFirst().ours()).isEqualTo(300);
+    assertThat(result.rows().getFirst().ours()).isEqualTo(Rounds.of(300));
     assertThat(result.rows().getFirst().met()).isNull();
     assertThat(progress).contains("peer is not installed: no comparison of works");
   }
@@ -42,14 +42,15 @@ class SessionTest {
   void a_workload_without_a_peer_or_goal_has_a_row() throws Exception {
     assertThat(run(FAST).rows())
         .containsExactly(
-            new ResultRow("fast", "1/s", 300.0, null, null, null, new Threshold.None(), null));
+            new ResultRow(
+                "fast", "1/s", Rounds.of(300), null, null, null, new Threshold.None(), null));
   }
 
   @Test
   void a_failed_peer_is_reported() throws Exception {
     var result = run(FAST.versus(StubPeer.FAILING, "fast", 2));
 
-    assertThat(result.rows().getFirst().ours()).isEqualTo(300);
+    assertThat(result.rows().getFirst().ours()).isEqualTo(Rounds.of(300));
     assertThat(result.rows().getFirst().theirs()).isNull();
     assertThat(result.failures()).containsExactly("peer: java.io.IOException: it fell over");
   }
@@ -73,7 +74,7 @@ class SessionTest {
 
     var result = run(broken.versus(peer, "broken", 2), FAST.versus(peer, "fast", 2));
 
-    assertThat(result.rows()).extracting(ResultRow::ours).containsExactly(null, 300.0);
+    assertThat(result.rows()).extracting(ResultRow::ours).containsExactly(null, Rounds.of(300));
     assertThat(result.rows()).extracting(ResultRow::met).containsExactly(null, true);
     assertThat(result.failures())
         .containsExactly("broken: java.lang.IllegalStateException: no luck");

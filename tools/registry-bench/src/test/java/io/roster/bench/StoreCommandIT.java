@@ -45,7 +45,7 @@ class StoreCommandIT {
       var rows = quickRun(logs, "--store=" + server.url());
 
       assertThat(rows)
-          .hasSize(27)
+          .hasSize(28)
           .allMatch(row -> has(row, "ours") && has(row, "peer") == has(row, "theirs"));
       assertThat(rows).filteredOn(row -> has(row, "met")).hasSize(18);
       assertThat(err.toString() + out).doesNotContain(server.password());

@@ -1,18 +1,19 @@
 package io.roster.bench;
 
+import com.google.common.collect.Maps;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** A peer with fixed results. */
-record StubPeer(boolean isInstalled, Optional<Map<String, Double>> figures) implements Peer {
+record StubPeer(boolean isInstalled, Optional<Map<String, Rounds>> figures) implements Peer {
 
   static final StubPeer ABSENT = new StubPeer(false, Optional.empty());
   static final StubPeer FAILING = new StubPeer(true, Optional.empty());
 
   static StubPeer with(Map<String, Double> figures) {
-    return new StubPeer(true, Optional.of(figures));
+    return new StubPeer(true, Optional.of(Maps.transformValues(figures, Rounds::of)));
   }
 
   @Override
@@ -21,7 +22,7 @@ record StubPeer(boolean isInstalled, Optional<Map<String, Double>> figures) impl
   }
 
   @Override
-  public Map<String, Double> measure(Set<String> keys, Effort effort) throws IOException {
+  public Map<String, Rounds> measure(Set<String> keys, Effort effort) throws IOException {
     return figures.orElseThrow(() -> new IOException("it fell over"));
   }
 }

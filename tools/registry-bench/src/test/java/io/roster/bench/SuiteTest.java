@@ -60,7 +60,7 @@ class SuiteTest {
   }
 
   private static Workload work(String title) {
-    return Workload.rate(title, _ -> 1);
+    return Workload.rate(title, _ -> Rounds.of(1));
   }
 
   private static List<String> titles(Suite suite) {

@@ -4,6 +4,7 @@ import io.roster.bench.Effort;
 import io.roster.bench.Peer;
 import io.roster.bench.Program;
 import io.roster.bench.ResultLines;
+import io.roster.bench.Rounds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ public enum BeamPeer implements Peer {
   }
 
   @Override
-  public Map<String, Double> measure(Set<String> keys, Effort effort)
+  public Map<String, Rounds> measure(Set<String> keys, Effort effort)
       throws IOException, InterruptedException {
     try (var program = new Program()) {
       return ResultLines.parse(

@@ -37,10 +37,6 @@ public final class BenchStore {
     return isPostgres;
   }
 
-  String url() {
-    return url;
-  }
-
   /** The processes of PostgreSQL; empty unless it runs on this machine. */
   public List<ProcessHandle> serverProcesses() throws SQLException {
     if (!isPostgres) {

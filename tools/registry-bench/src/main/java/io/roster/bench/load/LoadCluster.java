@@ -25,15 +25,18 @@ public final class LoadCluster implements AutoCloseable {
           "-XX:+ExitOnOutOfMemoryError",
           JvmLaunch.NODE_LOGGING);
 
-  private static final int ROUNDS = 3;
+  /** A warm-up pauses while the nodes use more than this many cores without callers. */
+  private static final double BUSY_CORES = 0.8;
+
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   /** The share of a step that the JIT compilers of all nodes may use together when it is steady. */
   private static final double COMPILING_MAX = 0.05;
 
-  private static final int STEADY_STEPS = 2;
+  private static final int STEADY_STEPS = 4;
 
   /** The ids of a warm-up stay in the memory store, so their number needs a limit. */
-  private static final int NEW_ID_STEPS_IN_MEMORY = 15;
+  private static final int NEW_ID_STEPS_IN_MEMORY = 10;
 
   private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
 
@@ -44,6 +47,7 @@ public final class LoadCluster implements AutoCloseable {
   private final JvmCluster jvms;
   private final List<LoadNode> nodes = new ArrayList<>();
   private boolean isWarm;
+  private boolean isWarmForNewIds;
 
   /**
    * Creates a cluster without nodes.
@@ -60,11 +64,11 @@ public final class LoadCluster implements AutoCloseable {
     this.jvms = JvmCluster.open(rig.logs(), LoadNode::isReadyLine);
   }
 
-  /** Starts three nodes, and waits until each knows the others. */
+  /** Starts nodes until there are three, and waits until each knows the others. */
   public void start() throws InterruptedException {
-    rig.progress().accept(title + ": starting three nodes");
+
     while (nodes.size() < NODES) {
-      var _ = add();
+      rig.progress().accept("starting " + add().name());
     }
     for (LoadNode node : nodes) {
       var _ = node.awaitReady();
@@ -85,7 +89,7 @@ public final class LoadCluster implements AutoCloseable {
             .withJvmOptions(JVM_OPTIONS)
             .withJvmOptions(rig.jvmOptions().stream().map(o -> o.replace("{node}", name)).toList());
     var node = LoadNode.start(jvms, launch);
-    node.send(space.url());
+    node.send(rig.store().isPostgres() ? DistantSockets.addTo(space.url()) : space.url());
     nodes.add(node);
     return node;
   }
@@ -94,8 +98,8 @@ public final class LoadCluster implements AutoCloseable {
     return nodes.getFirst();
   }
 
-  public LoadNode second() {
-    return nodes.get(1);
+  public LoadNode last() {
+    return nodes.getLast();
   }
 
   /** Sends SIGKILL and waits for the exit. */
@@ -119,38 +123,64 @@ public final class LoadCluster implements AutoCloseable {
     return Arrays.stream(askAll(request)).sum();
   }
 
-  /** The calls per second of callers that each have their own id. */
+  /** The calls per second in a round of callers that each have their own id. */
   public double ownIdsRate() throws InterruptedException {
-    warmUp();
-    return median("own " + rig.plan().round());
+    return first().ask("own " + rig.plan().round());
   }
 
-  /**
-   * Warms up with callers that each have their own id, unless it has done that before. Many callers
-   * leave the JIT compilers no processor, so at first they take turns with a single one.
-   */
-  public void warmUp() throws InterruptedException {
-    if (!isWarm) {
-      Duration round = rig.plan().round();
-      var step = List.of("own-alone " + round, "own " + round);
-      Duration half = rig.plan().warmUp().dividedBy(2);
-      warmUp("calls/s", step, half, Integer.MAX_VALUE);
-      warmUp("calls/s", "own " + round, half);
-      isWarm = true;
-    }
+  /** The first calls per second to ids that keep running. They end after the round. */
+  public double newIdsRate() throws InterruptedException {
+    var _ = askAll("heap"); // collects the ids of the round before
+    double rate = first().ask("new " + rig.plan().ids());
+    dropNewIds();
+    return rate;
   }
 
-  /** Warms up the start of ids, with ids that are passivated. */
+  /** Checks a sample of the latest ids, and ends them all. */
+  public void dropNewIds() throws InterruptedException {
+    var _ = first().ask("sample");
+    var _ = askAll("drop");
+  }
+
+  /** The first calls per second to ids that are passivated. A sample must load its state again. */
+  public double passivatedRate() throws InterruptedException {
+    double rate = first().ask("brief " + rig.plan().ids());
+    var _ = first().ask("passivated");
+    var _ = first().ask("sample");
+    return rate;
+  }
+
+  /** Warms up the start of ids once, with ids that are passivated. */
   public void warmUpNewIds() throws InterruptedException {
+    if (isWarmForNewIds) {
+      return;
+    }
+    isWarmForNewIds = true;
     warmUp();
     warmUp(
         "new ids/s",
         List.of(
-            "brief-alone " + Math.ceilDiv(rig.plan().ids(), 50),
+            "brief-alone " + Math.ceilDiv(rig.plan().ids(), 500),
             "brief " + Math.ceilDiv(rig.plan().ids(), 10)),
         rig.plan().warmUp().dividedBy(3),
         rig.store().isMemory() ? NEW_ID_STEPS_IN_MEMORY : Integer.MAX_VALUE);
     var _ = first().ask("passivated");
+  }
+
+  /** Warms up once, with callers that each have their own id. */
+  public void warmUp() throws InterruptedException {
+    warmUp(rig.plan().warmUp());
+  }
+
+  public void warmUp(Duration limit) throws InterruptedException {
+    if (!isWarm) {
+      Duration round = rig.plan().round();
+      warmUp(
+          "calls/s",
+          List.of("own-alone " + round.dividedBy(10), "own " + round.dividedBy(3)),
+          limit);
+      isWarm = true;
+    }
   }
 
   /** Repeats a request until the JIT compilers are idle or the time is over. */
@@ -178,6 +208,7 @@ public final class LoadCluster implements AutoCloseable {
       for (String request : requests) {
         figure = first().ask(request);
       }
+      awaitCompilers(limit.minus(since(begun)));
       double before = compiled;
       compiled = sum("compiling");
       steady = compiled - before <= COMPILING_MAX * since(stepBegun).toMillis() ? steady + 1 : 0;
@@ -194,14 +225,15 @@ public final class LoadCluster implements AutoCloseable {
     }
   }
 
-  /** The median of three answers of the first node. */
-  public double median(String request) throws InterruptedException {
-    var figures = new double[ROUNDS];
-    for (int i = 0; i < ROUNDS; i++) {
-      figures[i] = first().ask(request);
+  /** Many callers leave the JIT compilers no processor, so they get a pause to catch up. */
+  private void awaitCompilers(Duration limit) throws InterruptedException {
+    long begun = System.nanoTime();
+    boolean isBusy = true;
+    while (isBusy && since(begun).compareTo(limit) < 0) {
+      double before = sum("cpu");
+      Thread.sleep(PAUSE);
+      isBusy = sum("cpu") - before > BUSY_CORES * PAUSE.toNanos();
     }
-    Arrays.sort(figures);
-    return figures[ROUNDS / 2];
   }
 
   public static Duration since(long nanos) {

@@ -16,13 +16,15 @@ import java.util.stream.IntStream;
 /** The requests with which {@link LoadCluster} controls the callers in a node's JVM. */
 public final class LoadServer {
 
+  public static final String NEW_PREFIX = "new";
+
   private static final int SAMPLE = 1_000;
 
   private final Requests requests = new Requests();
   private final CounterCalls counters;
   private final int callers;
-  private final Tally own;
-  private Tally latest;
+
+  private Tally latest = new Tally("", 0, false);
   private int tallies;
 
   /** The number of calls in the last {@link #callOwn}. */
@@ -31,8 +33,8 @@ public final class LoadServer {
   public LoadServer(CounterCalls counters, int callers) {
     this.counters = counters;
     this.callers = callers;
-    this.own = new Tally("own-", callers, false);
-    this.latest = own;
+    var own = new Tally("own-", callers, false);
+
     on("own", time -> callOwn(own, Duration.parse(time)));
     on("own-alone", time -> callOwnAlone(own, Duration.parse(time)));
     on("new", ids -> callNew(Integer.parseInt(ids), false, callers));
@@ -40,6 +42,7 @@ public final class LoadServer {
     on("brief-alone", ids -> callNew(Integer.parseInt(ids), true, 1));
     on("sample", _ -> callOnce(latest, sample(latest.size())));
     on("heap", _ -> Harness.liveHeapBytes());
+    on("delay", time -> DistantSockets.setDelay(Duration.parse(time)));
     on("calls", _ -> ownCalls);
     on(
         "cpu",
@@ -109,7 +112,7 @@ public final class LoadServer {
 
   private double callNew(int ids, boolean isBrief, int active) throws Exception {
     tallies++;
-    latest = new Tally("new" + tallies + "-", ids, isBrief);
+    latest = new Tally(NEW_PREFIX + tallies + "-", ids, isBrief);
     return callOnce(latest, IntStream.range(0, ids).toArray(), active);
   }
 

@@ -2,6 +2,7 @@ package io.roster.bench.local;
 
 import io.roster.bench.Harness;
 import io.roster.bench.ResultLines;
+import io.roster.bench.Rounds;
 import io.roster.core.process.ProcessSystem;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
@@ -33,12 +34,13 @@ final class FootprintProbe {
     int count = Integer.parseInt(arguments[1]);
     ResultLines.print(
         what,
-        switch (what) {
-          case "server_bytes" -> bytes(FootprintProbe::servers, count);
-          case "process_bytes" -> bytes(FootprintProbe::processes, count);
-          case "million_servers" -> seconds(count);
-          default -> throw new IllegalArgumentException("expected a figure, got: " + what);
-        });
+        Rounds.of(
+            switch (what) {
+              case "server_bytes" -> bytes(FootprintProbe::servers, count);
+              case "process_bytes" -> bytes(FootprintProbe::processes, count);
+              case "million_servers" -> seconds(count);
+              default -> throw new IllegalArgumentException("expected a figure, got: " + what);
+            }));
     System.exit(0);
   }
 

@@ -31,16 +31,17 @@ public final class FootprintWorkloads {
             work("a million servers started", Unit.SECONDS, "million_servers", MILLION, 2)));
   }
 
+  /** Each round has its own JVM, because JIT compilation differs between runs. */
   private static Workload work(String title, Unit unit, String key, int full, double atMost) {
     return Workload.of(
             title,
             unit,
-            effort -> effort.medianOfJvms(() -> probe(key, effort.count(full, COUNT_MIN))))
+            effort -> effort.repeatSlow(() -> probe(key, effort.count(full, COUNT_MIN))))
         .versus(BeamPeer.ERLANG, key, new Threshold.AtMost(atMost));
   }
 
   private static double probe(String key, int count) throws Exception {
     var results = Program.runJava(FootprintProbe.class, FLAGS, List.of(key, String.valueOf(count)));
-    return Objects.requireNonNull(results.get(key), key);
+    return Objects.requireNonNull(results.get(key), key).median();
   }
 }

@@ -5,6 +5,7 @@ import io.roster.bench.Clients;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
 import io.roster.bench.Harness;
+import io.roster.bench.Rounds;
 import io.roster.bench.Threshold;
 import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
@@ -54,7 +55,7 @@ public final class MessageWorkloads {
                 .versus(BeamPeer.ERLANG, "send_1_1", 1.3)));
   }
 
-  private static double spawn(Effort effort) throws Exception {
+  private static Rounds spawn(Effort effort) throws Exception {
     int count = effort.count(CALLS);
     try (var system = Harness.system()) {
       return effort.perSecond(count, () -> spawn(system, count));
@@ -73,7 +74,7 @@ public final class MessageWorkloads {
     ended.await();
   }
 
-  private static double calls(Effort effort, int clients, int servers) throws Exception {
+  private static Rounds calls(Effort effort, int clients, int servers) throws Exception {
     int count = effort.count(CALLS, clients);
     try (var system = Harness.system()) {
       var targets = targets(system, clients, servers);
@@ -81,7 +82,7 @@ public final class MessageWorkloads {
     }
   }
 
-  private static double casts(Effort effort, int clients, int servers) throws Exception {
+  private static Rounds casts(Effort effort, int clients, int servers) throws Exception {
     int count = effort.count(CASTS, clients);
     try (var system = Harness.system()) {
       var targets = targets(system, clients, servers);
@@ -96,7 +97,7 @@ public final class MessageWorkloads {
     return servers == 1 ? Collections.nCopies(clients, started.getFirst()) : started;
   }
 
-  private static double sends(Effort effort) throws Exception {
+  private static Rounds sends(Effort effort) throws Exception {
     int count = effort.count(CASTS);
     try (var system = Harness.system()) {
       return effort.perSecond(count, () -> send(system, count));

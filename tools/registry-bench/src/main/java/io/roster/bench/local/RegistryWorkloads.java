@@ -5,6 +5,7 @@ import io.roster.bench.Clients;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
 import io.roster.bench.Harness;
+import io.roster.bench.Rounds;
 import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
 import io.roster.core.identity.Pid;
@@ -47,7 +48,7 @@ public final class RegistryWorkloads {
                 .versus(BeamPeer.ELIXIR, "registry_dispatch", 4)));
   }
 
-  private static double lookups(Effort effort) throws Exception {
+  private static Rounds lookups(Effort effort) throws Exception {
     int count = effort.count(LOOKUPS);
     try (var system = Harness.system()) {
       var registry = new UniqueRegistry<String, Boolean>(system);
@@ -70,7 +71,7 @@ public final class RegistryWorkloads {
     }
   }
 
-  private static double calls(Effort effort) throws Exception {
+  private static Rounds calls(Effort effort) throws Exception {
     int count = effort.count(CALLS);
     try (var system = Harness.system()) {
       var via = new Via(UniqueRegistry.ofNames(system), new ProcessName("called"));
@@ -80,7 +81,7 @@ public final class RegistryWorkloads {
     }
   }
 
-  private static double registrations(Effort effort) throws Exception {
+  private static Rounds registrations(Effort effort) throws Exception {
     int count = effort.count(REGISTRATIONS);
     try (var system = Harness.system()) {
       var registry = new UniqueRegistry<Integer, Boolean>(system);
@@ -114,7 +115,7 @@ public final class RegistryWorkloads {
     }
   }
 
-  private static double dispatches(Effort effort) throws Exception {
+  private static Rounds dispatches(Effort effort) throws Exception {
     int rounds = effort.count(DISPATCHES);
     try (var system = Harness.system()) {
       var topics = new DuplicateRegistry<String, Boolean>(system);

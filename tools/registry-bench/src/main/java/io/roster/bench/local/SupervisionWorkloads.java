@@ -4,6 +4,7 @@ import io.roster.bench.BenchServer;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
 import io.roster.bench.Harness;
+import io.roster.bench.Rounds;
 import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
@@ -62,7 +63,7 @@ public final class SupervisionWorkloads {
                 .versus(BeamPeer.ELIXIR, "restart", new Threshold.AtMost(60))));
   }
 
-  private static double children(Effort effort, boolean named) throws Exception {
+  private static Rounds children(Effort effort, boolean named) throws Exception {
     int count = effort.count(CHILDREN);
     try (var system = Harness.system()) {
       var names = UniqueRegistry.ofNames(system);
@@ -90,7 +91,7 @@ public final class SupervisionWorkloads {
     }
   }
 
-  private static double tasks(Effort effort) throws Exception {
+  private static Rounds tasks(Effort effort) throws Exception {
     int count = effort.count(TASKS);
     try (var system = Harness.system()) {
       return effort.perSecond(
@@ -106,7 +107,7 @@ public final class SupervisionWorkloads {
     }
   }
 
-  private static double restarts(Effort effort) throws Exception {
+  private static Rounds restarts(Effort effort) throws Exception {
     int count = effort.count(KILLS);
     try (var system = Harness.system()) {
       var names = UniqueRegistry.ofNames(system);
@@ -118,8 +119,9 @@ public final class SupervisionWorkloads {
                   ChildSpec.worker("restarted", BenchServer::new)
                       .withOptions(StartOptions.named(via)))
               .orElseThrow();
-      return MICROS_PER_SECOND
-          / effort.perSecond(count, () -> Harness.run(system, _ -> kill(system, via, count)));
+      return effort
+          .perSecond(count, () -> Harness.run(system, _ -> kill(system, via, count)))
+          .map(rate -> MICROS_PER_SECOND / rate);
     }
   }
 

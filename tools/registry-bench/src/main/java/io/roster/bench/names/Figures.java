@@ -9,10 +9,6 @@ final class Figures {
 
   private Figures() {}
 
-  static double median(double[] values) {
-    return percentile(values, 50);
-  }
-
   /** The smallest value that at least {@code percent} of the values do not exceed. */
   static double percentile(double[] values, int percent) {
     double[] sorted = values.clone();

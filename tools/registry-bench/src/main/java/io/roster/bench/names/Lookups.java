@@ -1,5 +1,6 @@
 package io.roster.bench.names;
 
+import com.google.common.primitives.Doubles;
 import io.roster.bench.load.LoadCluster;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -37,7 +38,7 @@ final class Lookups {
     keys = order.stream().map(range::get).toArray(ProcessName[]::new);
   }
 
-  /** The median lookups per second of the node and of the map. */
+  /** The lookups per second in each pass of the node, and then in each pass of the map. */
   double[] rates() {
     var ours = new double[PASSES];
     var theirs = new double[PASSES];
@@ -45,7 +46,7 @@ final class Lookups {
       ours[Math.max(0, pass)] = rate(this::inNode);
       theirs[Math.max(0, pass)] = rate(this::inMap);
     }
-    return new double[] {Figures.median(ours), Figures.median(theirs)};
+    return Doubles.concat(ours, theirs);
   }
 
   private double rate(IntUnaryOperator chunk) {

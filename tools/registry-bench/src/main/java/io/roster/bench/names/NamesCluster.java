@@ -1,9 +1,6 @@
 package io.roster.bench.names;
 
-import static java.util.stream.Collectors.joining;
-
 import com.google.common.primitives.Doubles;
-import io.roster.bench.ResultLines;
 import io.roster.bench.hazelcast.NameMember;
 import io.roster.bench.load.LoadNode;
 import io.roster.bench.zookeeper.ZooKeeperMember;
@@ -187,18 +184,6 @@ final class NamesCluster implements AutoCloseable {
   void stopClients() {
     LoadNode.exitAll(clients);
     clients.clear();
-  }
-
-  /** Reports the rates of all rounds, and returns their median. */
-  double median(String workload, double[] rates) {
-    report(
-        "rounds of %s: %s"
-            .formatted(
-                workload,
-                Arrays.stream(rates)
-                    .mapToObj(rate -> ResultLines.text(rate) + "/s")
-                    .collect(joining(", "))));
-    return Figures.median(rates);
   }
 
   /** Reports and returns the number of operations that have failed since the last call. */

@@ -1,5 +1,8 @@
 package io.roster.bench.names;
 
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Doubles;
+import io.roster.bench.Rounds;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.NameRounds;
 import io.roster.bench.store.Once;
@@ -80,7 +83,7 @@ final class NamesRun implements AutoCloseable {
     all = NameRange.of(PREFIX, plan.names());
   }
 
-  double rate(String workload) throws Exception {
+  Rounds rate(String workload) throws Exception {
     return warm.get().rate(workload);
   }
 
@@ -104,8 +107,9 @@ final class NamesRun implements AutoCloseable {
   }
 
   /** The lookups per second of a node and of a bare map. */
-  double[] lookups() throws Exception {
-    return lookups.get();
+  List<Rounds> lookups() throws Exception {
+    var passes = Doubles.asList(lookups.get());
+    return Lists.partition(passes, passes.size() / 2).stream().map(Rounds::new).toList();
   }
 
   Killed killed() throws Exception {
@@ -170,15 +174,18 @@ final class NamesRun implements AutoCloseable {
   }
 
   /** The 99th percentile of the milliseconds until the last node sees a name. */
-  double visibility() throws Exception {
+  Rounds visibility() throws Exception {
     var _ = warm.get();
     int perRound = (int) (plan.round().toMillis() * Visibility.PER_SECOND / 1_000);
     var _ = delays(perRound);
     var _ = delays(perRound);
-    double[] delays = delays(VISIBLE_ROUNDS * perRound);
+    return Rounds.repeat(NamesCluster.ROUNDS, () -> p99(delays(VISIBLE_ROUNDS * perRound)));
+  }
+
+  private double p99(double[] delays) {
     cluster.report(
         "visible after %.1f ms in the median, %.1f ms at worst"
-            .formatted(Figures.median(delays), Figures.percentile(delays, 100)));
+            .formatted(Figures.percentile(delays, 50), Figures.percentile(delays, 100)));
     return Figures.percentile(delays, 99);
   }
 

@@ -2,6 +2,7 @@ package io.roster.bench.names;
 
 import io.roster.bench.Group;
 import io.roster.bench.Peer;
+import io.roster.bench.Rounds;
 import io.roster.bench.Suite;
 import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
@@ -86,7 +87,7 @@ final class NamesWorkloads implements AutoCloseable {
   private Group race() {
     var race = new Once<>(run::race);
     var owners =
-        Workload.of(
+        Workload.single(
             "race of three nodes: most owners of a name", Unit.TIMES, _ -> race.get().owners());
     var rate = Workload.rate("race of three nodes: names decided", _ -> race.get().rate());
     var one = new Threshold.AtMost(1);
@@ -130,7 +131,10 @@ final class NamesWorkloads implements AutoCloseable {
   private Group visible() {
     String title = "on every node at 10,000 a second, p99";
     return new Group(
-        "visible", List.of(atMost(20, title, Unit.MILLISECONDS, _ -> run.visibility())));
+        "visible",
+        List.of(
+            Workload.of(title, Unit.MILLISECONDS, _ -> run.visibility())
+                .withGoal(new Threshold.AtMost(20))));
   }
 
   private Group heap() {
@@ -138,7 +142,7 @@ final class NamesWorkloads implements AutoCloseable {
         "heap",
         List.of(
             atMost(250, "bytes for a name on each node", Unit.BYTES, _ -> run.weighed().ownBytes()),
-            Workload.of(
+            Workload.single(
                 "bytes for Hazelcast's copy on each node",
                 Unit.BYTES,
                 _ -> run.weighed().copyBytes())));
@@ -153,14 +157,15 @@ final class NamesWorkloads implements AutoCloseable {
                 1.2, "memory for a name, " + sizes, Unit.TIMES, _ -> run.weighed().memoryGrowth()),
             atMost(1.5, "time for a name, " + sizes, Unit.TIMES, _ -> run.filled().timeGrowth()),
             Workload.rate(
-                "filling with %,d names".formatted(plan.names()), _ -> run.filled().whole().rate()),
+                "filling with %,d names".formatted(plan.names()),
+                _ -> Rounds.of(run.filled().whole().rate())),
             atMost(0, "filling: failed registrations", Unit.TIMES, _ -> run.filled().failed())));
   }
 
   private Group lookup() {
-    var map = new Baseline("ConcurrentHashMap", Map.of("get", _ -> run.lookups()[1]));
+    var map = new Baseline("ConcurrentHashMap", Map.of("get", _ -> run.lookups().get(1)));
     var work =
-        Workload.rate("whereis among %,d names".formatted(plan.names()), _ -> run.lookups()[0]);
+        Workload.rate("whereis among %,d names".formatted(plan.names()), _ -> run.lookups().get(0));
     return new Group("lookup", List.of(work.versus(map, "get", 0.8)));
   }
 
@@ -177,7 +182,7 @@ final class NamesWorkloads implements AutoCloseable {
                 "kill -9: longest other registration",
                 Unit.SECONDS,
                 _ -> run.killed().registration()),
-            Workload.of("kill -9: failed operations", Unit.TIMES, _ -> run.killed().failed())));
+            Workload.single("kill -9: failed operations", Unit.TIMES, _ -> run.killed().failed())));
   }
 
   private Group join() {
@@ -185,7 +190,7 @@ final class NamesWorkloads implements AutoCloseable {
         "join",
         List.of(
             atMost(10, "join: the node finds every name", Unit.SECONDS, _ -> run.joined().inSync()),
-            Workload.of("join: the node is ready", Unit.SECONDS, _ -> run.joined().ready())));
+            Workload.single("join: the node is ready", Unit.SECONDS, _ -> run.joined().ready())));
   }
 
   private Group heal() {
@@ -194,13 +199,13 @@ final class NamesWorkloads implements AutoCloseable {
     return new Group(
         "heal",
         List.of(
-            Workload.of(title + ", in cold JVMs", Unit.SECONDS, _ -> times.get().first()),
+            Workload.single(title + ", in cold JVMs", Unit.SECONDS, _ -> times.get().first()),
             atMost(6, title, Unit.SECONDS, _ -> times.get().second())));
   }
 
   private static Workload atMost(
-      double bound, String title, Unit unit, Workload.Measurement measurement) {
-    return Workload.of(title, unit, measurement).withGoal(new Threshold.AtMost(bound));
+      double bound, String title, Unit unit, Workload.Round measurement) {
+    return Workload.single(title, unit, measurement).withGoal(new Threshold.AtMost(bound));
   }
 
   private void closePeers() {

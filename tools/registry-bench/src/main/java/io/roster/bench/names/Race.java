@@ -1,5 +1,6 @@
 package io.roster.bench.names;
 
+import io.roster.bench.Rounds;
 import io.roster.bench.load.NameRounds;
 import java.time.Duration;
 import java.util.Arrays;
@@ -12,7 +13,7 @@ import java.util.stream.IntStream;
  * @param owners the most nodes that were granted one name
  * @param rate the names that are decided in a second
  */
-record Race(double owners, double rate) {
+record Race(double owners, Rounds rate) {
 
   private static final int NAMES = NameRounds.PROCESSES;
   private static final int WARM_UPS = 10;
@@ -20,10 +21,7 @@ record Race(double owners, double rate) {
   /** Lets every node start its callers first. */
   private static final Duration LEAD = Duration.ofMillis(100);
 
-  /**
-   * The most owners in any race, and the median rate of the last three. The winners keep their
-   * names.
-   */
+  /** The most owners in any race, and the rates of the last three. The winners keep their names. */
   static Race run(NamesCluster cluster, boolean warmsUp) throws InterruptedException {
     var rates = new double[NamesCluster.ROUNDS];
     var wins = new long[cluster.size()];
@@ -33,12 +31,12 @@ record Race(double owners, double rate) {
       List<double[]> results = cluster.ask(_ -> request);
       Race race = of(results);
       owners = Math.max(owners, race.owners);
-      rates[i % rates.length] = race.rate;
+      rates[i % rates.length] = race.rate.median();
       Arrays.setAll(
           wins, node -> wins[node] + (long) Arrays.stream(results.get(node), 0, NAMES).sum());
     }
     cluster.report("names won by each node: " + Arrays.toString(wins));
-    return new Race(owners, cluster.median("race", rates));
+    return new Race(owners, Rounds.of(rates));
   }
 
   /** From each node's result of {@link NameRounds#race}. Throws if nobody has won a name. */
@@ -51,6 +49,6 @@ record Race(double owners, double rate) {
     if (owners.getMin() == 0) {
       throw new IllegalStateException("expected a winner for every name, got: a name without one");
     }
-    return new Race(owners.getMax(), names / Figures.worst(nodes)[names]);
+    return new Race(owners.getMax(), Rounds.of(names / Figures.worst(nodes)[names]));
   }
 }

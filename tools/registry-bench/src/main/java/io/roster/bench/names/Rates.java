@@ -1,6 +1,7 @@
 package io.roster.bench.names;
 
 import io.roster.bench.ResultLines;
+import io.roster.bench.Rounds;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.LoadNode;
 import java.time.Duration;
@@ -50,18 +51,17 @@ record Rates(NamesPlan plan, NamesCluster cluster, LoadNode driver) {
     return new Steadiness.Window(one, other, (cluster.sum("compiling") - compiled) / millis);
   }
 
-  /** The median of three rounds. Throws if anything failed. */
-  double rate(String workload) throws InterruptedException {
+  /** Runs three rounds. Throws if anything failed. */
+  Rounds rate(String workload) throws InterruptedException {
     var rates = new double[NamesCluster.ROUNDS];
     for (int i = 0; i < rates.length; i++) {
       rates[i] = round(workload);
     }
-    double rate = cluster.median(workload, rates);
+    var rate = Rounds.of(rates);
     long failed = cluster.takeFailed("the rounds");
     if (failed > 0) {
       throw new IllegalStateException(
-          "expected no failure, got: %d, beside %s successes a second"
-              .formatted(failed, ResultLines.text(rate)));
+          "expected no failure, got: %d, beside %s successes a second".formatted(failed, rate));
     }
     return rate;
   }

@@ -1,5 +1,6 @@
 package io.roster.bench.names;
 
+import io.roster.bench.Rounds;
 import java.util.List;
 
 /** Decides when a warm-up may end. */
@@ -35,8 +36,8 @@ final class Steadiness {
 
   private static Window medians(List<Window> windows) {
     return new Window(
-        Figures.median(windows.stream().mapToDouble(Window::first).toArray()),
-        Figures.median(windows.stream().mapToDouble(Window::second).toArray()),
-        Figures.median(windows.stream().mapToDouble(Window::compiling).toArray()));
+        new Rounds(windows.stream().map(Window::first).toList()).median(),
+        new Rounds(windows.stream().map(Window::second).toList()).median(),
+        new Rounds(windows.stream().map(Window::compiling).toList()).median());
   }
 }

@@ -3,6 +3,7 @@ package io.roster.bench.names;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.roster.bench.Peer;
+import io.roster.bench.Rounds;
 import io.roster.bench.remote.Baseline;
 import io.roster.bench.store.Once;
 import io.roster.bench.zookeeper.ZooKeeperClients;
@@ -45,7 +46,7 @@ final class ZooKeeperRun implements AutoCloseable {
                 "many",
                 _ -> warm.get().rate("many"),
                 "owners",
-                _ -> race.get().owners(),
+                _ -> Rounds.of(race.get().owners()),
                 "race",
                 _ -> race.get().rate()));
     uncached =

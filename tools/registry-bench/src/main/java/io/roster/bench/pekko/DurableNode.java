@@ -12,16 +12,20 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.stream.StreamSupport;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.AddressFromURIString;
+import org.apache.pekko.actor.PoisonPill;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.cluster.sharding.ShardRegion;
 import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings;
 import org.apache.pekko.cluster.sharding.typed.ClusterShardingSettings.PassivationStrategySettings$;
 import org.apache.pekko.cluster.sharding.typed.javadsl.ClusterSharding;
 import org.apache.pekko.cluster.sharding.typed.javadsl.Entity;
 import org.apache.pekko.cluster.sharding.typed.javadsl.EntityTypeKey;
+import org.apache.pekko.pattern.Patterns;
 
 /** A JVM with a member of a Pekko cluster that has sharded counters. */
 final class DurableNode implements CounterCalls {
@@ -104,7 +108,29 @@ final class DurableNode implements CounterCalls {
           Thread.sleep(BRIEF_TIME.multipliedBy(2));
           return 0;
         });
+    server.on("drop", _ -> dropNewIds(system));
     server.serve(system.address().toString());
+  }
+
+  /** Stops the entities of this node that first calls have started. */
+  private static double dropNewIds(ActorSystem<?> system) throws Exception {
+    var classic = system.classicSystem();
+    var region =
+        org.apache.pekko.cluster.sharding.ClusterSharding.get(classic).shardRegion(COUNTER.name());
+    classic
+        .actorSelection(region.path() + "/*/" + LoadServer.NEW_PREFIX + "*")
+        .tell(PoisonPill.getInstance(), ActorRef.noSender());
+    return Polling.await(
+        "the new entities to stop",
+        () -> {
+          var reply =
+              Patterns.ask(region, ShardRegion.getShardRegionStateInstance(), Harness.TIMEOUT);
+          var state = (ShardRegion.CurrentShardRegionState) reply.toCompletableFuture().get();
+          return state.getFailed().isEmpty()
+              && state.getShards().stream()
+                  .flatMap(shard -> shard.getEntityIds().stream())
+                  .noneMatch(id -> id.startsWith(LoadServer.NEW_PREFIX));
+        });
   }
 
   private static long up(Cluster cluster) {

@@ -1,21 +1,13 @@
 package io.roster.bench.pekko;
 
-import io.roster.bench.Effort;
-import io.roster.bench.Peer;
 import io.roster.bench.load.BenchStore;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Rig;
 import java.sql.SQLException;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Pekko Cluster Sharding with durable state on PostgreSQL, in three JVMs. */
-public final class DurablePeer implements Peer, AutoCloseable {
-
-  public static final String OWN_IDS = "own_ids";
-  public static final String NEW_IDS = "new_ids";
+public final class DurablePeer implements AutoCloseable {
 
   /** Begins the names of the nodes that use {@link BatchingStore}. */
   static final String BATCHING = "pekko-batching";
@@ -58,41 +50,11 @@ public final class DurablePeer implements Peer, AutoCloseable {
     return new DurablePeer(rig, "Pekko, JDBC plugin", "pekko-jdbc");
   }
 
-  @Override
   public String title() {
     return title;
   }
 
-  @Override
-  public boolean isInstalled() {
-    return rig.store().isPostgres();
-  }
-
-  @Override
-  public String absence() {
-    return "needs PostgreSQL";
-  }
-
-  @Override
-  public Map<String, Double> measure(Set<String> keys, Effort effort) throws Exception {
-    var figures = new HashMap<String, Double>();
-    try (this) {
-      var cluster = cluster();
-      if (keys.contains(OWN_IDS)) {
-        figures.put(OWN_IDS, cluster.ownIdsRate());
-      }
-      if (keys.contains(NEW_IDS)) {
-        cluster.warmUpNewIds();
-        // Roster's first calls also begin after a full collection.
-        var _ = cluster.askAll("heap");
-        figures.put(NEW_IDS, cluster.first().ask("new " + rig.plan().ids()));
-        var _ = cluster.first().ask("sample");
-      }
-    }
-    return figures;
-  }
-
-  /** Starts the nodes if necessary. They run until {@link #measure} or {@link #close}. */
+  /** Starts the nodes if necessary. They run until {@link #close}. */
   public LoadCluster cluster() throws InterruptedException, SQLException {
     if (started == null) {
       space = rig.store().newSpace();

@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import io.roster.bench.Effort;
 import io.roster.bench.Harness;
 import io.roster.bench.ResultLines;
+import io.roster.bench.Rounds;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import java.nio.file.Files;
@@ -75,7 +76,7 @@ final class PekkoNodes {
     }
   }
 
-  private static double measure(String key, ActorRef counter, Effort effort) throws Exception {
+  private static Rounds measure(String key, ActorRef counter, Effort effort) throws Exception {
     return switch (key) {
       case "remote_call_100" ->
           rate(effort, 100, 50_000, count -> IntStream.range(0, count).forEach(_ -> ask(counter)));
@@ -87,7 +88,7 @@ final class PekkoNodes {
     };
   }
 
-  private static double rate(Effort effort, int parties, int full, IntConsumer party)
+  private static Rounds rate(Effort effort, int parties, int full, IntConsumer party)
       throws Exception {
     int each = effort.count(full, parties) / parties;
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -3,6 +3,7 @@ package io.roster.bench.pekko;
 import io.roster.bench.Effort;
 import io.roster.bench.Peer;
 import io.roster.bench.Program;
+import io.roster.bench.Rounds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ public enum PekkoPeer implements Peer {
   }
 
   @Override
-  public Map<String, Double> measure(Set<String> keys, Effort effort)
+  public Map<String, Rounds> measure(Set<String> keys, Effort effort)
       throws IOException, InterruptedException {
     var arguments = new ArrayList<String>();
     arguments.add(effort.name());

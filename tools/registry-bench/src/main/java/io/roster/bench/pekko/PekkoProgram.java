@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import io.roster.bench.Effort;
 import io.roster.bench.Harness;
 import io.roster.bench.ResultLines;
+import io.roster.bench.Rounds;
 import java.util.Arrays;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -37,7 +38,7 @@ final class PekkoProgram {
     system.terminate();
   }
 
-  private static double measure(String key, ActorSystem<Message> counter, Effort effort)
+  private static Rounds measure(String key, ActorSystem<Message> counter, Effort effort)
       throws Exception {
     return switch (key) {
       case "ask_1_1" -> {

@@ -2,6 +2,7 @@ package io.roster.bench.remote;
 
 import io.roster.bench.Effort;
 import io.roster.bench.Peer;
+import io.roster.bench.Rounds;
 import io.roster.bench.Workload;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,8 +14,8 @@ public record Baseline(String title, Map<String, Workload.Measurement> measureme
     implements Peer {
 
   @Override
-  public Map<String, Double> measure(Set<String> keys, Effort effort) throws Exception {
-    var figures = new HashMap<String, Double>();
+  public Map<String, Rounds> measure(Set<String> keys, Effort effort) throws Exception {
+    var figures = new HashMap<String, Rounds>();
 
     for (String key : keys) {
       figures.put(key, Objects.requireNonNull(measurements.get(key)).measure(effort));

@@ -2,6 +2,7 @@ package io.roster.bench.remote;
 
 import io.roster.bench.Effort;
 import io.roster.bench.Harness;
+import io.roster.bench.Rounds;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.util.List;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /** The network baseline: a round trip of 32 bytes to another JVM over a blocking socket. */
 final class PingPong {
@@ -18,11 +20,11 @@ final class PingPong {
   private static final int BYTES = 32;
   private static final int ROUNDS = 50_000;
 
-  private double micros;
+  private @Nullable Rounds micros;
 
-  /** The median; measured once. */
-  double micros(Effort effort) throws Exception {
-    if (micros != 0) {
+  /** The median of each round; measured once. */
+  Rounds micros(Effort effort) throws Exception {
+    if (micros != null) {
       return micros;
     }
     try (var jvms =
@@ -34,7 +36,7 @@ final class PingPong {
       try (var socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(port))) {
         socket.setTcpNoDelay(true);
         var _ = median(socket, effort.count(ROUNDS));
-        micros = median(socket, effort.count(ROUNDS)) / 1e3;
+        micros = effort.repeatSlow(() -> median(socket, effort.count(ROUNDS)) / 1e3);
         return micros;
       }
     }

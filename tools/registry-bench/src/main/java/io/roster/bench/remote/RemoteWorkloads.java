@@ -6,6 +6,7 @@ import io.roster.bench.BenchServer;
 import io.roster.bench.Clients;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
+import io.roster.bench.Rounds;
 import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
@@ -125,9 +126,10 @@ public final class RemoteWorkloads implements AutoCloseable {
 
   private List<Workload> bounds() {
     return List.of(
-        Workload.of("a small named cast on the wire", Unit.BYTES, _ -> castBytes())
+        Workload.single("a small named cast on the wire", Unit.BYTES, _ -> castBytes())
             .withGoal(new Threshold.AtMost(64)),
-        Workload.of("memory growth of both nodes over 50,000,000 casts", Unit.BYTES, this::growth)
+        Workload.single(
+                "memory growth of both nodes over 50,000,000 casts", Unit.BYTES, this::growth)
             .withGoal(new Threshold.AtMost(GROWTH_BYTES_MAX)),
         Workload.of("p99 of calls beside a flooded slow receiver", Unit.TIMES, this::duringFlood)
             .withGoal(new Threshold.AtMost(2)));
@@ -180,8 +182,8 @@ public final class RemoteWorkloads implements AutoCloseable {
   }
 
   /** The flooder casts as fast as it can, and waits a millisecond when it is refused. */
-  private double duringFlood(Effort effort) throws Exception {
-    double quiet = callTime(effort, 99);
+  private Rounds duringFlood(Effort effort) throws Exception {
+    double quiet = callTime(effort, 99).median();
     Pid slow =
         node.rpc().start(REMOTE, BenchModule.SLOW, Duration.ofMillis(10), TIMEOUT).orElseThrow();
     Pid flooder =
@@ -195,38 +197,40 @@ public final class RemoteWorkloads implements AutoCloseable {
                   }
                 });
     try {
-      return callTime(effort, 99) / quiet;
+      return callTime(effort, 99).map(flooded -> flooded / quiet);
     } finally {
       node.system().exit(flooder, ExitReason.shutdown());
       node.system().exit(slow, ExitReason.shutdown());
     }
   }
 
-  private double callsOfAll(Effort effort) throws Exception {
+  private Rounds callsOfAll(Effort effort) throws Exception {
     return calls(effort, CLIENTS, CALLS_OF_ALL);
   }
 
-  private double castsOfOne(Effort effort) throws Exception {
+  private Rounds castsOfOne(Effort effort) throws Exception {
     return casts(effort, 1, CASTS, SMALL);
   }
 
-  private double callTime(Effort effort, double percentile) throws Exception {
+  private Rounds callTime(Effort effort, double percentile) throws Exception {
     effort.warmUp(() -> Clients.call(node.system(), List.of(server), effort.count(CALLS_OF_ONE)));
-    return Clients.times(
-                node.system(),
-                effort.count(TIMED_CALLS),
-                _ -> server.call(BenchServer.Get::new, TIMEOUT).orElseThrow())
-            .getValueAtPercentile(percentile)
-        / NANOS_PER_MICRO;
+    return effort.repeatSlow(
+        () ->
+            Clients.times(
+                        node.system(),
+                        effort.count(TIMED_CALLS),
+                        _ -> server.call(BenchServer.Get::new, TIMEOUT).orElseThrow())
+                    .getValueAtPercentile(percentile)
+                / NANOS_PER_MICRO);
   }
 
-  private double calls(Effort effort, int clients, int full) throws Exception {
+  private Rounds calls(Effort effort, int clients, int full) throws Exception {
     int calls = effort.count(full, clients);
     var servers = Collections.nCopies(clients, server);
     return effort.perSecond(calls, () -> Clients.call(node.system(), servers, calls / clients));
   }
 
-  private double casts(Effort effort, int senders, int full, BenchServer.Message message)
+  private Rounds casts(Effort effort, int senders, int full, BenchServer.Message message)
       throws Exception {
     int each = effort.count(full, senders) / senders;
     return effort.perSecond(each * senders, () -> cast(senders, each, message));
@@ -243,7 +247,7 @@ public final class RemoteWorkloads implements AutoCloseable {
     }
   }
 
-  private double registrations(Effort effort) throws Exception {
+  private Rounds registrations(Effort effort) throws Exception {
     int names = effort.count(NAMES);
     return effort.perSecond(names, () -> register(names));
   }

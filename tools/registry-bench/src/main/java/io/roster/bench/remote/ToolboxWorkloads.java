@@ -2,6 +2,7 @@ package io.roster.bench.remote;
 
 import io.roster.bench.Effort;
 import io.roster.bench.Harness;
+import io.roster.bench.Rounds;
 import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
 import io.roster.core.identity.NodeId;
@@ -37,7 +38,7 @@ record ToolboxWorkloads(RosterNode node, NodeName remote) {
             .versus(beam, "remote_publish", 3));
   }
 
-  private double rpc(Effort effort, int clients, int full) throws Exception {
+  private Rounds rpc(Effort effort, int clients, int full) throws Exception {
     int calls = effort.count(full, clients);
     ProcessBody client =
         _ -> {
@@ -50,7 +51,7 @@ record ToolboxWorkloads(RosterNode node, NodeName remote) {
   }
 
   /** Uses groups of ten, because Erlang's pg copies the group on each join. */
-  private double joins(Effort effort) throws Exception {
+  private Rounds joins(Effort effort) throws Exception {
     var members =
         Stream.generate(() -> Harness.idle(node.system()))
             .limit(effort.count(MEMBERS, 10))
@@ -84,7 +85,7 @@ record ToolboxWorkloads(RosterNode node, NodeName remote) {
     }
   }
 
-  private double publications(Effort effort) throws Exception {
+  private Rounds publications(Effort effort) throws Exception {
     var nodes =
         Stream.concat(Stream.of(node.id()), node.nodes().list().stream())
             .map(NodeId::name)

@@ -178,7 +178,7 @@ public final class ScaleCommand implements RosterCommand {
     var err = spec.commandLine().getErr();
     var logs = Files.createTempDirectory("roster-bench");
     BenchOptions.print(err, "logs: " + logs);
-    var plan = new Plan(CALLERS, count, count, Duration.ZERO, Duration.ofSeconds(seconds));
+    var plan = new Plan(CALLERS, count, count, Duration.ZERO, Duration.ofSeconds(seconds), 1);
     return new Rig(plan, store, JVM_OPTIONS, logs, line -> BenchOptions.print(err, line));
   }
 

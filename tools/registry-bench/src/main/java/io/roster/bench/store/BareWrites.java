@@ -1,15 +1,19 @@
 package io.roster.bench.store;
 
 import com.google.protobuf.ByteString;
+import io.roster.bench.Effort;
+import io.roster.bench.Rounds;
 import io.roster.bench.load.BenchStore;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Rig;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
@@ -42,57 +46,64 @@ final class BareWrites {
   }
 
   /** The median microseconds of the store's own statement for one row. */
-  double storeStatement() throws Exception {
+  Rounds storeStatement() throws Exception {
     var state = ByteString.copyFrom(new byte[STATE_BYTES]);
     try (var space = rig.store().newSpace();
         var writer = DirectWriter.open(space)) {
       return medianMicros(
+          rig.plan().round().multipliedBy(2),
+          ROUNDS,
           turn ->
               writer.commit(
                   List.of(writer.put("row-" + turn % ROWS_OF_ONE, turn / ROWS_OF_ONE, state))));
     }
   }
 
-  /** The median microseconds of an update that checks only the row's version. */
-  double singleUpdate() throws Exception {
+  /** The median microseconds in one round of an update that checks only the row's version. */
+  double singleUpdate(Duration warmUp) throws Exception {
     try (var space = rig.store().newSpace();
         var connection = DriverManager.getConnection(space.url())) {
       createRows(space, ROWS_OF_ONE);
       try (var update = connection.prepareStatement(UPDATE_ONE)) {
         return medianMicros(
-            turn -> {
-              update.setBytes(1, new byte[STATE_BYTES]);
-              update.setString(2, "row-" + turn % ROWS_OF_ONE);
-              update.setLong(3, turn / ROWS_OF_ONE);
-              expectRows(1, update.executeUpdate());
-            });
+                warmUp,
+                1,
+                turn -> {
+                  update.setBytes(1, new byte[STATE_BYTES]);
+                  update.setString(2, "row-" + turn % ROWS_OF_ONE);
+                  update.setLong(3, turn / ROWS_OF_ONE);
+                  expectRows(1, update.executeUpdate());
+                })
+            .median();
       }
     }
   }
 
-  private double medianMicros(Write write) throws Exception {
+  private Rounds medianMicros(Duration warmUp, int rounds, Write write) throws Exception {
+    var turn = new AtomicInteger();
+    Effort.Body next = () -> write.run(turn.getAndIncrement());
+    var _ = medianMicros(warmUp, next);
+    return Rounds.repeat(rounds, () -> medianMicros(rig.plan().round().dividedBy(2), next));
+  }
+
+  private static double medianMicros(Duration time, Effort.Body write) throws Exception {
     var nanos = new Histogram(3);
-    int turn = 0;
-    // The first two rounds are the warm-up.
-    for (int round = 0; round < ROUNDS; round++) {
-      nanos.reset();
-      long end = System.nanoTime() + rig.plan().round().toNanos();
-      do {
-        long begun = System.nanoTime();
-        write.run(turn++);
-        nanos.recordValue(System.nanoTime() - begun);
-      } while (System.nanoTime() - end < 0);
-    }
+    long end = System.nanoTime() + time.toNanos();
+    do {
+      long begun = System.nanoTime();
+      write.run();
+      nanos.recordValue(System.nanoTime() - begun);
+    } while (System.nanoTime() - end < 0);
     return nanos.getValueAtPercentile(50) / 1e3;
   }
 
   /** Rows per second. One connection for each node updates its share of the callers' rows. */
-  double batchedUpdates() throws Exception {
+  Rounds batchedUpdates() throws Exception {
     int rows = rig.plan().callers();
     try (var space = rig.store().newSpace();
         var threads = Executors.newCachedThreadPool()) {
       createRows(space, rows);
-      List<Callable<Double>> writers =
+      List<Callable<double[]>> writers =
           IntStream.range(0, LoadCluster.NODES)
               .mapToObj(
                   node ->
@@ -100,17 +111,18 @@ final class BareWrites {
                           .filter(row -> row % LoadCluster.NODES == node)
                           .mapToObj(row -> "row-" + row)
                           .toArray(String[]::new))
-              .<Callable<Double>>map(names -> () -> updateAll(space, names))
+              .<Callable<double[]>>map(names -> () -> updateAll(space, names))
               .toList();
-      double sum = 0;
-      for (var rate : threads.invokeAll(writers)) {
-        sum += rate.get();
+      var sums = new double[ROUNDS];
+      for (var writer : threads.invokeAll(writers)) {
+        double[] rates = writer.get();
+        Arrays.setAll(sums, round -> sums[round] + rates[round]);
       }
-      return sum;
+      return Rounds.of(sums);
     }
   }
 
-  private double updateAll(BenchStore.Space space, String[] names) throws SQLException {
+  private double[] updateAll(BenchStore.Space space, String[] names) throws SQLException {
     var states = new byte[names.length][STATE_BYTES];
     try (var connection = DriverManager.getConnection(space.url());
         var settings = connection.createStatement();
@@ -132,8 +144,7 @@ final class BareWrites {
         } while (LoadCluster.since(begun).compareTo(rig.plan().round()) < 0);
         rates[round] = (version - first) * names.length / LoadCluster.secondsSince(begun);
       }
-      Arrays.sort(rates, 1, rates.length);
-      return rates[1 + ROUNDS / 2];
+      return Arrays.copyOfRange(rates, 1, rates.length);
     }
   }
 

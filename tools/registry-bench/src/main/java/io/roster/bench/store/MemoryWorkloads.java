@@ -31,24 +31,31 @@ final class MemoryWorkloads implements AutoCloseable {
   }
 
   private Group runningGroup(String ids) {
+    int rounds = rig.plan().rounds();
+    var latency = new Contest<>(rig, StoreWorkloads.SHORT_ROUNDS * rounds, running.latency(), null);
+    var own = new Contest<>(rig, StoreWorkloads.SHORT_ROUNDS * rounds, running.ownIds(), null);
+    var first = new Contest<>(rig, rounds, running.firstCalls(), null);
+    var passivated = new Contest<>(rig, rounds, running.passivated(), null);
     var calls =
         List.of(
             Workload.of(
                 "one caller: stored call, p50",
                 Unit.MICROSECONDS,
-                _ -> running.latency.get().stored()),
-            Workload.rate("1,000 callers, each with its own id", _ -> running.ownIdsRate()),
+                _ -> latency.ours(RunningCluster.Latency::stored)),
             Workload.rate(
-                "first calls to " + ids + " new ids", _ -> running.firstCalls.get().perSecond()),
-            Workload.rate("first calls, passivated a second later", _ -> running.passivatedRate()),
+                "1,000 callers, each with its own id", _ -> own.ours(CallRound::perSecond)),
+            Workload.rate("first calls to " + ids + " new ids", _ -> first.ours(rate -> rate)),
+            Workload.rate(
+                "first calls, passivated a second later", _ -> passivated.ours(rate -> rate)),
             StoreWorkloads.heap(running));
-    var others = StoreWorkloads.joinAndKill(running, ids);
+    var others = StoreWorkloads.joinAndKill(rig, running, ids);
     return new Group("running", Stream.concat(calls.stream(), others.stream()).toList());
   }
 
   private Group idleGroup() {
     var heap =
-        Workload.of("heap for an idle id, on four nodes", Unit.BYTES, _ -> IdleHeap.bytesPerId(rig))
+        Workload.single(
+                "heap for an idle id, on four nodes", Unit.BYTES, _ -> IdleHeap.bytesPerId(rig))
             .withGoal(new Threshold.AtMost(IDLE_BYTES_MAX));
     return new Group("idle", List.of(heap)).after(running::close);
   }

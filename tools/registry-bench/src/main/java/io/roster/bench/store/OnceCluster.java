@@ -1,11 +1,11 @@
 package io.roster.bench.store;
 
+import io.roster.bench.Rounds;
 import io.roster.bench.load.BenchStore;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Rig;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ final class OnceCluster implements AutoCloseable {
   private static final int ROUNDS = 3;
 
   /** Per second. */
-  record Rates(double plain, double once, double transfers) {}
+  record Rates(Rounds plain, Rounds once, Rounds transfers) {}
 
   final Once<Rates> rates = new Once<>(this::measureRates);
 
@@ -42,7 +42,10 @@ final class OnceCluster implements AutoCloseable {
     Duration round = rig.plan().round();
     var step =
         KINDS.stream()
-            .flatMap(kind -> Stream.of(kind + "-alone " + round.dividedBy(2), kind + " " + round))
+            .flatMap(
+                kind ->
+                    Stream.of(
+                        kind + "-alone " + round.dividedBy(10), kind + " " + round.dividedBy(3)))
             .toList();
     cluster.warmUp("transfers/s", step, rig.plan().warmUp());
     var figures = new double[KINDS.size()][ROUNDS];
@@ -51,22 +54,23 @@ final class OnceCluster implements AutoCloseable {
         figures[kind][turn] = cluster.first().ask(KINDS.get(kind) + " " + round);
       }
     }
-    Arrays.stream(figures).forEach(Arrays::sort);
-    return new Rates(figures[0][ROUNDS / 2], figures[1][ROUNDS / 2], figures[2][ROUNDS / 2]);
+    return new Rates(Rounds.of(figures[0]), Rounds.of(figures[1]), Rounds.of(figures[2]));
   }
 
   /** The lateness of the last of many timers with the same due time. */
-  double burstSeconds() throws Exception {
+  Rounds burstSeconds() throws Exception {
     var cluster = started.get();
     String request = "burst " + rig.plan().callers() * 10;
     if (rig.plan().warmUp().isPositive()) {
-      cluster.warmUp("ms for the last timer", request, rig.plan().warmUp().dividedBy(2));
+      var _ = cluster.first().ask(request);
     }
-    return cluster.first().ask(request) / 1e3;
+    return Rounds.repeat(rig.plan().rounds(), () -> cluster.first().ask(request) / 1e3);
   }
 
-  double singleP99Millis() throws Exception {
-    return started.get().first().ask("singles " + rig.plan().callers() / 5);
+  Rounds singleP99Millis() throws Exception {
+    return Rounds.repeat(
+        rig.plan().rounds(),
+        () -> started.get().first().ask("singles " + rig.plan().callers() / 5));
   }
 
   @Override

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 final class OnceNode implements CounterCalls {
   private static final WorkerType<Total, Increment, String> ONCE =
       WorkerType.perId("once", StoredCounter.class, _ -> new StoredCounter()).withExactlyOnce();
-  private static final Duration SINGLE_GAP = Duration.ofMillis(97);
+  private static final Duration SINGLE_GAP = Duration.ofMillis(47);
 
   private final RosterNode node;
   private final LoadServer server;
@@ -60,8 +60,7 @@ final class OnceNode implements CounterCalls {
     server.on("timers", ids -> alarms.shareWithTimer(Integer.parseInt(ids)));
     server.on("burst", ids -> alarms.lateness(Integer.parseInt(ids), Duration.ZERO).getLast());
     server.on("singles", ids -> p99(alarms.lateness(Integer.parseInt(ids), SINGLE_GAP)));
-    server.on(
-        "cpu", _ -> ProcessHandle.current().info().totalCpuDuration().orElseThrow().toMillis());
+
     server.serve("127.0.0.1:" + node.gossipAddress().getPort());
   }
 

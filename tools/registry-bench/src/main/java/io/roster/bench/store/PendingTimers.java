@@ -57,10 +57,10 @@ final class PendingTimers {
       }
       cluster.start();
       Thread.sleep(rig.plan().round().multipliedBy(ROUNDS_TO_SETTLE));
-      double millisBefore = cluster.sum("cpu");
+      double nanosBefore = cluster.sum("cpu");
       long begun = System.nanoTime();
       Thread.sleep(rig.plan().round().multipliedBy(ROUNDS_TO_MEASURE));
-      double seconds = (cluster.sum("cpu") - millisBefore) / 1e3;
+      double seconds = (cluster.sum("cpu") - nanosBefore) / 1e9;
       double percent = 100 * seconds / LoadCluster.secondsSince(begun);
       var cost = new Cost(cluster.sum("heap"), percent);
       double share = cluster.first().ask("timers " + ids);

@@ -2,14 +2,16 @@ package io.roster.bench.store;
 
 import io.roster.bench.load.BenchStore;
 import io.roster.bench.load.LoadCluster;
+import io.roster.bench.load.LoadNode;
 import io.roster.bench.load.Plan;
 import io.roster.bench.load.Rig;
 import java.sql.SQLException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The measurements on one cluster of Roster with running ids. It starts when the first is needed.
- * The kill must be the last.
+ * The join and the kill must be the last.
  */
 final class RunningCluster implements AutoCloseable {
 
@@ -18,7 +20,7 @@ final class RunningCluster implements AutoCloseable {
   /** Microseconds. */
   record Latency(double plain, double stored) {}
 
-  record FirstCalls(double perSecond, double bytesPerId) {}
+  private record FirstCalls(double perSecond, double bytesPerId) {}
 
   /** Seconds. */
   record Join(double share, double longestCall) {}
@@ -26,25 +28,18 @@ final class RunningCluster implements AutoCloseable {
   /** Seconds. */
   record Kill(double sample, double all, double longestOtherCall) {}
 
-  final Once<Latency> latency = new Once<>(this::measureLatency);
-  final Once<FirstCalls> firstCalls = new Once<>(this::measureFirstCalls);
-  final Once<Join> join = new Once<>(this::measureJoin);
-  final Once<Kill> kill = new Once<>(this::measureKill);
-
   private final Rig rig;
   private final Plan plan;
   private final Once<LoadCluster> started = new Once<>(this::start);
-  private final Once<LoadCluster> warmForNewIds = new Once<>(this::warmUpNewIds);
+  private final Once<FirstCalls> weighed = new Once<>(this::weighFirstCalls);
+  private final Once<LoadCluster> kept = new Once<>(this::keepNewIds);
+  private int firstCallRounds;
   private BenchStore.@Nullable Space space;
   private @Nullable LoadCluster opened;
 
   RunningCluster(Rig rig) {
     this.rig = rig;
     this.plan = rig.plan();
-  }
-
-  LoadCluster cluster() throws Exception {
-    return started.get();
   }
 
   private LoadCluster start() throws Exception {
@@ -54,55 +49,94 @@ final class RunningCluster implements AutoCloseable {
     return opened;
   }
 
-  private LoadCluster warmUpNewIds() throws Exception {
+  RoundSeries<Latency> latency() {
+    String time = " " + plan.round().dividedBy(2);
+    return new RoundSeries<>(
+        TITLE,
+        () -> {
+          warmUp();
+          for (String kind : List.of("plain", "stored")) {
+            started
+                .get()
+                .warmUp("µs for a " + kind + " call", kind + time, plan.warmUp().dividedBy(8));
+          }
+        },
+        () -> {
+          var first = started.get().first();
+          return new Latency(first.ask("plain" + time), first.ask("stored" + time));
+        });
+  }
+
+  RoundSeries<CallRound> ownIds() {
+    return new RoundSeries<>(TITLE, this::warmUp, () -> CallRound.measure(rig, started.get()));
+  }
+
+  RoundSeries<Double> distant() {
+    return new RoundSeries<>(TITLE, this::warmUp, () -> CallRound.distantRate(started.get()));
+  }
+
+  /** The first round also measures the heap, before the nodes' tables have grown. */
+  RoundSeries<Double> firstCalls() {
+    return new RoundSeries<>(
+        TITLE,
+        this::warmUpNewIds,
+        () -> firstCallRounds++ == 0 ? weighed.get().perSecond() : started.get().newIdsRate());
+  }
+
+  RoundSeries<Double> passivated() {
+    return new RoundSeries<>(TITLE, this::warmUpNewIds, () -> started.get().passivatedRate());
+  }
+
+  RoundSeries<Join> joins() {
+    return new RoundSeries<>(TITLE, this::warmUpNewIds, this::measureJoin);
+  }
+
+  RoundSeries<Kill> kills() {
+    return new RoundSeries<>(TITLE, this::warmUpNewIds, this::measureKill);
+  }
+
+  double bytesPerId() throws Exception {
+    warmUpNewIds();
+    return weighed.get().bytesPerId();
+  }
+
+  private void warmUp() throws Exception {
+    started.get().warmUp();
+  }
+
+  private void warmUpNewIds() throws Exception {
+    started.get().warmUpNewIds();
+  }
+
+  private FirstCalls weighFirstCalls() throws Exception {
     var cluster = started.get();
-    cluster.warmUpNewIds();
-    return cluster;
-  }
-
-  private Latency measureLatency() throws Exception {
-    var cluster = started.get();
-    cluster.warmUp();
-    return new Latency(medianMicros(cluster, "plain"), medianMicros(cluster, "stored"));
-  }
-
-  private double medianMicros(LoadCluster cluster, String kind) throws InterruptedException {
-    String request = kind + " " + plan.round().dividedBy(2);
-    cluster.warmUp("µs for a " + kind + " call", request, plan.warmUp().dividedBy(8));
-    return cluster.median(request);
-  }
-
-  double ownIdsRate() throws Exception {
-    return started.get().ownIdsRate();
-  }
-
-  private FirstCalls measureFirstCalls() throws Exception {
-    var cluster = warmForNewIds.get();
     double bytesBefore = cluster.sum("heap");
     double runningBefore = cluster.sum("running");
     double rate = cluster.first().ask("new " + plan.ids());
-    var _ = cluster.first().ask("keep");
+
     var _ = cluster.askAll("published " + plan.ids());
     double bytes = cluster.sum("heap") - bytesBefore;
     // Ids of the warm-up may have been passivated meanwhile.
     double ids = Math.min(plan.ids(), cluster.sum("running") - runningBefore);
-    var _ = cluster.first().ask("sample");
+    cluster.dropNewIds();
     return new FirstCalls(rate, bytes / Math.max(1, ids));
   }
 
-  double passivatedRate() throws Exception {
-    var cluster = warmForNewIds.get();
-    double rate = cluster.first().ask("brief " + plan.ids());
-    var _ = cluster.first().ask("passivated");
-    var _ = cluster.first().ask("sample");
-    var _ = cluster.first().ask("passivated");
-    return rate;
+  private LoadCluster keepNewIds() throws Exception {
+    warmUpNewIds();
+    var first = started.get().first();
+    var _ = first.ask("new " + plan.ids());
+    var _ = first.ask("keep");
+    return started.get();
   }
 
-  /** Calls every id again, which checks its value and keeps it running. */
+  /**
+   * Replaces a killed node, and calls every id again, which checks its value and keeps it running.
+   */
   private LoadCluster withRunningIds() throws Exception {
-    var _ = firstCalls.get();
-    var cluster = started.get();
+    var cluster = kept.get();
+    cluster.start();
+    var _ = cluster.first().ask("copies");
     var _ = cluster.first().ask("touch");
     var _ = cluster.first().ask("placed");
     return cluster;
@@ -114,6 +148,17 @@ final class RunningCluster implements AutoCloseable {
     rig.progress().accept(TITLE + ": a fourth node joins");
     var _ = first.ask("probe");
     var joined = cluster.add();
+    try {
+      Join join = awaitShare(first, joined);
+      var _ = first.ask("touch");
+      var _ = joined.ask("leave");
+      return join;
+    } finally {
+      cluster.exit(joined);
+    }
+  }
+
+  private Join awaitShare(LoadNode first, LoadNode joined) throws InterruptedException {
     double seconds;
     double longest;
     try {
@@ -125,17 +170,14 @@ final class RunningCluster implements AutoCloseable {
     } finally {
       longest = first.ask("longest");
     }
-    var _ = first.ask("touch");
-    var _ = joined.ask("leave");
-    cluster.exit(joined);
-    var _ = cluster.askAll("members " + LoadCluster.NODES);
     return new Join(seconds, longest);
   }
 
   private Kill measureKill() throws Exception {
     var cluster = withRunningIds();
     var first = cluster.first();
-    var victim = cluster.second();
+    // The two survivors are the same warm JVMs in every round.
+    var victim = cluster.last();
     long ids = Math.round(first.ask("doom " + victim.name()));
     rig.progress().accept("%s: kill -9 of a node with %d ids".formatted(TITLE, ids));
     var _ = first.ask("probe");

@@ -34,7 +34,9 @@ public final class StoreBench {
   private static final int WARM_UP_SECONDS = 90;
   private static final int WARM_UP_SECONDS_MAX = 3_600;
   private static final Duration ROUND = Duration.ofSeconds(2);
-  private static final Plan QUICK = new Plan(20, 200, 2_000, Duration.ZERO, Duration.ofMillis(50));
+  private static final int ROUNDS = 3;
+  private static final Plan QUICK =
+      new Plan(20, 200, 2_000, Duration.ZERO, Duration.ofMillis(50), 1);
 
   @Option(
       names = "--store",
@@ -116,7 +118,8 @@ public final class StoreBench {
                 Objects.requireNonNullElse(warmUp, WARM_UP_SECONDS),
                 0,
                 WARM_UP_SECONDS_MAX)),
-        ROUND);
+        ROUND,
+        ROUNDS);
   }
 
   private Rig rig(BenchStore store, BenchOptions options, CommandSpec spec) throws IOException {

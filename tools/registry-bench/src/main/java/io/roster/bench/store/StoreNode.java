@@ -121,6 +121,8 @@ final class StoreNode implements CounterCalls {
     server.on("stored", time -> storedCall(Duration.parse(time)));
     server.on("passivated", _ -> awaitPassivated());
     server.on("running", _ -> node.fleet().stats().running());
+    server.on("drop", _ -> drop(server.latest()));
+    server.on("copies", _ -> Polling.await("all copies", node::hasAllCopies));
     server.on("keep", _ -> keepLatest());
     server.on("touch", _ -> server.callOnce(running, where(_ -> true)));
     server.on("placed", _ -> awaitPlaced(where(_ -> true)));
@@ -234,13 +236,22 @@ final class StoreNode implements CounterCalls {
         i -> node.names().whereis(BRIEF.nameOf(tally.id(i))).isEmpty());
   }
 
+  /** Deletes the ids, because a program cannot passivate one. */
+  private double drop(Tally tally) throws Exception {
+    int[] ids = IntStream.range(0, tally.size()).toArray();
+    IntPredicate runs = i -> node.names().whereis(name(tally, i)).isPresent();
+    run(node, CounterCalls.sharing(callers, ids), i -> node.fleet().stop(name(tally, i)));
+    return awaitEach("all ids to end", ids, runs.negate());
+  }
+
   private double keepLatest() {
     running = server.latest();
     return running.size();
   }
 
   private double awaitPublished(int ids) throws Exception {
-    Predicate<Claim> isNew = claim -> claim.name().value().startsWith(COUNTER.alias() + "/new");
+    Predicate<Claim> isNew =
+        claim -> claim.name().value().startsWith(COUNTER.alias() + "/" + LoadServer.NEW_PREFIX);
     return Polling.await(
         "the names of all running ids",
         () -> node.names().claims().stream().filter(isNew).count() >= ids);

@@ -4,15 +4,18 @@ import com.google.common.collect.Lists;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
 import io.roster.bench.Peer;
+import io.roster.bench.Rounds;
 import io.roster.bench.Suite;
 import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
-import io.roster.bench.load.DistantStore;
 import io.roster.bench.load.Rig;
 import io.roster.bench.pekko.DurablePeer;
-import io.roster.bench.store.CallRounds.Round;
+import io.roster.bench.store.RunningCluster.Join;
+import io.roster.bench.store.RunningCluster.Kill;
+import io.roster.bench.store.RunningCluster.Latency;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The rows of the benchmark on a database, with their peers and goals. */
 final class StoreWorkloads implements AutoCloseable {
@@ -31,6 +35,9 @@ final class StoreWorkloads implements AutoCloseable {
     BARE,
     NONE
   }
+
+  /** Measurements with short rounds have this many times as many. */
+  static final int SHORT_ROUNDS = 3;
 
   private static final String FIGURE = "figure";
   private static final Threshold NO_GOAL = new Threshold.None();
@@ -47,11 +54,6 @@ final class StoreWorkloads implements AutoCloseable {
   private final PendingTimers pending;
   private final DurablePeer pekko;
 
-  /** Those of Roster, and then those of Pekko if it runs. */
-  private final Once<List<CallRounds>> rounds;
-
-  private final Once<List<CallRounds>> distantRounds = new Once<>(this::measureDistant);
-
   StoreWorkloads(Rig rig, Peers peers) {
     this.rig = rig;
     this.peers = peers;
@@ -61,7 +63,6 @@ final class StoreWorkloads implements AutoCloseable {
     this.once = new OnceCluster(rig);
     this.pending = new PendingTimers(rig);
     this.pekko = DurablePeer.batching(rig);
-    this.rounds = new Once<>(() -> alternate(rig, running, pekko));
   }
 
   /** The titles show these numbers of ids. A quick run uses fewer. */
@@ -74,116 +75,162 @@ final class StoreWorkloads implements AutoCloseable {
             dueGroup(),
             pendingGroup(text(idleIds)));
     if (isPostgres()) {
-      groups.add(distantGroup());
+      // It needs the warm clusters, which the group of running ids stops.
+      groups.addFirst(distantGroup());
     }
     return new Suite("workers", groups);
   }
 
   private Group runningGroup(String ids) throws SQLException {
-    var batching = new PeerAlone(pekko, peers == Peers.ALL, running);
-    var jdbc = new PeerAlone(DurablePeer.jdbc(rig), peers == Peers.ALL, running);
-    var statement =
-        bare("plain call + store's statement", true, () -> plain() + bare.storeStatement());
-    var update =
-        bare("plain call + simple UPDATE", isPostgres(), () -> plain() + bare.singleUpdate());
-    var batches = bare("PostgreSQL, batched", isPostgres(), bare::batchedUpdates);
-    var unpassivated =
-        new Figure("Roster, not passivated", () -> running.firstCalls.get().perSecond());
-    var calls =
-        List.of(
-            Workload.of("one caller: plain call, p50", Unit.MICROSECONDS, _ -> plain()),
-            Workload.of(
-                    "one caller: stored call, p50",
-                    Unit.MICROSECONDS,
-                    _ -> running.latency.get().stored())
-                .versus(statement, FIGURE, NO_GOAL)
-                .versus(update, FIGURE, 0.5),
-            row("each with its own id", Unit.PER_SECOND, rounds, Round::perSecond)
-                .versus(jdbc, DurablePeer.OWN_IDS, NO_GOAL)
-                .versus(batches, FIGURE, NO_GOAL),
-            Workload.rate(
-                    "first calls to " + ids + " new ids", _ -> running.firstCalls.get().perSecond())
-                .versus(batching, DurablePeer.NEW_IDS, 1.5),
-            Workload.rate("first calls, passivated a second later", _ -> passivatedRate())
-                .versus(batching, DurablePeer.NEW_IDS, 1.5)
-                .versus(unpassivated, FIGURE, 0.5),
-            heap(running).withGoal(new Threshold.AtMost(2_500)));
+    var events =
+        joinAndKill(rig, running, ids).stream().map(row -> row.after(pekko::close)).toList();
     return new Group(
         "running",
-        Stream.of(calls, costs(), joinAndKill(running, ids)).flatMap(List::stream).toList());
+        Stream.of(oneCaller(), manyCallers(), firstCalls(ids), events)
+            .flatMap(List::stream)
+            .toList());
   }
 
-  private List<Workload> costs() throws SQLException {
-    var nodes = row("a call's CPU time in the nodes", Unit.MICROSECONDS, rounds, Round::nodesCpu);
+  private List<Workload> oneCaller() {
+    Duration round = rig.plan().round();
+    var updates =
+        new RoundSeries<>(
+            "simple UPDATE",
+            () -> bare.singleUpdate(round.multipliedBy(2)),
+            () -> new Latency(0, bare.singleUpdate(round.dividedBy(4))));
+    var latency =
+        new Contest<>(
+            rig,
+            shortRounds(),
+            running.latency(),
+            peers != Peers.NONE && isPostgres() ? updates : null);
+    var statement =
+        bare(
+            "plain call + store's statement",
+            true,
+            () -> plusPlainCall(bare.storeStatement(), latency));
+    var update =
+        bare(
+            "plain call + simple UPDATE",
+            isPostgres(),
+            () -> plusPlainCall(latency.theirs(Latency::stored), latency));
+    return List.of(
+        Workload.of(
+            "one caller: plain call, p50", Unit.MICROSECONDS, _ -> latency.ours(Latency::plain)),
+        Workload.of(
+                "one caller: stored call, p50",
+                Unit.MICROSECONDS,
+                _ -> latency.ours(Latency::stored))
+            .versus(statement, FIGURE, NO_GOAL)
+            .versus(update, FIGURE, 0.5));
+  }
+
+  private static Rounds plusPlainCall(Rounds writes, Contest<Latency> latency) throws Exception {
+    double plain = latency.ours(Latency::plain).median();
+    return writes.map(write -> plain + write);
+  }
+
+  private List<Workload> manyCallers() throws SQLException {
+    var calls = versusPekko(running.ownIds(), () -> CallRound.measure(rig, pekko.cluster()));
+    var jdbc = DurablePeer.jdbc(rig);
+    var rate =
+        row("each with its own id", Unit.PER_SECOND, calls, CallRound::perSecond)
+            .versus(pekko(jdbc.title(), () -> jdbcRates(jdbc)), FIGURE, NO_GOAL)
+            .versus(
+                bare("PostgreSQL, batched", isPostgres(), bare::batchedUpdates), FIGURE, NO_GOAL);
+    var nodes =
+        row("a call's CPU time in the nodes", Unit.MICROSECONDS, calls, CallRound::nodesCpu);
     var server =
-        row("a call's CPU time in PostgreSQL", Unit.MICROSECONDS, rounds, Round::serverCpu);
-    var bytes = row("allocated for a call", Unit.BYTES, rounds, Round::allocatedBytes);
+        row("a call's CPU time in PostgreSQL", Unit.MICROSECONDS, calls, CallRound::serverCpu);
+    var bytes = row("allocated for a call", Unit.BYTES, calls, CallRound::allocatedBytes);
     return rig.store().serverProcesses().isEmpty()
-        ? List.of(nodes, bytes)
-        : List.of(nodes, server, bytes);
+        ? List.of(rate, nodes, bytes)
+        : List.of(rate, nodes, server, bytes);
+  }
+
+  /**
+   * The plugin commits each call by itself, so the database limits it and its warm-up is shorter.
+   */
+  private Rounds jdbcRates(DurablePeer jdbc) throws Exception {
+    close();
+    try (jdbc) {
+      jdbc.cluster().warmUp(rig.plan().warmUp().dividedBy(2));
+      return Rounds.repeat(rig.plan().rounds(), jdbc.cluster()::ownIdsRate);
+    }
+  }
+
+  private List<Workload> firstCalls(String ids) {
+    var first = newIdsVersusPekko(running.firstCalls(), () -> pekko.cluster().newIdsRate());
+    var passivated =
+        newIdsVersusPekko(running.passivated(), () -> pekko.cluster().passivatedRate());
+    var batching = pekko(pekko.title(), () -> first.theirs(rate -> rate));
+    return List.of(
+        Workload.rate("first calls to " + ids + " new ids", _ -> first.ours(rate -> rate))
+            .versus(batching, FIGURE, 1.5),
+        Workload.rate("first calls, passivated a second later", _ -> passivated.ours(rate -> rate))
+            .after(first::run)
+            .versus(batching, FIGURE, 1.5)
+            .versus(
+                pekko(pekko.title() + ", passivated", () -> passivated.theirs(rate -> rate)),
+                FIGURE,
+                NO_GOAL)
+            .versus(
+                new Figure("Roster, not passivated", () -> first.ours(rate -> rate)), FIGURE, 0.5),
+        heap(running).withGoal(new Threshold.AtMost(2_500)));
   }
 
   private Group distantGroup() {
-    String title = "round trip of " + DistantStore.ROUND_TRIP.toMillis() + " ms";
-    return new Group(
-            "distant", List.of(row(title, Unit.PER_SECOND, distantRounds, Round::perSecond)))
-        .after(this::close);
+    String title = "round trip of " + CallRound.ROUND_TRIP.toMillis() + " ms";
+    var calls = versusPekko(running.distant(), () -> CallRound.distantRate(pekko.cluster()));
+    return new Group("distant", List.of(row(title, Unit.PER_SECOND, calls, rate -> rate)));
   }
 
-  private Workload row(
-      String title, Unit unit, Once<List<CallRounds>> all, ToDoubleFunction<Round> figure) {
-    var theirs = new Figure(pekko.title(), isPostgres(), () -> all.get().getLast().median(figure));
-    return Workload.of("1,000 callers, " + title, unit, _ -> all.get().getFirst().median(figure))
+  private <T> Workload row(String title, Unit unit, Contest<T> calls, ToDoubleFunction<T> figure) {
+    return Workload.of("1,000 callers, " + title, unit, _ -> calls.ours(figure))
         .versus(
-            new PeerAlone(theirs, peers == Peers.ALL, running),
+            pekko(pekko.title(), () -> calls.theirs(figure)),
             FIGURE,
             unit == Unit.PER_SECOND ? new Threshold.Ratio(1.25) : NO_GOAL);
   }
 
-  private List<CallRounds> measureDistant() throws Exception {
-    try (var relay = new DistantStore(rig.store())) {
-      var far =
-          new Rig(
-              rig.plan(),
-              relay.store(),
-              rig.jvmOptions(),
-              rig.logs().resolve("distant"),
-              rig.progress());
-      try (var ours = new RunningCluster(far);
-          var theirs = DurablePeer.batching(far)) {
-        return alternate(far, ours, theirs);
-      }
-    }
+  private <T> Contest<T> versusPekko(RoundSeries<T> ours, Callable<T> round) {
+    return new Contest<>(
+        rig, shortRounds(), ours, pekkoSeries(() -> pekko.cluster().warmUp(), round));
   }
 
-  private List<CallRounds> alternate(Rig on, RunningCluster ours, DurablePeer theirs)
-      throws Exception {
-    return CallRounds.alternate(
-        on,
-        peers == Peers.ALL && isPostgres()
-            ? List.of(ours.cluster(), theirs.cluster())
-            : List.of(ours.cluster()));
+  private Contest<Double> newIdsVersusPekko(RoundSeries<Double> ours, Callable<Double> round) {
+    return new Contest<>(
+        rig, rig.plan().rounds(), ours, pekkoSeries(() -> pekko.cluster().warmUpNewIds(), round));
+  }
+
+  private <T> @Nullable RoundSeries<T> pekkoSeries(Effort.Body warmUp, Callable<T> round) {
+    return peers == Peers.ALL && isPostgres()
+        ? new RoundSeries<>(pekko.title(), warmUp, round)
+        : null;
+  }
+
+  private int shortRounds() {
+    return SHORT_ROUNDS * rig.plan().rounds();
   }
 
   static Workload heap(RunningCluster running) {
-    return Workload.of(
-        "heap for a running id, on all nodes",
-        Unit.BYTES,
-        _ -> running.firstCalls.get().bytesPerId());
+    return Workload.single(
+        "heap for a running id, on all nodes", Unit.BYTES, _ -> running.bytesPerId());
   }
 
   /** The rows that have the same goals with every store. */
-  static List<Workload> joinAndKill(RunningCluster running, String ids) {
+  static List<Workload> joinAndKill(Rig rig, RunningCluster running, String ids) {
+    var join = new Contest<>(rig, rig.plan().rounds(), running.joins(), null);
+    var kill = new Contest<>(rig, rig.plan().rounds(), running.kills(), null);
     return List.of(
-        seconds("join among " + ids + " ids: it has its share", () -> running.join.get().share())
+        seconds("join among " + ids + " ids: it has its share", () -> join.ours(Join::share))
             .withGoal(new Threshold.AtMost(5)),
-        seconds("join: longest call", () -> running.join.get().longestCall())
+        seconds("join: longest call", () -> join.ours(Join::longestCall))
             .withGoal(new Threshold.AtMost(1)),
-        seconds("kill -9 among " + ids + " ids: its ids answer", () -> running.kill.get().sample())
+        seconds("kill -9 among " + ids + " ids: its ids answer", () -> kill.ours(Kill::sample))
             .withGoal(new Threshold.AtMost(2)),
-        seconds("kill -9: every one of them has answered", () -> running.kill.get().all()),
-        seconds(
-            "kill -9: longest call to another id", () -> running.kill.get().longestOtherCall()));
+        seconds("kill -9: every one of them has answered", () -> kill.ours(Kill::all)),
+        seconds("kill -9: longest call to another id", () -> kill.ours(Kill::longestOtherCall)));
   }
 
   private Group idleGroup(String ids) {
@@ -191,17 +238,20 @@ final class StoreWorkloads implements AutoCloseable {
     return new Group(
             "idle",
             List.of(
-                Workload.of(
+                Workload.single(
                         ids + " idle ids: more heap than " + few,
                         Unit.BYTES,
                         _ -> idle.heapGrowth())
                     .withGoal(new Threshold.AtMost(10_000_000)),
-                seconds(ids + " idle ids: start of three nodes", idle::secondsWithMany)
+                seconds(
+                        ids + " idle ids: start of three nodes",
+                        () -> Rounds.of(idle.secondsWithMany()))
                     .versus(
-                        new Figure("Roster, " + few + " idle ids", idle::secondsWithFew),
+                        new Figure(
+                            "Roster, " + few + " idle ids", () -> Rounds.of(idle.secondsWithFew())),
                         FIGURE,
                         1 / START_TOLERANCE)))
-        .after(running::close);
+        .after(this::closeRunning);
   }
 
   private Group onceGroup() {
@@ -214,7 +264,7 @@ final class StoreWorkloads implements AutoCloseable {
                 Workload.rate(
                         "transfers: a call and a reliable send", _ -> once.rates.get().transfers())
                     .versus(plain, FIGURE, 0.3)))
-        .after(running::close);
+        .after(this::closeRunning);
   }
 
   private Group dueGroup() {
@@ -228,17 +278,17 @@ final class StoreWorkloads implements AutoCloseable {
                         Unit.MILLISECONDS,
                         _ -> once.singleP99Millis())
                     .withGoal(new Threshold.AtMost(50))))
-        .after(running::close);
+        .after(this::closeRunning);
   }
 
   private Group pendingGroup(String ids) {
     return new Group(
             "pending",
             List.of(
-                Workload.of(
+                Workload.single(
                         ids + " pending timers: added heap", Unit.BYTES, _ -> pending.addedBytes())
                     .withGoal(new Threshold.AtMost(3_000_000)),
-                Workload.of(
+                Workload.single(
                         ids + " pending timers: added CPU",
                         Unit.PERCENT_OF_A_CORE,
                         _ -> pending.addedPercentOfCore())
@@ -246,25 +296,27 @@ final class StoreWorkloads implements AutoCloseable {
         .after(this::close);
   }
 
-  private double plain() throws Exception {
-    return running.latency.get().plain();
-  }
-
-  /** The rate without passivation comes first, because the nodes stop before the peers run. */
-  private double passivatedRate() throws Exception {
-    var _ = running.firstCalls.get();
-    return running.passivatedRate();
-  }
-
   private boolean isPostgres() {
     return rig.store().isPostgres();
   }
 
-  private Peer bare(String title, boolean isPossible, Callable<Double> figure) {
-    return new PeerAlone(new Figure(title, isPossible, figure), peers != Peers.NONE, running);
+  /** A peer that runs after all nodes have stopped. */
+  private Peer bare(String title, boolean isPossible, Callable<Rounds> figure) {
+    return new Figure(
+        title,
+        peers != Peers.NONE,
+        isPossible,
+        () -> {
+          close();
+          return figure.call();
+        });
   }
 
-  private static Workload seconds(String title, Callable<Double> measurement) {
+  private Peer pekko(String title, Callable<Rounds> figure) {
+    return new Figure(title, peers == Peers.ALL, isPostgres(), figure);
+  }
+
+  private static Workload seconds(String title, Callable<Rounds> measurement) {
     return Workload.of(title, Unit.SECONDS, _ -> measurement.call());
   }
 
@@ -272,29 +324,39 @@ final class StoreWorkloads implements AutoCloseable {
     return String.format(Locale.ROOT, "%,d", number);
   }
 
-  @Override
-  public void close() throws SQLException {
-    try (once;
-        pekko) {
+  private void closeRunning() throws SQLException {
+    try (pekko) {
       running.close();
     }
   }
 
+  @Override
+  public void close() throws SQLException {
+    try (once) {
+      closeRunning();
+    }
+  }
+
   /** A peer with one result. */
-  private record Figure(String title, boolean isInstalled, Callable<Double> figure)
+  private record Figure(String title, boolean isWanted, boolean isPossible, Callable<Rounds> figure)
       implements Peer {
 
-    Figure(String title, Callable<Double> figure) {
-      this(title, true, figure);
+    Figure(String title, Callable<Rounds> figure) {
+      this(title, true, true, figure);
+    }
+
+    @Override
+    public boolean isInstalled() {
+      return isWanted && isPossible;
     }
 
     @Override
     public String absence() {
-      return "needs PostgreSQL";
+      return isWanted ? "needs PostgreSQL" : "is left out by --peers";
     }
 
     @Override
-    public Map<String, Double> measure(Set<String> keys, Effort effort) throws Exception {
+    public Map<String, Rounds> measure(Set<String> keys, Effort effort) throws Exception {
       return Map.of(FIGURE, figure.call());
     }
   }

@@ -4,13 +4,12 @@ import io.roster.bench.BenchServer;
 import io.roster.bench.Clients;
 import io.roster.bench.Effort;
 import io.roster.bench.Harness;
+import io.roster.bench.Rounds;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.StartOptions;
 import io.roster.core.server.ServerRef;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongSupplier;
 
 /** The cost of long mailboxes and of many messages. */
 final class Backlog {
@@ -32,21 +31,21 @@ final class Backlog {
   private Backlog() {}
 
   /** The latency of a call behind a long backlog, relative to a short one. */
-  static double ahead(Effort effort) {
+  static double ahead(Effort effort) throws Exception {
     try (var system = Harness.system()) {
       var server = system.start(new BenchServer(), StartOptions.DEFAULT.withMailboxMax(MANY + 1));
       for (int i = 0; i < effort.count(WARM_UPS); i++) {
         callBehind(system, server, MANY);
       }
       int rounds = effort.count(ROUNDS);
-      long few = median(rounds * 10, () -> callBehind(system, server, FEW));
-      long many = median(rounds, () -> callBehind(system, server, MANY));
-      return many / (double) few;
+      var few = Rounds.repeat(rounds * 10, () -> callBehind(system, server, FEW));
+      var many = Rounds.repeat(rounds, () -> callBehind(system, server, MANY));
+      return many.median() / few.median();
     }
   }
 
   /** The time from resuming the server to the reply. */
-  private static long callBehind(
+  private static double callBehind(
       ProcessSystem system, ServerRef<BenchServer.Message> server, int messages) {
     var pid = server.pid().orElseThrow();
     var add = new BenchServer.Add(1);
@@ -58,7 +57,7 @@ final class Backlog {
     long started = System.nanoTime();
     system.resume(pid);
     var _ = answer.await(Harness.TIMEOUT).orElseThrow();
-    return System.nanoTime() - started;
+    return (double) (System.nanoTime() - started);
   }
 
   /** The latency of calls from a process with a long mailbox, relative to an empty one. */
@@ -105,14 +104,5 @@ final class Backlog {
       Clients.cast(system, servers, messages);
       return Math.max(0, Harness.liveHeapBytes() - before);
     }
-  }
-
-  private static long median(int rounds, LongSupplier nanos) {
-    var all = new long[rounds];
-    for (int i = 0; i < rounds; i++) {
-      all[i] = nanos.getAsLong();
-    }
-    Arrays.sort(all);
-    return all[rounds / 2];
   }
 }

@@ -21,15 +21,17 @@ public final class StressWorkloads {
     return new Group(
         "stress",
         List.of(
-            milliseconds(
-                    "hot key of 150,000, 10,000 joins and leaves a second: behind", HotKey::batch)
+            Workload.single(
+                    "hot key of 150,000, 10,000 joins and leaves a second: behind",
+                    Unit.MILLISECONDS,
+                    HotKey::batch)
                 .withGoal(new Threshold.AtMost(HotKey.BATCH_MILLIS)),
-            Workload.of(
+            repeated(
                     "call behind 100,000 messages, times one behind 1,000",
                     Unit.TIMES,
                     Backlog::ahead)
                 .withGoal(new Threshold.AtMost(Backlog.FACTOR)),
-            Workload.of(
+            repeated(
                     "call with 100,000 messages of one's own, times one with none",
                     Unit.TIMES,
                     Backlog::own)
@@ -44,17 +46,22 @@ public final class StressWorkloads {
                     "handlers computing on all cores: delay of membership, p99",
                     Computing::membership)
                 .withGoal(NO_DELAY),
-            milliseconds(
+            Workload.single(
                     "handlers computing on all cores: delay of other processes, worst",
+                    Unit.MILLISECONDS,
                     Computing::otherProcesses)
                 .withGoal(BOUNDED_DELAY),
             milliseconds("10,000 handlers blocked: delay of other processes, p99", Blocked::others)
                 .withGoal(NO_DELAY),
-            Workload.of("heap growth after 10,000,000 messages", Unit.BYTES, Backlog::growth)
+            Workload.single("heap growth after 10,000,000 messages", Unit.BYTES, Backlog::growth)
                 .withGoal(new Threshold.AtMost(Backlog.GROWTH_BYTES))));
   }
 
-  private static Workload milliseconds(String title, Workload.Measurement measurement) {
-    return Workload.of(title, Unit.MILLISECONDS, measurement);
+  private static Workload milliseconds(String title, Workload.Round round) {
+    return repeated(title, Unit.MILLISECONDS, round);
+  }
+
+  private static Workload repeated(String title, Unit unit, Workload.Round round) {
+    return Workload.of(title, unit, effort -> effort.repeatSlow(() -> round.measure(effort)));
   }
 }

@@ -1,5 +1,5 @@
-%% The workloads of `roster bench` on OTP. Prints a line "figure", key, number for each.
-%% A rate is the median of five rounds after a warm-up, as on our side.
+%% The workloads of `roster bench` on OTP. Prints a line "figure", key, rounds for each.
+%% A rate has five rounds after a warm-up, as on our side.
 %% Divisor scales the workloads down. It is 1 for a full run.
 -module(roster_peer).
 -behaviour(gen_server).
@@ -138,7 +138,7 @@ remote(remote_names_many, _) -> steady(remote_names_many, fun names_many/1).
 steady(Key, Round) ->
   Timed = fun() -> Round(erlang:monotonic_time(millisecond) + max(count(2000), 50)) end,
   warm_up(Timed, Timed(), 4),
-  figure(Key, lists:nth(2, lists:sort([Timed() || _ <- [1, 2, 3]]))).
+  figure(Key, [Timed() || _ <- [1, 2, 3]]).
 
 warm_up(_, _, 0) -> ok;
 warm_up(Round, Before, Left) ->
@@ -210,8 +210,8 @@ publish(Subscribers, Times) ->
 time_of_call(Server, Quantile) ->
   call(Server, count(20000)),
   N = count(50000),
-  Times = lists:sort([elapsed(fun() -> call(Server, 1) end) || _ <- lists:seq(1, N)]),
-  lists:nth(max(1, round(N * Quantile)), Times) / 1000.
+  Times = fun() -> lists:sort([elapsed(fun() -> call(Server, 1) end) || _ <- lists:seq(1, N)]) end,
+  [lists:nth(max(1, round(N * Quantile)), Times()) / 1000 || _ <- [1, 2, 3]].
 
 %% One caller registers and unregisters names sequentially.
 register_all(N) ->
@@ -229,12 +229,14 @@ count(Full) -> max(Full div get(divisor), 1).
 
 rate(Key, Count, Work) ->
   Work(),
-  Rates = lists:sort([Count * 1.0e9 / max(elapsed(Work), 1) || _ <- lists:seq(1, 5)]),
-  figure(Key, lists:nth(3, Rates)).
+  figure(Key, [Count * 1.0e9 / max(elapsed(Work), 1) || _ <- lists:seq(1, 5)]).
 
 elapsed(Work) ->
   T = erlang:monotonic_time(nanosecond),
   Work(),
   erlang:monotonic_time(nanosecond) - T.
 
-figure(Key, Value) -> io:format("figure\t~s\t~.6f~n", [Key, Value * 1.0]).
+figure(Key, Value) when is_number(Value) -> figure(Key, [Value]);
+figure(Key, Rounds) ->
+  Numbers = [io_lib:format("~.6f", [Value * 1.0]) || Value <- Rounds],
+  io:format("figure\t~s\t~s~n", [Key, lists:join(" ", Numbers)]).

@@ -1,5 +1,5 @@
-# The workloads of `roster bench` that Elixir adds to OTP. Prints a line "figure", key, number for each.
-# A rate is the median of five rounds after a warm-up, as on our side.
+# The workloads of `roster bench` that Elixir adds to OTP. Prints a line "figure", key, rounds for each.
+# A rate has five rounds after a warm-up, as on our side.
 # Arguments: a divisor that scales the workloads down (1 for a full run), then their keys.
 
 defmodule RosterPeer.Server do
@@ -90,7 +90,6 @@ defmodule RosterPeer do
     n = count(@kills)
     rounds(fn -> kills(n) end)
     |> Enum.map(fn nanos -> nanos / n / 1_000 end)
-    |> median()
     |> figure(key)
   end
 
@@ -196,7 +195,6 @@ defmodule RosterPeer do
   defp rate(key, count, work) do
     rounds(work)
     |> Enum.map(fn nanos -> count * 1.0e9 / nanos end)
-    |> median()
     |> figure(key)
   end
 
@@ -212,9 +210,7 @@ defmodule RosterPeer do
     max(System.monotonic_time(:nanosecond) - started, 1)
   end
 
-  defp median(values), do: values |> Enum.sort() |> Enum.at(div(length(values), 2))
-
-  defp figure(value, key), do: :io.format("figure\t~s\t~.6f~n", [key, value])
+  defp figure(values, key), do: IO.puts("figure\t#{key}\t#{Enum.join(values, " ")}")
 end
 
 RosterPeer.main(System.argv())

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.bench.Rounds;
 import io.roster.bench.names.NamesRun.Filled;
 import io.roster.bench.names.NamesRun.Stage;
 import java.io.IOException;
@@ -28,7 +29,8 @@ class NamesFiguresTest {
   void a_race_counts_the_winners_of_a_name_and_lasts_until_the_last_node_is_done() {
     double[] first = {1, 0, 0.25};
 
-    assertThat(Race.of(List.of(first, new double[] {0, 1, 0.5}))).isEqualTo(new Race(1, 4));
+    assertThat(Race.of(List.of(first, new double[] {0, 1, 0.5})))
+        .isEqualTo(new Race(1, Rounds.of(4)));
     assertThat(Race.of(List.of(first, new double[] {1, 1, 0.5})).owners()).isEqualTo(2);
     assertThatThrownBy(() -> Race.of(List.of(first, first))).hasMessageContaining("a winner");
   }
