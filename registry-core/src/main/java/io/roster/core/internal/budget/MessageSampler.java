@@ -4,22 +4,47 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses which messages of a mailbox are weighed, and lets each stand for those before it. Only
- * small or repeated messages in quick succession are skipped. Senders share it without a lock,
- * because a race only shifts a sample.
+ * tiny messages are skipped, and small or repeated ones in quick succession. Senders share it
+ * without a lock, because a race only shifts a sample.
  */
 public final class MessageSampler {
   public static final int STRIDE_MAX = 64;
 
-  /** Messages that are further apart are all weighed: that costs them under a hundredth. */
+  /** Of messages that are further apart, only tiny ones are skipped. */
   private static final long QUICK_NANOS = 20_000;
 
   private static final long STRIDE_BYTES_MAX = 64 << 10;
 
+  private static final int TINY_BYTES = 256;
+  private static final int TINY_TEXT_LENGTH = 64;
+
+  /** So many tiny messages are too light to be refused. */
+  private static final int TINY_SKIPS_MAX = ByteBudget.SMALL_BYTES / TINY_BYTES - 1;
+
   private int stride = 1;
+  private int tinySkipsLeft;
   private int chargedIndex;
   private long lastNanos;
   private long lastBytes;
   private long lastKey;
+
+  /**
+   * Whether a message needs no {@link #sample}, because it is tiny and so was a recent sample. A
+   * broadcast is slow for each mailbox, so no stride helps its sender.
+   */
+  public boolean skips(Object message) {
+    boolean skips = tinySkipsLeft > 0 && isTiny(message);
+    if (skips) {
+      tinySkipsLeft--;
+    }
+    return skips;
+  }
+
+  private static boolean isTiny(Object message) {
+    return message instanceof String text
+        ? text.length() <= TINY_TEXT_LENGTH
+        : FixedSize.isSmall(message);
+  }
 
   /**
    * What to charge for the message with this index, which has {@code ahead} others before it. Null
@@ -37,6 +62,7 @@ public final class MessageSampler {
     int uncharged = Math.clamp(index - chargedIndex, 0, Math.max(0, ahead));
     long total =
         weight.bytes() + Math.min(2 * STRIDE_BYTES_MAX, uncharged * Math.min(fresh, lastBytes));
+    tinySkipsLeft = !isQuick && weight.bytes() <= TINY_BYTES ? TINY_SKIPS_MAX : 0;
     lastNanos = now;
     lastBytes = fresh;
     lastKey = weight.key();
@@ -52,6 +78,7 @@ public final class MessageSampler {
   /** The message may be offered again, and is then no repeat of one that waits. */
   public void onRefused() {
     lastKey = 0;
+    tinySkipsLeft = 0;
   }
 
   /** The distance to the next message that is weighed. */

@@ -44,9 +44,12 @@ final class MailboxBacklog {
   /** Weighs a message and appends it. {@code mustTake} ignores all limits. */
   Mailbox.Offer offer(Mailbox mailbox, Object item, int encodedBytes, boolean mustTake) {
 
+    Object body = bodyOf(item);
+    if (sampler.skips(body)) {
+      return mailbox.offerWeighed(item, null, mustTake);
+    }
     int index = mailbox.nextIndex();
-    Weight weight =
-        sampler.sample(Weight.ofMessage(bodyOf(item), encodedBytes), index, mailbox.length());
+    Weight weight = sampler.sample(Weight.ofMessage(body, encodedBytes), index, mailbox.length());
     Charge charge = null;
     if (weight != null) {
       charge = mustTake ? bytes.charge(weight) : bytes.offer(weight);

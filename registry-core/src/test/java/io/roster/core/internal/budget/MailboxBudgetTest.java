@@ -64,6 +64,23 @@ class MailboxBudgetTest {
   }
 
   @Test
+  void tiny_messages_add_up() {
+    assertThat(fill(suspended(), () -> "tiny")).isBetween(10_000, 20_000);
+  }
+
+  @Test
+  void tiny_messages_hide_no_large_one() {
+    Pid slow = suspended();
+    for (int i = 0; i < 3; i++) {
+      var _ = node.system().send(slow, "tiny");
+    }
+
+    var _ = node.system().send(slow, "x".repeat(100_000));
+
+    assertThat(budget.usedBytes()).isGreaterThan(50_000);
+  }
+
+  @Test
   void a_message_that_is_sent_again_and_again_counts_once() {
     var shared = new byte[100_000];
 
