@@ -23,6 +23,7 @@ public final class ProcessTable<P> {
 
   private static final int PAGE_BITS = 6;
   private static final int PAGE_LENGTH = 1 << PAGE_BITS;
+  private static final int RECENT_PAGES = 1 << 11;
 
   private final NodeId node;
   private final int sizeMax;
@@ -33,7 +34,11 @@ public final class ProcessTable<P> {
   /** A lower bound of {@code removed}, so that most spawns need not sum it. */
   private volatile long removedSeen;
 
-  private volatile Page<P> newest = new Page<>(-1);
+  /**
+   * The newest of {@link #pages}, by the low bits of their numbers. It saves boxing and hashing.
+   */
+  private final AtomicReferenceArray<@Nullable Page<P>> recent =
+      new AtomicReferenceArray<>(RECENT_PAGES);
 
   private static final class Page<P> {
 
@@ -80,28 +85,38 @@ public final class ProcessTable<P> {
   }
 
   private Page<P> page(long number) {
-    Page<P> page = newest;
-    if (page.number != number) {
+    Page<P> page = recent.get(recentIndex(number));
+    if (page == null || page.number != number) {
       page = pages.computeIfAbsent(number, Page::new);
-      newest = page;
+      recent.set(recentIndex(number), page);
     }
     return page;
   }
 
   public void remove(Pid pid, P process) {
     long serial = pid.serial();
-    Page<P> page = pages.get(serial >> PAGE_BITS);
+    Page<P> page = findPage(serial >> PAGE_BITS);
     if (page != null && page.slots.compareAndSet(slot(serial), process, null)) {
       removed.increment();
       if (page.remaining.decrementAndGet() == 0) {
         pages.remove(page.number, page);
+        recent.compareAndSet(recentIndex(page.number), page, null);
       }
     }
   }
 
   public @Nullable P get(long serial) {
-    Page<P> page = pages.get(serial >> PAGE_BITS);
+    Page<P> page = findPage(serial >> PAGE_BITS);
     return page == null ? null : page.slots.get(slot(serial));
+  }
+
+  private @Nullable Page<P> findPage(long number) {
+    Page<P> page = recent.get(recentIndex(number));
+    return page != null && page.number == number ? page : pages.get(number);
+  }
+
+  private static int recentIndex(long number) {
+    return (int) number & (RECENT_PAGES - 1);
   }
 
   private static int slot(long serial) {
