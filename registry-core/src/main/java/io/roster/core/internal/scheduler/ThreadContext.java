@@ -42,9 +42,12 @@ public class ThreadContext {
 
   /** Unparks {@code other} and records it for {@link #hasWoken}. */
   public static void unpark(Thread other) {
-    ThreadContext context = CURRENT.orElse(NONE);
-    if (Thread.currentThread().equals(context.thread)) {
-      context.hasWoken = true;
+    // Only a thread on the JDK's scheduler spins, and needs to know.
+    if (!Dispatcher.ON_CARRIERS) {
+      ThreadContext context = CURRENT.orElse(NONE);
+      if (Thread.currentThread().equals(context.thread)) {
+        context.hasWoken = true;
+      }
     }
     LockSupport.unpark(other);
   }
