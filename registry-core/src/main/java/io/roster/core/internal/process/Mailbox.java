@@ -138,8 +138,7 @@ final class Mailbox {
     return charge;
   }
 
-  /** The consumer is done with the message that it took last. Call it before taking another. */
-  void releaseCharge() {
+  private void releaseCharge() {
     Charge charge = takeCharge();
     if (charge != null) {
       charge.release();
@@ -211,19 +210,18 @@ final class Mailbox {
     }
   }
 
-  @Nullable Object poll() {
-    Object body = take();
-    if (body != null) {
-      release();
-    }
-    return body;
-  }
-
-  /** Like {@link #poll}, but the message counts against the limit until {@link #release}. */
-  @Nullable Object take() {
+  /**
+   * Releases the charge of the previous message, and takes the next unless the owner is suspended.
+   * It counts against the limit until {@link #release}.
+   */
+  @Nullable Object take(ProcessCell owner) {
     Node last = head;
+    if (last instanceof ChargedNode) {
+      releaseCharge();
+    }
     Node first = last.next;
-    if (first == null) {
+    // In this order, so that a message sent after the suspension is never taken.
+    if (first == null || owner.isSuspended()) {
       return null;
     }
     Object body = first.body;

@@ -208,8 +208,7 @@ final class PlainRunner implements Runner {
   }
 
   private static @Nullable Object next(ProcessCell cell) {
-    cell.mailbox().releaseCharge();
-    return cell.mayTakeMessage() ? cell.mailbox().take() : null;
+    return cell.mailbox().take(cell);
   }
 
   private static @Nullable Object unwrap(ProcessCell cell, Object item) {

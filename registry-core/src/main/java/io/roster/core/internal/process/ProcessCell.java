@@ -385,11 +385,6 @@ final class ProcessCell implements Schedulable {
     return suspended;
   }
 
-  /** Checks the mailbox first, so that a message sent after {@link #suspend} is never taken. */
-  boolean mayTakeMessage() {
-    return !mailbox.isEmpty() && !suspended;
-  }
-
   void suspend() {
     suspended = true;
     PHASE.compareAndSet(this, IDLE, SUSPENDED);

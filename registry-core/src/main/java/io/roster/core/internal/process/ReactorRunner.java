@@ -213,8 +213,12 @@ final class ReactorRunner implements Runner {
   }
 
   private static @Nullable Object next(ProcessCell cell) {
-    cell.mailbox().releaseCharge();
-    return cell.isAlive() && cell.mayTakeMessage() ? cell.mailbox().poll() : null;
+    Mailbox mailbox = cell.mailbox();
+    Object item = cell.isAlive() ? mailbox.take(cell) : null;
+    if (item != null) {
+      mailbox.release();
+    }
+    return item;
   }
 
   /** Virtual threads are not preempted, so a busy server must yield. */
