@@ -240,6 +240,8 @@ final class StoreNode implements CounterCalls {
   private double drop(Tally tally) throws Exception {
     int[] ids = IntStream.range(0, tally.size()).toArray();
     IntPredicate runs = i -> node.names().whereis(name(tally, i)).isPresent();
+    // Without its name, a stop would first look for the id in the store.
+    var _ = awaitEach("the names of all ids", ids, runs);
     run(node, CounterCalls.sharing(callers, ids), i -> node.fleet().stop(name(tally, i)));
     return awaitEach("all ids to end", ids, runs.negate());
   }
