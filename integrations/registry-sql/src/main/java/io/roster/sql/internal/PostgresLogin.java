@@ -36,6 +36,8 @@ final class PostgresLogin {
     properties.setProperty("targetServerType", url.location().contains(",") ? "primary" : "any");
     // Otherwise the messages of exceptions can quote states.
     properties.setProperty("logServerErrorDetail", "false");
+    // With the driver's 8 kB, a batch takes many system calls, and each wakes the server.
+    properties.setProperty("maxSendBufferSize", "131072");
   }
 
   /**
