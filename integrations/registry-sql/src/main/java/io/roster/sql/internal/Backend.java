@@ -59,9 +59,11 @@ interface Backend extends AutoCloseable {
     /**
      * Applies all changes and advances the mark. Does nothing if it throws a {@linkplain
      * Backend#isRefusal refusal}, or if the mark is missing, and then returns empty.
+     *
+     * @param schema the version that the node has seen last
      */
-    Optional<Marked<List<Change.Result>>> commit(MarkRequest.Mark mark, List<Change> changes)
-        throws SQLException;
+    Optional<Marked<List<Change.Result>>> commit(
+        MarkRequest.Mark mark, List<Change> changes, int schema) throws SQLException;
 
     /** Creates the workers that do not exist, all or none. Returns their indexes. */
     List<Integer> insert(ClusterKey cluster, List<Imported> workers, int shardsPerType)

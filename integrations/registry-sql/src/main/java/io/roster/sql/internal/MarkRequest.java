@@ -90,9 +90,8 @@ enum MarkRequest {
       expand(
           """
           , done AS MATERIALIZED (
-            SELECT roster_commit(?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?) AS problems, g.* FROM given g
-            WHERE EXISTS (SELECT FROM roster_counts WHERE {present} OFFSET 0))
-          {advance} FROM done g WHERE {present} RETURNING problems, ids
+            SELECT roster_commit(?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?) AS problems WHERE {marked})
+          {advance} FROM done, given g WHERE {present} RETURNING problems, ids
           """);
 
   /** Does nothing if a restore has brought back a function that knows no patches. */
@@ -110,20 +109,18 @@ enum MarkRequest {
 
   /**
    * The tables are complete once they have primary keys, which pg_restore adds after the rows. The
-   * subqueries keep the search for a mark on its key, with one plan for all values.
+   * parameters are inlined, which keeps the search for a mark on its key.
    */
-  private static String expand(String postgres) {
-    return "WITH given AS (SELECT ?::int8 AS id, ?::text AS writer, ?::int8 AS acknowledged, ?::int8 AS now, ?::int8 AS fenced) "
+  static String expand(String postgres) {
+    return "WITH given AS NOT MATERIALIZED (SELECT ?::int8 AS id, ?::text AS writer, ?::int8 AS acknowledged, ?::int8 AS now, ?::int8 AS fenced) "
         + postgres
+            .replace("{marked}", "EXISTS (SELECT FROM given g, roster_counts WHERE {present})")
             .replace(
                 "{advance}",
                 "UPDATE roster_counts SET ids = greatest(ids + 1, g.now), stripe = greatest(ids + 1, g.now) >> 21")
             .replace(
                 "{present}",
-                """
-                cluster = (SELECT ~id FROM given) AND type = (SELECT writer FROM given)
-                AND stripe >= (SELECT acknowledged >> 21 FROM given) AND ids >= (SELECT acknowledged FROM given)
-                """)
+                "cluster = ~g.id AND type = g.writer AND stripe >= g.acknowledged >> 21 AND ids >= g.acknowledged")
             .replace(
                 "{complete}",
                 """

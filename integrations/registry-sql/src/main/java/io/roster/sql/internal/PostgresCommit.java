@@ -39,6 +39,8 @@ final class PostgresCommit {
 
   private final List<Change> changes;
   private final List<Change> writes;
+  private final IndexColumns[] indexes;
+  private final int[] kind;
 
   /** In the lock order. */
   private final List<Header> ownerships;
@@ -50,12 +52,23 @@ final class PostgresCommit {
     this.changes = changes;
     writes = new ArrayList<>(changes);
     writes.removeIf(change -> change.kind() == Change.Kind.CONFIRM);
+    indexes = new IndexColumns[writes.size()];
+    kind = new int[indexes.length];
+    for (int i = 0; i < kind.length; i++) {
+      indexes[i] = IndexColumns.of(writes.get(i));
+      kind[i] = kindOf(writes.get(i), indexes[i].labels());
+    }
     changes.forEach(change -> numbers.put(change.ownership(), 0));
     ownerships = new ArrayList<>(numbers.keySet());
     ownerships.sort(Comparator.comparing(Header::shard));
     for (int i = 0; i < ownerships.size(); i++) {
       numbers.put(ownerships.get(i), i + 1);
     }
+  }
+
+  /** Whether it suits {@link PostgresUpdates}. */
+  boolean onlyUpdates() {
+    return kind.length > 0 && Arrays.stream(kind).allMatch(it -> it == UPDATE);
   }
 
   long bytes() {
@@ -82,10 +95,10 @@ final class PostgresCommit {
       typeKey[i] = isSameType ? typeKey[i - 1] : cluster.typeKey(header.type());
       generation[i] = header.generation();
       term[i] = header.term();
-      owner[i] = Columns.owner(header);
+      boolean isSameOwner = i > 0 && ownerships.get(i - 1).owner().equals(header.owner());
+      owner[i] = isSameOwner ? owner[i - 1] : Columns.owner(header);
     }
     var ownership = new int[writes.size()];
-    var kind = new int[ownership.length];
     var name = new String[ownership.length];
     var base = new long[ownership.length];
     var state = new byte[ownership.length][];
@@ -99,8 +112,7 @@ final class PostgresCommit {
     for (int i = 0; i < ownership.length; i++) {
       Change write = writes.get(i);
       ownership[i] = Objects.requireNonNull(numbers.get(write.ownership()));
-      var index = IndexColumns.of(write);
-      kind[i] = kindOf(write, index.labels());
+      IndexColumns index = indexes[i];
       name[i] = write.name().value();
       base[i] = write.base();
       state[i] = RowPatches.inRow(write).concat(RowPatches.beside(write)).toByteArray();

@@ -62,19 +62,34 @@ record PostgresSession(
   }
 
   @Override
-  public Optional<Marked<List<Change.Result>>> commit(MarkRequest.Mark mark, List<Change> changes)
-      throws SQLException {
+  public Optional<Marked<List<Change.Result>>> commit(
+      MarkRequest.Mark mark, List<Change> changes, int schema) throws SQLException {
     var commit = new PostgresCommit(changes);
     allow(commit.bytes());
+    boolean onlyUpdates = schema == Schemas.VERSION && commit.onlyUpdates();
+    if (onlyUpdates && changes.size() == 1) {
+      Object[] update = PostgresUpdates.parameters(mark.cluster(), changes.getFirst());
+      List<Long> advanced =
+          run(
+              PostgresUpdates.ONE,
+              row -> row.getLong(1),
+              ObjectArrays.concat(mark.parameters(), update, Object.class));
+      if (!advanced.isEmpty()) {
+        return Optional.of(new Marked<>(List.of(Change.Result.COMMITTED), advanced.getFirst()));
+      }
+      allow(commit.bytes());
+    }
     Backend.Reader<Marked<List<Change.Result>>> reader =
         row -> new Marked<>(commit.results((Integer[]) row.getArray(1).getArray()), row.getLong(2));
     Object[] parameters =
         ObjectArrays.concat(mark.parameters(), commit.parameters(mark.cluster()), Object.class);
     // It advances the mark, so even a repeat that changes nothing waits for a synchronous standby.
     return run(
-            changes.stream().anyMatch(it -> it.patch().isPresent())
-                ? MarkRequest.POSTGRES_COMMIT_PATCHES
-                : MarkRequest.POSTGRES_COMMIT,
+            onlyUpdates && changes.size() > 1
+                ? PostgresUpdates.BATCH
+                : changes.stream().anyMatch(it -> it.patch().isPresent())
+                    ? MarkRequest.POSTGRES_COMMIT_PATCHES
+                    : MarkRequest.POSTGRES_COMMIT,
             reader,
             parameters)
         .stream()

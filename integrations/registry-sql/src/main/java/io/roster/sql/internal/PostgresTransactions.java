@@ -25,13 +25,15 @@ final class PostgresTransactions {
 
   /**
    * A higher {@code client_min_messages} would hide that the wait for a standby was cancelled. A
-   * scan of a small table would read all the row versions that a long transaction keeps.
+   * scan of a small table would read all the row versions that a long transaction keeps. Planning a
+   * query for its values takes longer than running it.
    */
   private static final String PREPARE =
       """
       SELECT current_setting('transaction_read_only')::bool,
         set_config('client_min_messages', 'warning', true), set_config('lock_timeout', '{millis}', true),
-        set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true), set_config('roster.schema', '{schema}', true);\
+        set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true), set_config('roster.schema', '{schema}', true),
+        set_config('plan_cache_mode', 'force_generic_plan', true);\
       """;
 
   /*

@@ -332,7 +332,7 @@ final class SqlDatabase implements Database {
   @Override
   public List<Change.Result> commit(List<Change> changes) throws StoreException {
     if (changes.stream().anyMatch(change -> change.kind() != Change.Kind.CONFIRM)) {
-      return new Commits(backend, marks)
+      return new Commits(backend, marks, schema)
           .apply(
               schema >= RowPatches.SCHEMA
                   ? changes

@@ -75,7 +75,7 @@ final class SqliteSession implements Backend.Session, AutoCloseable {
 
   @Override
   public Optional<Backend.Marked<List<Change.Result>>> commit(
-      MarkRequest.Mark mark, List<Change> changes) throws SQLException {
+      MarkRequest.Mark mark, List<Change> changes, int schema) throws SQLException {
     Optional<Long> value = query(MarkRequest.ADVANCE, mark);
     return value.isEmpty()
         ? Optional.empty()

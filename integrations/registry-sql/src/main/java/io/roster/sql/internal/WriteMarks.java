@@ -125,7 +125,7 @@ final class WriteMarks {
   }
 
   /** Like {@link #write(Work)}, in one round trip. */
-  List<Change.Result> commit(List<Change> changes) throws StoreException {
+  List<Change.Result> commit(List<Change> changes, int schema) throws StoreException {
     Writer own = writer;
     return write(
         own,
@@ -134,7 +134,7 @@ final class WriteMarks {
             check(session, markOf(own));
           }
           return session
-              .commit(markOf(own), changes)
+              .commit(markOf(own), changes, schema)
               .orElseThrow(() -> new MissingMark(markOf(own)));
         });
   }

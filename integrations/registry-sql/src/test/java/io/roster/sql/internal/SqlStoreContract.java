@@ -324,8 +324,14 @@ abstract class SqlStoreContract extends StoreContract {
     assertThat(number(url(), sum)).isEqualTo(132);
     assertThatThrownBy(() -> execute(url(), "DELETE FROM roster_states"))
         .hasMessageContaining("view");
+
+    commit(put(ownership, "plain", 1, viewed(1_000, 0)));
+    assertThat(number(url(), sum)).isEqualTo(1_132);
+    commit(put(ownership, "i", 2, viewed(200, 0)), put(ownership, "plain", 2, ""));
+    assertThat(number(url(), sum)).isEqualTo(232);
+
     commit(
-        put(ownership, "i", 2, "no view"),
+        put(ownership, "i", 3, "no view"),
         change(ownership, "x", Change.Kind.ERASE, 3),
         change(ownership, "y", Change.Kind.DELETE, 3));
     assertThat(number(url(), sum)).isZero();
