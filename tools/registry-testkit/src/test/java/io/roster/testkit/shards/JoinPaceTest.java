@@ -7,6 +7,7 @@ import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Callers wait while their shard moves, so a new node gets only what it can start quickly. */
@@ -26,6 +27,31 @@ class JoinPaceTest {
     target.isStarting = false;
     world.simulation.runFor(Duration.ofSeconds(2));
     assertThat(idsOn(target)).isPositive();
+  }
+
+  @Test
+  void the_second_source_begins_a_second_after_the_first() {
+    SimShardNode second = joinAmong(MANY);
+    world.awaitCalm();
+    var _ = world.join();
+    SimShardNode target = world.nodes().getLast();
+    target.isStarting = true;
+    world.simulation.runFor(Duration.ofMillis(500));
+    for (SimShardNode old : List.of(source, second)) {
+      var weightless = new Placement.Node(old.id, 0, false, false);
+      world.nodes().forEach(it -> it.execute(() -> it.node.onUp(weightless)));
+    }
+    world.simulation.runFor(Duration.ofSeconds(4));
+    int onFirst = idsOn(source);
+    int onSecond = idsOn(second);
+
+    target.isStarting = false;
+    world.simulation.runFor(Duration.ofMillis(700));
+    assertThat(idsOn(source)).isLessThan(onFirst);
+    assertThat(idsOn(second)).isPositive().isEqualTo(onSecond);
+
+    world.simulation.runFor(Duration.ofSeconds(3));
+    assertThat(idsOn(target)).isEqualTo(MANY);
   }
 
   @Test

@@ -62,6 +62,9 @@ public final class ShardNode {
   /** Shards with fewer running workers do not wait for that, and warm up the target's code. */
   private static final int LARGE_SHARD = 32;
 
+  private static final long TURN_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final int TURNS_MAX = 3;
+
   /**
    * How long the placing waits for the types of a node. Without them, some shards may move twice.
    */
@@ -170,6 +173,9 @@ public final class ShardNode {
   private long readNanos;
   private long changedNanos;
 
+  /** When this node may begin to move large shards to a node that has just started. */
+  private long turnNanos;
+
   /** Since when the placing has waited for the types of a node. */
   private OptionalLong incompleteNanos = OptionalLong.empty();
 
@@ -218,6 +224,7 @@ public final class ShardNode {
     requests = new StoreQueue(host.store());
     unsaved = new StoreQueue(host.store());
     changedNanos = host.nowNanos();
+    turnNanos = changedNanos;
   }
 
   public Optional<Shard> find(ShardId shard) {
@@ -574,10 +581,19 @@ public final class ShardNode {
         && handovers.begin(shard, target.get());
   }
 
+  /** The first workers meet cold code on their target, so the sources begin one after another. */
   private boolean awaitsStart(Shard shard, NodeId target) {
-    return host.nowNanos() - changedNanos < STARTING_NANOS
-        && shard.size() >= LARGE_SHARD
-        && host.isStarting(target);
+    long now = host.nowNanos();
+    if (now - changedNanos >= STARTING_NANOS || shard.size() < LARGE_SHARD) {
+      return false;
+    }
+    if (host.isStarting(target)) {
+      long earlier =
+          host.peers().stream().filter(it -> !it.equals(target) && it.compareTo(self) < 0).count();
+      turnNanos = now + Math.min(earlier, TURNS_MAX) * TURN_NANOS;
+      return true;
+    }
+    return now - turnNanos < 0;
   }
 
   boolean mayTake(Header ownership, int workers) {
