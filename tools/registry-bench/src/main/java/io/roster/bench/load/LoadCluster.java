@@ -125,7 +125,7 @@ public final class LoadCluster implements AutoCloseable {
 
   /** The calls per second in a round of callers that each have their own id. */
   public double ownIdsRate() throws InterruptedException {
-    return first().ask("own " + rig.plan().round());
+    return first().ask("own " + rig.plan().round().dividedBy(2));
   }
 
   /** The first calls per second to ids that keep running. They end after the round. */

@@ -50,7 +50,7 @@ final class RunningCluster implements AutoCloseable {
   }
 
   RoundSeries<Latency> latency() {
-    String time = " " + plan.round().dividedBy(2);
+    String time = " " + plan.round().dividedBy(4);
     return new RoundSeries<>(
         TITLE,
         () -> {

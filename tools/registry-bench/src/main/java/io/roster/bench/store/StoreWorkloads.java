@@ -37,7 +37,7 @@ final class StoreWorkloads implements AutoCloseable {
   }
 
   /** Measurements with short rounds have this many times as many. */
-  static final int SHORT_ROUNDS = 3;
+  static final int SHORT_ROUNDS = 7;
 
   private static final String FIGURE = "figure";
   private static final Threshold NO_GOAL = new Threshold.None();
