@@ -1,6 +1,7 @@
 package io.roster.bench.pekko;
 
 import com.typesafe.config.Config;
+import io.roster.bench.load.BenchStore;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -63,7 +64,8 @@ public final class BatchingStore
 
   /** Pekko calls it with the plugin's section of the configuration. */
   public BatchingStore(ExtendedActorSystem system, Config config) {
-    String url = config.getString("url");
+    // The same buffer as in Roster's connections.
+    String url = BenchStore.with(config.getString("url"), "maxSendBufferSize", "131072");
     Thread.ofPlatform().daemon().start(() -> drain(url, SELECT, selects, BatchingStore::select));
     Thread.ofPlatform().daemon().start(() -> drain(url, UPSERT, upserts, BatchingStore::upsert));
   }
