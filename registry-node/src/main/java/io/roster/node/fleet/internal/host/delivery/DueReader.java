@@ -67,6 +67,7 @@ final class DueReader {
 
   private long passNanos;
   private long idsOfPass;
+  private Set<String> typesOfPass = Set.of();
   private long announcedNanos;
   private boolean isReading;
   private boolean isUrgent;
@@ -96,12 +97,14 @@ final class DueReader {
     if (!isReading && (isFull || isUrgent || now - passNanos >= PASS_NANOS)) {
       isUrgent = false;
       passNanos = now;
+      Set<String> types = own(runnable.get());
+      isFull |= !typesOfPass.containsAll(types); // an inherited type can have overdue ids
+      typesOfPass = types;
       if (isFull) {
         fullPassNanos = now;
         fullPasses++;
         idsOfPass = 0;
       }
-      Set<String> types = own(runnable.get());
       isReading = !types.isEmpty();
       if (isReading) {
         Due first = readsSenders ? Due.START : Alarms.FIRST_TIMER;
