@@ -82,6 +82,7 @@ final class ManyNodes {
     try {
       run.start(size);
       meter.watchIdle(run.cluster, size, () -> {});
+      run.warmUp();
       run.measureTimers();
       run.measureFailover("failover: one node", 1);
       run.measureFailover("failover: a third", size / 3);
@@ -106,6 +107,13 @@ final class ManyNodes {
                             it.view().readiness().ready()
                                 && it.transport().peers().size() == size - 1));
     meter.report(cluster, "start, one by one", LoadCluster.secondsSince(begun), "s");
+  }
+
+  /** Hundreds of calls at once to cold code would take the processors from gossip. */
+  private void warmUp() throws Exception {
+    for (int id : IntStream.range(0, IDS).toArray()) {
+      var _ = Polling.await("a reply of id " + id, () -> touch(id, false));
+    }
   }
 
   private void measureTimers() throws Exception {
