@@ -3,11 +3,14 @@ package io.roster.testkit.shards;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Life;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** Callers wait while their shard moves, so a new node gets only what it can start quickly. */
@@ -52,6 +55,30 @@ class JoinPaceTest {
 
     world.simulation.runFor(Duration.ofSeconds(3));
     assertThat(idsOn(target)).isEqualTo(MANY);
+  }
+
+  @Test
+  void a_called_worker_starts_before_the_idle_ones_that_have_moved_with_it() {
+    SimShardNode target = joinAmong(10 * MANY);
+    runUntil(
+        "a first start",
+        () -> workersOn(target).stream().anyMatch(it -> it.life() == Life.SERVING));
+    List<Activation> moved =
+        target.node.shards().stream()
+            .filter(it -> it.phase() == Shard.Phase.OPEN && it.size() > 1)
+            .findFirst()
+            .orElseThrow()
+            .activations();
+
+    world.write(target, moved.getLast().name());
+    runUntil("its start", () -> moved.getLast().life() == Life.SERVING);
+
+    assertThat(moved)
+        .filteredOn(it -> it.life() == Life.LOADING)
+        .hasSizeGreaterThan(moved.size() / 2);
+    world.awaitCalm();
+    world.simulation.runFor(Duration.ofSeconds(2));
+    assertThat(moved).noneMatch(it -> it.life() == Life.LOADING);
   }
 
   @Test
@@ -109,6 +136,17 @@ class JoinPaceTest {
     world.simulation.runFor(Duration.ofSeconds(1));
     var _ = world.join();
     return world.nodes().getLast();
+  }
+
+  private void runUntil(String goal, BooleanSupplier holds) {
+    var _ = world.simulation.runUntil(goal, Duration.ofSeconds(20), holds);
+  }
+
+  private static List<Activation> workersOn(SimShardNode host) {
+    return host.node.shards().stream()
+        .flatMap(it -> it.activations().stream())
+        .filter(it -> !it.isDeclared())
+        .toList();
   }
 
   private static int idsOn(SimShardNode host) {

@@ -49,6 +49,7 @@ final class Handovers {
   /** Slow handlers seldom come alone: so many shards of a drain follow each one that has them. */
   private static final int FAN_OUT = 8;
 
+  private static final int STARTS_MIN = 16;
   private static final int DOUBLINGS_MAX = 5;
   private static final long OFFER_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long FORWARD_NANOS = Duration.ofSeconds(2).toNanos();
@@ -109,6 +110,9 @@ final class Handovers {
   private int window = 1;
 
   private long slowedNanos;
+
+  /** How many arrived workers of a shard start at once. A call waits behind no more than these. */
+  private int starts = STARTS_MIN;
 
   Handovers(ShardNode node, ShardNode.Host host) {
     this.node = node;
@@ -277,7 +281,9 @@ final class Handovers {
         window = Math.min(WORKERS_MAX, window + move.weight);
       }
     }
-    arriving.remove(id, move);
+    if (arriving.remove(id, move)) {
+      node.find(id).ifPresent(shard -> shard.startDeferred(Integer.MAX_VALUE));
+    }
     node.review(id);
   }
 
@@ -347,7 +353,20 @@ final class Handovers {
   private void arrive(Move move) {
     enter(move, Stage.STARTING, FORWARD_NANOS);
     host.onMoveEnded(describe(move), Optional.empty());
-    node.find(move.ownership.shard()).ifPresent(shard -> node.serve(shard, shard.ownership()));
+    node.find(move.ownership.shard())
+        .ifPresent(
+            shard -> {
+              if (!node.placement.isLeaving(move.peer)) { // a drain has a deadline
+                shard.deferStarts(starts);
+              }
+              node.serve(shard, shard.ownership());
+            });
+  }
+
+  private void startMore(Shard shard) {
+    int starting = shard.starting();
+    starts = Math.clamp(starting == 0 ? 2L * starts : starts / 2, STARTS_MIN, WORKERS_MAX);
+    shard.startDeferred(Math.max(0, starts - starting));
   }
 
   // Both
@@ -384,6 +403,8 @@ final class Handovers {
         end(move);
       } else if (host.nowNanos() - move.deadlineNanos >= 0) {
         onDeadline(move);
+      } else if (move.stage == Stage.STARTING) {
+        node.find(move.ownership.shard()).ifPresent(this::startMore);
       }
     }
   }
