@@ -485,11 +485,6 @@ final class FleetAssembly {
     }
 
     @Override
-    public boolean isStarting(NodeId peer) {
-      return members.isStarting(peer);
-    }
-
-    @Override
     public String obstacle(ShardId shard) {
       return obstacles.of(shard);
     }

@@ -79,8 +79,6 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   boolean isLeaving;
   boolean isRefused;
   boolean hidesTypes;
-  boolean isStarting;
-  boolean isFull;
 
   private final SimStore store;
   private final Optional<SimMemory> memory;
@@ -304,12 +302,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
 
   @Override
   public boolean hasRoomFor(int workers) {
-    return !isFull;
-  }
-
-  @Override
-  public boolean isStarting(NodeId peer) {
-    return world.node(peer).isStarting;
+    return true;
   }
 
   @Override

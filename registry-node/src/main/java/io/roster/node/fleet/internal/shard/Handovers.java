@@ -49,7 +49,6 @@ final class Handovers {
   /** Slow handlers seldom come alone: so many shards of a drain follow each one that has them. */
   private static final int FAN_OUT = 8;
 
-  private static final int STARTS_MIN = 16;
   private static final int DOUBLINGS_MAX = 5;
   private static final long OFFER_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long FORWARD_NANOS = Duration.ofSeconds(2).toNanos();
@@ -111,9 +110,6 @@ final class Handovers {
 
   private long slowedNanos;
 
-  /** How many arrived workers of a shard start at once. A call waits behind no more than these. */
-  private int starts = STARTS_MIN;
-
   Handovers(ShardNode node, ShardNode.Host host) {
     this.node = node;
     this.host = host;
@@ -123,11 +119,8 @@ final class Handovers {
     return leaving.isEmpty() && arriving.isEmpty();
   }
 
-  boolean hasRoomFor(Shard shard) {
-    if (!isDraining()) {
-      return moving == 0 || moving + shard.size() < window;
-    }
-    long doublings = (host.nowNanos() - slowedNanos) / HURRY_NANOS;
+  boolean hasRoom() {
+    long doublings = isDraining() ? (host.nowNanos() - slowedNanos) / HURRY_NANOS : 0;
     return moving < Math.clamp(Math.pow(2, (double) doublings), window, WORKERS_MAX);
   }
 
@@ -248,13 +241,6 @@ final class Handovers {
     onChanged(shard);
   }
 
-  /** A quick refusal does not show that the target keeps up, so the window stays. */
-  private void onDeclined(Move move) {
-    moving -= move.weight;
-    move.weight = 0;
-    abort(move, "node " + move.peer.name() + " cannot run it now");
-  }
-
   private void abort(Move move, String reason) {
     ShardId id = move.ownership.shard();
     Retry last = retries.get(id);
@@ -281,9 +267,7 @@ final class Handovers {
         window = Math.min(WORKERS_MAX, window + move.weight);
       }
     }
-    if (arriving.remove(id, move)) {
-      node.find(id).ifPresent(shard -> shard.startDeferred(Integer.MAX_VALUE));
-    }
+    arriving.remove(id, move);
     node.review(id);
   }
 
@@ -353,20 +337,7 @@ final class Handovers {
   private void arrive(Move move) {
     enter(move, Stage.STARTING, FORWARD_NANOS);
     host.onMoveEnded(describe(move), Optional.empty());
-    node.find(move.ownership.shard())
-        .ifPresent(
-            shard -> {
-              if (!node.placement.isLeaving(move.peer)) { // a drain has a deadline
-                shard.deferStarts(starts);
-              }
-              node.serve(shard, shard.ownership());
-            });
-  }
-
-  private void startMore(Shard shard) {
-    int starting = shard.starting();
-    starts = Math.clamp(starting == 0 ? 2L * starts : starts / 2, STARTS_MIN, WORKERS_MAX);
-    shard.startDeferred(Math.max(0, starts - starting));
+    node.find(move.ownership.shard()).ifPresent(shard -> node.serve(shard, shard.ownership()));
   }
 
   // Both
@@ -383,7 +354,8 @@ final class Handovers {
         case ShardMessage.Taken taken
             when move.stage == Stage.OFFERED && taken.serials().size() == move.workers.size() ->
             onTaken(move, taken);
-        case ShardMessage.Declined _ when move.stage == Stage.OFFERED -> onDeclined(move);
+        case ShardMessage.Declined _ when move.stage == Stage.OFFERED ->
+            abort(move, "node " + from.name() + " cannot run it now");
         case ShardMessage.Forwarded _ when move.stage == Stage.ARRIVING -> arrive(move);
         case ShardMessage.Settled _ when move.stage == Stage.SETTLING -> end(move);
         default -> {}
@@ -403,8 +375,6 @@ final class Handovers {
         end(move);
       } else if (host.nowNanos() - move.deadlineNanos >= 0) {
         onDeadline(move);
-      } else if (move.stage == Stage.STARTING) {
-        node.find(move.ownership.shard()).ifPresent(this::startMore);
       }
     }
   }

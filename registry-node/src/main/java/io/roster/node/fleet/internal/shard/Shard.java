@@ -15,7 +15,6 @@ import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.StoreClient;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,9 +79,6 @@ public final class Shard implements ShardPort {
 
   /** While it is paused: the activations that still run code or write. */
   private final Set<Activation> restless = new HashSet<>();
-
-  /** Workers that have moved here, and wait for their turn to start unless they have a message. */
-  private final Set<Activation> deferred = new LinkedHashSet<>();
 
   private Predicate<Activation> heldBack = _ -> false;
 
@@ -196,26 +192,6 @@ public final class Shard implements ShardPort {
       return Optional.of(workers.stream().map(worker -> add(worker, true).pid()).toList());
     } catch (IllegalStateException _) {
       return Optional.empty();
-    }
-  }
-
-  /** Lets all but the first {@code count} workers wait for {@link #startDeferred}. */
-  synchronized void deferStarts(int count) {
-    activations.values().stream().skip(count).forEach(deferred::add);
-  }
-
-  /** How many of the workers that have moved here are starting. */
-  synchronized int starting() {
-    return (int)
-        activations.values().stream()
-            .filter(it -> it.isArriving() && !deferred.contains(it))
-            .count();
-  }
-
-  synchronized void startDeferred(int count) {
-    for (Activation next : deferred.stream().limit(count).toList()) {
-      deferred.remove(next);
-      next.advance();
     }
   }
 
@@ -344,11 +320,7 @@ public final class Shard implements ShardPort {
 
   @Override
   public boolean holdsBack(Activation activation) {
-    return phase == Phase.OPEN
-        && (heldBack.test(activation)
-            || (!deferred.isEmpty()
-                && activation.heldMessages() == 0
-                && deferred.contains(activation)));
+    return phase == Phase.OPEN && heldBack.test(activation);
   }
 
   /** The workers that keep a paused shard from being sealed. */

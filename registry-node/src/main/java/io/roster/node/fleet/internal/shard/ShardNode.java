@@ -56,15 +56,6 @@ public final class ShardNode {
    */
   private static final long SUSPECT_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /** How long a large shard waits for a target that is starting, and has little CPU time left. */
-  private static final long STARTING_NANOS = Duration.ofSeconds(10).toNanos();
-
-  /** Shards with fewer running workers do not wait for that, and warm up the target's code. */
-  private static final int LARGE_SHARD = 32;
-
-  private static final long TURN_NANOS = Duration.ofSeconds(1).toNanos();
-  private static final int TURNS_MAX = 3;
-
   /**
    * How long the placing waits for the types of a node. Without them, some shards may move twice.
    */
@@ -102,9 +93,6 @@ public final class ShardNode {
     default boolean isRebalancing() {
       return false;
     }
-
-    /** Whether that node is still starting its other parts. */
-    boolean isStarting(NodeId peer);
 
     /** The exception: this blocks, on a thread of the store. */
     default List<Header> readHeaders(WorkerStore store) throws StoreException {
@@ -173,9 +161,6 @@ public final class ShardNode {
   private long readNanos;
   private long changedNanos;
 
-  /** When this node may begin to move large shards to a node that has just started. */
-  private long turnNanos;
-
   /** Since when the placing has waited for the types of a node. */
   private OptionalLong incompleteNanos = OptionalLong.empty();
 
@@ -224,7 +209,6 @@ public final class ShardNode {
     requests = new StoreQueue(host.store());
     unsaved = new StoreQueue(host.store());
     changedNanos = host.nowNanos();
-    turnNanos = changedNanos;
   }
 
   public Optional<Shard> find(ShardId shard) {
@@ -572,28 +556,12 @@ public final class ShardNode {
             || (host.nowNanos() - changedNanos
                     >= (placement.hasSuspect() ? SUSPECT_NANOS : MOVE_DELAY_NANOS)
                 && !placement.isSuspect(target.get())
-                && !awaitsStart(shard, target.get())
                 && !host.isRebalancing());
     return isCalm
         && !side.isStoreAway()
-        && handovers.hasRoomFor(shard)
+        && handovers.hasRoom()
         && host.peers().contains(target.get())
         && handovers.begin(shard, target.get());
-  }
-
-  /** The first workers meet cold code on their target, so the sources begin one after another. */
-  private boolean awaitsStart(Shard shard, NodeId target) {
-    long now = host.nowNanos();
-    if (now - changedNanos >= STARTING_NANOS || shard.size() < LARGE_SHARD) {
-      return false;
-    }
-    if (host.isStarting(target)) {
-      long earlier =
-          host.peers().stream().filter(it -> !it.equals(target) && it.compareTo(self) < 0).count();
-      turnNanos = now + Math.min(earlier, TURNS_MAX) * TURN_NANOS;
-      return true;
-    }
-    return now - turnNanos < 0;
   }
 
   boolean mayTake(Header ownership, int workers) {

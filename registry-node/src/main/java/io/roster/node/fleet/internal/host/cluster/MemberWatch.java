@@ -47,15 +47,6 @@ public final class MemberWatch {
     }
   }
 
-  /** Whether its Hazelcast member has yet to join, which is the last step of a node's start. */
-  public boolean isStarting(NodeId peer) {
-    return membership
-        .member(peer.name())
-        .map(Member::metadata)
-        .filter(it -> it.arbiterAddress().isPresent() && !it.arbiterReady())
-        .isPresent();
-  }
-
   /** Tells all members, including this one. */
   void setLeaving(boolean isLeaving) {
     membership.updateMetadata(metadata -> metadata.withLeaving(isLeaving));
