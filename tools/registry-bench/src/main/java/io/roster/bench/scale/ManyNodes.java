@@ -1,12 +1,12 @@
 package io.roster.bench.scale;
 
-import io.roster.net.transport.internal.netty.NettyTransport;
-import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Polling;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
+import io.roster.net.membership.internal.udp.GossipMembership;
+import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.RosterNode;
 import io.roster.node.config.Preset;
 import io.roster.worker.Worker;
@@ -143,20 +143,28 @@ final class ManyNodes {
 
   /** Crashes the oldest nodes at once. Closing the result waits for their threads. */
   private ExecutorService crash(int count) {
-    var threads = Executors.newCachedThreadPool(); boolean hasSurvivors = count < nodes.size();
+    var threads = Executors.newCachedThreadPool();
+    boolean hasSurvivors = count < nodes.size();
     for (int i = 0; i < count; i++) {
-      RosterNode node = nodes.removeFirst(); threads.execute(() -> { if (hasSurvivors) { disconnect(node); } node.crash(); });
+      RosterNode node = nodes.removeFirst();
+      threads.execute(
+          () -> {
+            if (hasSurvivors) {
+              disconnect(node);
+            }
+            node.crash();
+          });
     }
     return threads;
   }
 
   /** Otherwise its ports stay open for the seconds that its Hazelcast member takes to stop. */
-private static void disconnect(RosterNode node) {
- ((NettyTransport) node.transport()).close();
- ((GossipMembership) node.membership()).close();
-}
+  private static void disconnect(RosterNode node) {
+    ((NettyTransport) node.transport()).close();
+    ((GossipMembership) node.membership()).close();
+  }
 
-private void touchAll(boolean setsTimers) throws Exception {
+  private void touchAll(boolean setsTimers) throws Exception {
     List<Callable<Double>> calls =
         IntStream.range(0, IDS)
             .<Callable<Double>>mapToObj(

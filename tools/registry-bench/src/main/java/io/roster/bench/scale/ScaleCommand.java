@@ -120,8 +120,6 @@ public final class ScaleCommand implements RosterCommand {
 
   private int measureLarge(int size) throws Exception {
     within("--large", size, 3, 40);
-// The nodes run in this JVM, and would log each of their links between the results.
-System.setProperty("ROSTER_LOG_LEVEL", System.getenv().getOrDefault("ROSTER_LOG_LEVEL", "ERROR"));
     var figures = new ArrayList<DatabaseMeter.Figure>();
     try (var server = LocalPostgres.start()) {
       var meter =

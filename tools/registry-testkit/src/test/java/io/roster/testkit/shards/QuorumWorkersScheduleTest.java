@@ -57,9 +57,10 @@ class QuorumWorkersScheduleTest {
               simulation.runFor(Duration.ofSeconds(2));
               world.awaitCalm();
 
-              // A router may still hold writes. They go before its own read, but not before those of other nodes.
-assertThat(world.readAll(world.nodes())).allMatch(read -> read.isAnswered);
-List<SimEnvelope> reads = world.readAll(world.nodes());
+              // A router may still hold writes. They go before its own read, but not before those
+              // of other nodes.
+              assertThat(world.readAll(world.nodes())).allMatch(read -> read.isAnswered);
+              List<SimEnvelope> reads = world.readAll(world.nodes());
               assertThat(reads).allMatch(read -> read.isAnswered);
               reads.stream()
                   .filter(read -> !read.worker().equals(ShardsSim.WORKERS.getLast()))
