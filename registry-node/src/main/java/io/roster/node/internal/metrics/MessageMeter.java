@@ -11,12 +11,7 @@ public final class MessageMeter {
 
   private final TypeMeters meters;
 
-  /** One held call and its arrival. Most starts hold no other, and so need no map. */
-  private @Nullable Object held;
-
-  private long heldNanos;
-
-  /** When further calls arrived. Null while there are none, because a node has many workers. */
+  /** When the held calls arrived. Null while there are none, because a node has many workers. */
   private @Nullable IdentityHashMap<Object, Long> heldSinceNanos;
 
   public MessageMeter(TypeMeters meters) {
@@ -25,10 +20,7 @@ public final class MessageMeter {
 
   /** The worker is starting or moving. The wait counts towards the duration of a call. */
   public void hold(Object item) {
-    if (isCall(item) && held == null) {
-      held = item;
-      heldNanos = System.nanoTime();
-    } else if (isCall(item)) {
+    if (isCall(item)) {
       if (heldSinceNanos == null) {
         heldSinceNanos = new IdentityHashMap<>();
       }
@@ -38,12 +30,10 @@ public final class MessageMeter {
 
   /** Forgets the held calls that expired, were refused or were forwarded. */
   public void onNothingHeld() {
-    held = null;
     heldSinceNanos = null;
   }
 
   /** Counts a message that is about to be handled, and returns the start time for {@link #end}. */
-  @SuppressWarnings("ReferenceEquality") // two calls may be equal
   public long begin(ProcessName worker, Object item) {
     if (item instanceof Signal.Message) {
       meters.onMessage(worker);
@@ -51,12 +41,8 @@ public final class MessageMeter {
     if (!isCall(item)) {
       return 0;
     }
-    if (item == held) {
-      held = null;
-      return heldNanos;
-    }
-    Long sinceNanos = heldSinceNanos == null ? null : heldSinceNanos.remove(item);
-    return sinceNanos == null ? System.nanoTime() : sinceNanos;
+    Long heldNanos = heldSinceNanos == null ? null : heldSinceNanos.remove(item);
+    return heldNanos == null ? System.nanoTime() : heldNanos;
   }
 
   /** Records the duration of a call when {@code replies} releases its output. */
