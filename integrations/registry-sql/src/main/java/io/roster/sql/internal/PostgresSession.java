@@ -84,16 +84,16 @@ record PostgresSession(
     Object[] parameters =
         ObjectArrays.concat(mark.parameters(), commit.parameters(mark.cluster()), Object.class);
     // It advances the mark, so even a repeat that changes nothing waits for a synchronous standby.
-    return run(
-            onlyUpdates && changes.size() > 1
-                ? PostgresUpdates.BATCH
-                : changes.stream().anyMatch(it -> it.patch().isPresent())
-                    ? MarkRequest.POSTGRES_COMMIT_PATCHES
-                    : MarkRequest.POSTGRES_COMMIT,
-            reader,
-            parameters)
-        .stream()
-        .findAny();
+    return run(commitStatement(changes, onlyUpdates), reader, parameters).stream().findAny();
+  }
+
+  private static String commitStatement(List<Change> changes, boolean onlyUpdates) {
+    if (onlyUpdates && changes.size() > 1) {
+      return PostgresUpdates.BATCH;
+    }
+    return changes.stream().anyMatch(it -> it.patch().isPresent())
+        ? MarkRequest.POSTGRES_COMMIT_PATCHES
+        : MarkRequest.POSTGRES_COMMIT;
   }
 
   @Override
