@@ -29,10 +29,9 @@ public final class NamesBench {
   private static final Duration ROUND = Duration.ofSeconds(2);
   private static final Duration ROUND_QUICK = Duration.ofMillis(50);
 
-  /** Those of {@code roster node}, with a larger heap. */
+  /** Those of {@code roster node}, without the size of the heap. */
   private static final List<String> JVM_OPTIONS =
       List.of(
-          "-Xmx2g",
           "-XX:+UseG1GC",
           "-XX:InitialRAMPercentage=100",
           "-XX:MaxHeapFreeRatio=100",

@@ -108,6 +108,8 @@ final class NamesCluster implements AutoCloseable {
     var launch =
         JvmLaunch.of(name, main.getName(), arguments)
             .withPlace(place)
+            // Up to nine JVMs run at once, and only Roster's nodes get a million names.
+            .withJvmOptions(List.of(main == NamesNode.class ? "-Xmx2g" : "-Xmx1g"))
             .withJvmOptions(LiveHeap.jvmOptions(plan.logs().resolve(name + ".liveness")))
             .withJvmOptions(
                 plan.jvmOptions().stream().map(flag -> flag.replace("{node}", name)).toList());
