@@ -169,16 +169,12 @@ public final class LoadCluster implements AutoCloseable {
 
   /** Warms up once, with callers that each have their own id. */
   public void warmUp() throws InterruptedException {
-    warmUp(rig.plan().warmUp());
-  }
-
-  public void warmUp(Duration limit) throws InterruptedException {
     if (!isWarm) {
       Duration round = rig.plan().round();
       warmUp(
           "calls/s",
           List.of("own-alone " + round.dividedBy(10), "own " + round.dividedBy(3)),
-          limit);
+          rig.plan().warmUp());
       isWarm = true;
     }
   }

@@ -148,14 +148,11 @@ final class StoreWorkloads implements AutoCloseable {
         : List.of(rate, nodes, server, bytes);
   }
 
-  /**
-   * The plugin commits each call by itself, so the database limits it and its warm-up is shorter.
-   */
   private Rounds jdbcRates(DurablePeer jdbc) throws Exception {
     close();
     try (jdbc) {
-      jdbc.cluster().warmUp(rig.plan().warmUp().dividedBy(2));
-      return Rounds.repeat(rig.plan().rounds(), jdbc.cluster()::ownIdsRate);
+      jdbc.cluster().warmUp();
+      return Rounds.repeat(shortRounds(), jdbc.cluster()::ownIdsRate);
     }
   }
 

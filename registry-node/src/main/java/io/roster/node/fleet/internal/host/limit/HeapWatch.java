@@ -26,7 +26,7 @@ public final class HeapWatch {
 
   private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
 
-  /** Of the heap: what is certainly alive, what may include garbage, and the goal. */
+  /** Of the heap: what a collection of old objects leaves, all old objects, and the goal. */
   private static final double LIVE_MAX = 0.70;
 
   private static final double USED_MAX = 0.85;
