@@ -18,8 +18,6 @@ public final class LoadCluster implements AutoCloseable {
 
   private static final List<String> JVM_OPTIONS =
       List.of(
-          "-Xms1g",
-          "-Xmx1g",
           "-XX:+UseG1GC",
           "-XX:+AlwaysPreTouch",
           "-XX:+ExitOnOutOfMemoryError",
@@ -84,8 +82,11 @@ public final class LoadCluster implements AutoCloseable {
     if (!nodes.isEmpty()) {
       arguments.add(first().awaitReady());
     }
+    // The memory store keeps the ids of all rounds. A tight heap would passivate the running ones.
+    String heap = rig.store().equals(BenchStore.MEMORY) ? "2g" : "1g";
     var launch =
         JvmLaunch.of(name, main.getName(), arguments)
+            .withJvmOptions(List.of("-Xms" + heap, "-Xmx" + heap))
             .withJvmOptions(JVM_OPTIONS)
             .withJvmOptions(rig.jvmOptions().stream().map(o -> o.replace("{node}", name)).toList());
     var node = LoadNode.start(jvms, launch);

@@ -137,8 +137,6 @@ final class RunningCluster implements AutoCloseable {
     var cluster = kept.get();
     cluster.start();
     var _ = cluster.first().ask("copies");
-    // Collects the garbage of earlier rounds, which could make a node passivate ids early.
-    rig.progress().accept("%s: %.0f MB of live heap".formatted(TITLE, cluster.sum("heap") / 1e6));
     var _ = cluster.first().ask("touch");
     var _ = cluster.first().ask("placed");
     return cluster;
