@@ -47,7 +47,12 @@ final class NamesWorkloads implements AutoCloseable {
   Suite suite(boolean canSplit) {
     var groups =
         new ArrayList<>(
-            List.of(single(), many(), race().after(members::close), leases(), http().after(this::closePeers)));
+            List.of(
+                single(),
+                many(),
+                race().after(members::close),
+                leases(),
+                http().after(this::closePeers)));
     for (Group group : List.of(visible(), heap(), growth(), lookup(), kill(), join())) {
       groups.add(group.after(this::closePeers).after(run::stopClients));
     }
