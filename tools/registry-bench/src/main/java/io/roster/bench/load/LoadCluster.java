@@ -83,7 +83,7 @@ public final class LoadCluster implements AutoCloseable {
       arguments.add(first().awaitReady());
     }
     // The memory store keeps the ids of all rounds. A tight heap would passivate the running ones.
-    String heap = rig.store().equals(BenchStore.MEMORY) ? "2g" : "1g";
+    String heap = rig.store().isMemory() ? "2g" : "1g";
     var launch =
         JvmLaunch.of(name, main.getName(), arguments)
             .withJvmOptions(List.of("-Xms" + heap, "-Xmx" + heap))
