@@ -75,14 +75,14 @@ class ClientLeasesTest {
       cluster.advance(Duration.ofMinutes(6));
       assertThat(ask(node, new Renew(lease))).isEqualTo(new Done());
     }
-    assertThat(on("c").name("svc").orElseThrow().metadata()).isEqualTo(ADDRESS);
+    assertThat(on("c").directory().name("svc").orElseThrow().metadata()).isEqualTo(ADDRESS);
 
     cluster.advance(Duration.ofMinutes(10));
 
     assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "not renewed");
     await()
         .atMost(TIMEOUT)
-        .until(() -> on("c").name("svc").isEmpty() && budget("a").usedBytes() == 0);
+        .until(() -> on("c").directory().name("svc").isEmpty() && budget("a").usedBytes() == 0);
   }
 
   @Test
@@ -134,7 +134,7 @@ class ClientLeasesTest {
     assertFailed(result(waitOnLeaver), Problem.UNAVAILABLE, "leaving");
     assertThat(ask("a", new Renew(holder))).isEqualTo(new Done());
     assertThat(token(ask("a", lock(holder, 0)))).isEqualTo(token);
-    assertThat(on("c").name("svc").orElseThrow().metadata()).isEqualTo(ADDRESS);
+    assertThat(on("c").directory().name("svc").orElseThrow().metadata()).isEqualTo(ADDRESS);
     assertThat(released).isNotEmpty().noneMatch(NameEvent.Unregistered.class::isInstance);
     ask("a", new Revoke(holder));
     assertThat(token(result(wait))).isGreaterThan(token);
@@ -159,7 +159,7 @@ class ClientLeasesTest {
 
     cluster.leave("a");
 
-    assertThat(on("c").names("n", _ -> true, "", 10_000))
+    assertThat(on("c").directory().names("n", _ -> true, "", 10_000))
         .hasSize(10_000)
         .allMatch(it -> it.owner().nodeName().value().equals("c"));
     cluster.advance(Duration.ofMinutes(5));
@@ -225,7 +225,7 @@ class ClientLeasesTest {
     cluster.leave("a");
 
     assertFailed(ask("b", new Release(lease, "svc", false, 0)), Problem.UNAVAILABLE, "later");
-    assertThat(on("b").name("svc")).isPresent();
+    assertThat(on("b").directory().name("svc")).isPresent();
   }
 
   @Test
@@ -241,7 +241,7 @@ class ClientLeasesTest {
 
     assertThat(replies).map(ClientLeasesTest::result).noneMatch(Failed.class::isInstance);
     ask("a", release);
-    assertThat(on("a").name("svc")).isEmpty();
+    assertThat(on("a").directory().name("svc")).isEmpty();
     await().atMost(TIMEOUT).until(() -> budget("a").usedBytes() <= before);
   }
 
@@ -304,7 +304,7 @@ class ClientLeasesTest {
     String lease = open("a");
     Stream.of("s/1", "s/2", "s/hidden", "other").forEach(it -> ask("a", name(lease, it)));
     cluster.settle();
-    try (var feed = on("a").watch("s/", name -> !name.contains("hidden"))) {
+    try (var feed = on("a").directory().watch("s/", name -> !name.contains("hidden"))) {
       var snapshot = (Changes) feed.next(TIMEOUT);
       assertThat(snapshot.isSynced()).isTrue();
       assertThat(snapshot.registered())
@@ -315,9 +315,9 @@ class ClientLeasesTest {
       Stream.of("s/3", "s/hidden2", "another").forEach(it -> ask("a", name(lease, it)));
       cluster.settle();
 
-      var third = List.of(on("a").name("s/3").orElseThrow());
+      var third = List.of(on("a").directory().name("s/3").orElseThrow());
       assertThat(feed.next(TIMEOUT)).isEqualTo(new Changes(third, List.of("s/1"), true));
-      assertThat(on("a").names("s/", _ -> true, "s/2", 1)).isEqualTo(third);
+      assertThat(on("a").directory().names("s/", _ -> true, "s/2", 1)).isEqualTo(third);
     }
   }
 
@@ -325,7 +325,7 @@ class ClientLeasesTest {
   void a_watch_that_is_not_read_ends_and_frees_its_memory() throws Exception {
     budget("b").setLimit(30_000);
     String lease = open("a");
-    try (var feed = on("b").watch("", _ -> true)) {
+    try (var feed = on("b").directory().watch("", _ -> true)) {
       IntStream.range(0, 100).forEach(i -> ask("a", name(lease, "n".repeat(200) + i)));
 
       await().atMost(TIMEOUT).until(() -> budget("b").usedBytes() == 0);

@@ -81,7 +81,7 @@ public final class HttpPort implements AutoCloseable {
     budget = ByteBudget.of(system);
     registry = RegistryService.of(system);
     routes.addAll(messages.routes());
-    routes.addAll(new LookupRoutes(registry, tokens).routes());
+    routes.addAll(new LookupRoutes(registry.directory(), tokens).routes());
     routes.addAll(
         new LeaseRoutes(registry, new JsonMessages(Map.of(), MessageTypes.standard())).routes());
     routes.add(

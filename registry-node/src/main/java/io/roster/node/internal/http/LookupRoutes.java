@@ -6,8 +6,8 @@ import io.roster.core.identity.Pid;
 import io.roster.net.wire.RegistryReply;
 import io.roster.node.internal.http.HttpFailure.Code;
 import io.roster.node.internal.http.HttpToken.Verb;
+import io.roster.node.internal.registry.NameDirectory;
 import io.roster.node.internal.registry.NameFeed;
-import io.roster.node.internal.registry.RegistryService;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Finds and watches the names that a token allows, and lists groups. */
-record LookupRoutes(RegistryService registry, HttpTokens tokens) {
+record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
 
   private static final int PAGE_MAX = 1_000;
 
@@ -53,7 +53,7 @@ record LookupRoutes(RegistryService registry, HttpTokens tokens) {
     List<RegistryReply.Entry> found =
         PortRequest.valid(
             () ->
-                registry.names(
+                directory.names(
                     prefix(request),
                     request.token()::allowsName,
                     request.query("after", ""),
@@ -66,14 +66,14 @@ record LookupRoutes(RegistryService registry, HttpTokens tokens) {
     String name = request.allowed(request.segment("name")).value();
     request.respond(
         200,
-        registry
+        directory
             .name(name)
             .map(Name::of)
             .orElseThrow(() -> Code.NO_SUCH_NAME.because("no such name: " + name)));
   }
 
   private void group(PortRequest request) throws IOException {
-    List<Pid> pids = registry.members(request.allowed(request.segment("group")).value());
+    List<Pid> pids = directory.members(request.allowed(request.segment("group")).value());
     request.respond(
         200,
         Map.of(
@@ -96,7 +96,7 @@ record LookupRoutes(RegistryService registry, HttpTokens tokens) {
   private void watch(PortRequest request) throws IOException, InterruptedException {
     HttpToken token = request.token();
     try (NameFeed feed =
-        PortRequest.valid(() -> registry.watch(prefix(request), token::allowsName))) {
+        PortRequest.valid(() -> directory.watch(prefix(request), token::allowsName))) {
       RegistryReply.Changes changes = next(feed, token);
       request
           .context()

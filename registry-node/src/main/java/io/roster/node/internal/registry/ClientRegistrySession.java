@@ -59,7 +59,7 @@ public final class ClientRegistrySession implements RegistrySession {
   private void dispatch(RegistryRequest request, Consumer<RegistryReply> reply) {
     switch (request) {
       case RegistryRequest.Group(String name) ->
-          reply.accept(new RegistryReply.Members(registry.members(name)));
+          reply.accept(new RegistryReply.Members(registry.directory().members(name)));
       case RegistryRequest.Poll poll -> poll(poll, reply);
       case RegistryRequest.Unwatch(long watch) -> {
         unwatch(watch);
@@ -102,7 +102,8 @@ public final class ClientRegistrySession implements RegistrySession {
     checkArgument(!poll.isFirst() || !feeds.containsKey(poll.watch()), "expected a new watch");
     NameFeed feed =
         poll.isFirst()
-            ? feeds.computeIfAbsent(poll.watch(), _ -> registry.watch(poll.prefix(), _ -> true))
+            ? feeds.computeIfAbsent(
+                poll.watch(), _ -> registry.directory().watch(poll.prefix(), _ -> true))
             : feeds.get(poll.watch());
     if (feed == null || !(poll.isFirst() || endIdle(feed))) {
       reply.accept(new Failed(Problem.UNAVAILABLE, "no such watch waits for a poll"));
@@ -115,7 +116,7 @@ public final class ClientRegistrySession implements RegistrySession {
           try {
             result = feed.next(POLL_WAIT);
           } catch (InterruptedException e) {
-            result = LocalLeases.LEAVING;
+            result = NameDirectory.LEAVING;
           }
           if (result instanceof Failed) {
             unwatch(poll.watch());
