@@ -92,7 +92,7 @@
       -XX:MetaspaceSize=256m
       -XX:+ExitOnOutOfMemoryError
     </roster.jvm.node>
-    <!-- Tests tagged "full" or "slow" run in the profile of that name, and those tagged "compatibility" in .ci/compatibility. -->
+    <!-- Tests tagged "full", "slow" or "smoke" run in the profile of that name, and those tagged "compatibility" in .ci/compatibility. -->
     <excludedGroups>full,slow,compatibility</excludedGroups>
     <!-- Without a profile: one test on real sockets, and a few seeds and inputs. -->
     <roster.test.integration>**/MissionIT.java</roster.test.integration>
@@ -817,9 +817,21 @@
       <id>slow</id>
       <properties>
         <groups>slow</groups>
-        <excludedGroups>alone</excludedGroups>
+        <excludedGroups>alone,compatibility</excludedGroups>
         <roster.phase.alone>integration-test</roster.phase.alone>
         <roster.phase.archive>verify</roster.phase.archive>
+        <roster.test.jit>${roster.slow.jit}</roster.test.jit>
+        <roster.test.amount/>
+        <roster.test.integration>**/*IT.java</roster.test.integration>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the slow tests that are also tagged "smoke", such as one short form of each drill. -->
+      <id>smoke</id>
+      <properties>
+        <groups>smoke</groups>
+        <excludedGroups>alone</excludedGroups>
+        <roster.phase.alone>integration-test</roster.phase.alone>
         <roster.test.jit>${roster.slow.jit}</roster.test.jit>
         <roster.test.amount/>
         <roster.test.integration>**/*IT.java</roster.test.integration>

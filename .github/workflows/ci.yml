@@ -4,6 +4,9 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -12,6 +15,8 @@ jobs:
   ci:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
+    env:
+      SCRIPT: ${{ contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) && '.ci/long' || '.ci/run' }}
     # The script installs Debian's packages, and creates network namespaces and containers.
     container:
       image: debian:12
@@ -27,10 +32,11 @@ jobs:
           distribution: temurin
           java-version: "25"
       - uses: mamba-org/setup-micromamba@v2
-      - name: Run all checks
+        if: env.SCRIPT == '.ci/long'
+      - name: Run the checks
         run: |
           git config --global --add safe.directory "$PWD"
-          bash .ci/run
+          bash "$SCRIPT"
       - name: Keep the reports of a failed run
         if: failure()
         uses: actions/upload-artifact@v4

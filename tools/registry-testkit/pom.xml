@@ -126,7 +126,7 @@
                 <goal>integration-test</goal>
               </goals>
               <configuration>
-                <groups>alone</groups>
+                <groups>alone &amp; ${groups}</groups>
                 <excludedGroups>none()</excludedGroups>
                 <forkCount>1</forkCount>
                 <!-- A class may have tests in both executions. -->

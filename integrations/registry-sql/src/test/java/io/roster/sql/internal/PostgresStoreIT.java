@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 @Requires(Requirement.POSTGRES)
 @SuppressWarnings("NullAway.Init") // set before all tests
 @Tag("slow")
+@Tag("smoke")
 class PostgresStoreIT extends SqlStoreContract {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);

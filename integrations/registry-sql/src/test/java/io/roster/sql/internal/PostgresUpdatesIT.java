@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Commits that only replace states. One row and several rows have different statements. */
 @Requires(Requirement.POSTGRES)
 @Tag("slow")
+@Tag("smoke")
 @SuppressWarnings("NullAway.Init") // set before each test
 class PostgresUpdatesIT extends PostgresFixture {
 

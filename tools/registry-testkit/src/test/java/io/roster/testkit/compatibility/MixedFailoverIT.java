@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Promotes a lagging standby under a released node and a new one. */
 @Tag("compatibility")
+@Tag("slow")
 @Requires(Requirement.POSTGRES)
 class MixedFailoverIT {
 

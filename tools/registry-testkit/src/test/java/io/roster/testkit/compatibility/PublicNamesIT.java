@@ -32,6 +32,7 @@ class PublicNamesIT {
   /** Deleting a line of the list therefore cannot hide a break. */
   @Test
   @Order(1)
+  @Tag("slow")
   void the_recorded_names_are_those_of_the_releases() throws Exception {
     var released = survey(Build.firstRelease());
     for (var release : Build.releasesWithStores()) {

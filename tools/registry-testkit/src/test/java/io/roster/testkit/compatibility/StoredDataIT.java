@@ -63,6 +63,7 @@ class StoredDataIT {
   @ParameterizedTest
   @MethodSource("releases")
   @Requires(Requirement.POSTGRES)
+  @Tag("slow")
   void finishing_the_upgrade_of_postgresql_keeps_all_and_locks_the_release_out(Build release)
       throws Exception {
     try (var server = LocalPostgres.start();
@@ -74,6 +75,7 @@ class StoredDataIT {
   }
 
   @Test
+  @Tag("slow")
   void the_second_release_keeps_a_job_and_refuses_a_worker_with_a_calendar_timer()
       throws Exception {
     try (var lab = new Lab("rollback")) {

@@ -21,8 +21,16 @@ class GossipDrillIT {
 
   @TempDir Path logs;
 
+  @Test
+  @Tag("smoke")
+  void each_observer_detects_a_kill_exactly_once() throws Exception {
+    check(GossipFault.KILL);
+  }
+
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "BUSY")
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"KILL", "BUSY"})
   void each_affected_observer_detects_the_fault_exactly_once(GossipFault fault) throws Exception {
     check(fault);
   }

@@ -5,20 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
+@Timeout(600)
 @Tag("slow")
 class IntruderDrillIT {
 
   @TempDir Path folder;
 
-  @ParameterizedTest(name = "with certificates: {0}")
-  @ValueSource(booleans = {true, false})
-  @Timeout(600)
-  void every_attack_is_refused_and_no_caller_notices(boolean encrypted) throws Exception {
+  @Test
+  @Tag("smoke")
+  void every_attack_is_refused_and_no_caller_notices() throws Exception {
+    check(true);
+  }
+
+  @Test
+  void every_attack_is_refused_without_certificates_too() throws Exception {
+    check(false);
+  }
+
+  private void check(boolean encrypted) throws Exception {
     var grace =
         new IntruderDrill.Grace(Duration.ofMinutes(1), late -> System.out.println("late: " + late));
 

@@ -37,6 +37,7 @@ class PartitionDrillIT {
 
   /** Uses IPv6. {@code ContainerClusterIT} runs the same drill with IPv4. */
   @Test
+  @Tag("smoke")
   void after_a_split_every_name_has_one_owner_and_every_loser_is_notified() throws Exception {
     var verdict = drill(true, NetnsNetwork::heal);
 

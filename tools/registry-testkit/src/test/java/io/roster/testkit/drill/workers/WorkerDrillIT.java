@@ -21,6 +21,7 @@ class WorkerDrillIT {
   @TempDir Path logs;
 
   @Test
+  @Tag("smoke")
   void workers_keep_what_they_acknowledged_though_nodes_are_killed_and_paused() throws Exception {
     var options =
         new WorkerDrillOptions(
