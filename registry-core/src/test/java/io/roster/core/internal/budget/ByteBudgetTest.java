@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ByteBudgetTest {
   private static final int MIB = 1 << 20;
@@ -70,6 +72,32 @@ class ByteBudgetTest {
     large.add(60 * MIB);
 
     assertThat(fill("other").bytes()).isGreaterThan(5L * MIB);
+  }
+
+  @ParameterizedTest(name = "{0} MiB overdrawn")
+  @ValueSource(ints = {110, 140, 165, 199})
+  void backlogs_and_overdrafts_together_stay_below_twice_the_limit(int overdrawn) {
+    open("replies").add((long) overdrawn * MIB);
+
+    for (int i = 0; i < 50; i++) {
+      var _ = fill("slow");
+    }
+
+    assertThat(budget.usedBytes()).isBetween(170L * MIB, 200L * MIB);
+  }
+
+  @Test
+  void an_exhausted_budget_takes_only_small_backlogs_until_the_overdraft_is_repaid() {
+    Backlog replies = open("replies");
+    replies.add(200L * MIB);
+    assertThat(budget.isExhausted()).isFalse();
+
+    assertThat(open("small").tryAdd(ByteBudget.SMALL_BYTES)).isTrue();
+    assertThat(budget.isExhausted()).isTrue();
+    assertThat(open("larger").tryAdd(ByteBudget.SMALL_BYTES + 1)).isFalse();
+
+    replies.release(100L * MIB);
+    assertThat(fill("large").bytes()).isGreaterThan(69L * MIB);
   }
 
   @Test
