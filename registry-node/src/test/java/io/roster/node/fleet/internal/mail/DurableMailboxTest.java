@@ -1,5 +1,9 @@
 package io.roster.node.fleet.internal.mail;
 
+import static io.roster.node.fleet.internal.mail.FakeMailboxHost.KEYS_KEPT;
+import static io.roster.node.fleet.internal.mail.FakeMailboxHost.OUTBOX_MAX;
+import static io.roster.node.fleet.internal.mail.FakeMailboxHost.START;
+import static io.roster.node.fleet.internal.mail.FakeMailboxHost.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -16,20 +20,13 @@ import io.roster.net.internal.mail.MailMessage.Release;
 import io.roster.net.internal.mail.OnceCall;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.store.PatchBuilder;
-import io.roster.worker.internal.Traits;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
@@ -37,20 +34,13 @@ import org.junit.jupiter.api.Test;
 
 class DurableMailboxTest {
 
-  private static final long START = 1_800_000_000_000L;
-  private static final long KEYS_KEPT = 10_000;
-  private static final int OUTBOX_MAX = 2;
   private static final Packed TEXT = text("text");
   private static final Addressee OTHER = new Addressee("other", "");
 
   @AutoClose private final ProcessSystem system = ProcessSystem.local("mailbox");
-  private final FakeMailboxHost host = new FakeMailboxHost();
+  private final FakeMailboxHost host = new FakeMailboxHost(this::address);
   private final DurableMailbox mailbox = new DurableMailbox(host);
   private long aliases;
-
-  private static Packed text(String value) {
-    return new Packed("text", value.getBytes(UTF_8));
-  }
 
   private <R> ReplyTo<R> address() {
     return ReplyTo.of(system, new Alias(system.node(), ++aliases));
@@ -140,13 +130,13 @@ class DurableMailboxTest {
     assertThat(send(OTHER, 1)).isEmpty();
     mailbox.send();
     long lead = 30_000;
-    host.posts.remove().done.accept(new Answer(Answer.Kind.STALE, host.now + lead));
+    host.posts.remove().done().accept(new Answer(Answer.Kind.STALE, host.now + lead));
 
     host.now += 2_000;
-    host.tasks.remove().run();
+    host.runNextTask();
     mailbox.send();
 
-    assertThat(host.posts.remove().post.stampMillis())
+    assertThat(host.posts.remove().post().stampMillis())
         .isGreaterThan(host.now + lead)
         .isEqualTo(mailbox.mail().outbox().stampMillis());
   }
@@ -194,7 +184,7 @@ class DurableMailboxTest {
 
     assertThat(takeDue()).isEqualTo("first");
     assertThat(send(OTHER, 1)).isPresent();
-    host.posts.forEach(it -> it.done.accept(Answer.DONE));
+    host.posts.forEach(it -> it.done().accept(Answer.DONE));
     assertThat(takeDue()).isEqualTo("second");
     assertThat(send(OTHER, 1)).isPresent();
     assertThat(takeDue()).isEqualTo("quiet");
@@ -265,7 +255,8 @@ class DurableMailboxTest {
           mailbox.schedule("t" + id, now + 1_000L * id, id % 2 * 5_000L, text("x".repeat(id / 2)));
       case 1 -> mailbox.cancel("t" + id);
       case 2 -> mailbox.enqueue(new Addressee("w" + id, ""), TEXT);
-      case 3 -> Optional.ofNullable(host.posts.poll()).ifPresent(it -> it.done.accept(Answer.DONE));
+      case 3 ->
+          Optional.ofNullable(host.posts.poll()).ifPresent(it -> it.done().accept(Answer.DONE));
       case 4 -> mailbox.admit(post("other", id, now));
       case 5 -> mailbox.onRelease(new Release(id, 1, now));
       case 6 -> mailbox.takeDue().filter(_ -> id % 3 == 0).ifPresent(_ -> mailbox.fail("thrown"));
@@ -358,7 +349,7 @@ class DurableMailboxTest {
   void a_send_without_a_receiver_stays_with_its_sender_until_it_is_retried() {
     assertThat(send(OTHER, 1)).isEmpty();
     mailbox.send();
-    host.posts.remove().done.accept(Answer.MISSING);
+    host.posts.remove().done().accept(Answer.MISSING);
     mailbox.send();
     assertThat(mailbox.mail().outbox().entries()).isEmpty();
 
@@ -382,88 +373,5 @@ class DurableMailboxTest {
     assertThat(mailbox.mail().timers())
         .extracting(it -> it.dueMillis() - START)
         .containsExactly(35L, 10L);
-  }
-
-  private record Attempt(Post post, Consumer<Answer> done) {}
-
-  private final class FakeMailboxHost implements DurableMailbox.Host {
-    final Map<Alias, @Nullable Object> answers = new HashMap<>();
-    final Deque<Attempt> posts = new ArrayDeque<>();
-    final Deque<Runnable> tasks = new ArrayDeque<>();
-    long now = START;
-
-    @Override
-    public String name() {
-      return "self";
-    }
-
-    @Override
-    public Traits<?> traits() {
-      return new Traits<String>(
-          Optional.of(Duration.ofMillis(KEYS_KEPT)),
-          false,
-          OUTBOX_MAX,
-          new Traits.Retries(1, Duration.ofMillis(5)),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
-          false,
-          true,
-          1,
-          Map.of());
-    }
-
-    @Override
-    public long nowMillis() {
-      return now;
-    }
-
-    @Override
-    public long fingerprint(Object request) {
-      return 0;
-    }
-
-    @Override
-    public void onReusedKey() {}
-
-    @Override
-    public long random() {
-      return 42;
-    }
-
-    @Override
-    public Optional<Packed> pack(@Nullable Object reply) {
-      return Optional.of(text(String.valueOf(reply)));
-    }
-
-    @Override
-    public void answer(Alias to, @Nullable Object reply) {
-      answers.put(to, reply);
-    }
-
-    @Override
-    public void replay(Alias to, Packed reply) {
-      answer(to, new String(reply.value(), UTF_8));
-    }
-
-    @Override
-    public void post(Addressee to, Function<ReplyTo<Answer>, Post> build, Consumer<Answer> done) {
-      posts.add(new Attempt(build.apply(address()), done));
-    }
-
-    @Override
-    public void release(Addressee to, Release release) {}
-
-    @Override
-    public void later(long millis, boolean isUsers, Runnable task) {
-      tasks.add(task);
-    }
-
-    @Override
-    public void onDeadLetter(DeadLetter letter) {}
-
-    @Override
-    public void onStuck(Addressee to) {}
   }
 }

@@ -1,0 +1,41 @@
+package io.roster.node.fleet.internal.mail;
+
+import io.roster.core.identity.Alias;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.server.ReplyTo;
+import io.roster.net.internal.mail.Packed;
+import org.junit.jupiter.api.AutoClose;
+
+/** A mailbox on a {@link FakeMailboxHost}, and the steps of its worker. */
+abstract class MailboxFixture {
+  static final long START = FakeMailboxHost.START;
+  static final Packed TEXT = text("text");
+  static final Addressee OTHER = new Addressee("other", "");
+
+  @AutoClose private final ProcessSystem system = ProcessSystem.local("mailbox");
+  final FakeMailboxHost host = new FakeMailboxHost(this::address);
+  DurableMailbox mailbox = new DurableMailbox(host);
+  private long aliases;
+
+  static Packed text(String value) {
+    return FakeMailboxHost.text(value);
+  }
+
+  final <R> ReplyTo<R> address() {
+    return ReplyTo.of(system, new Alias(system.node(), ++aliases));
+  }
+
+  /** Ends a handler that has changed the state. */
+  final DurableMailbox.Change commit() {
+    var change = mailbox.prepare(() -> true);
+    mailbox.commit();
+    return change;
+  }
+
+  /** Continues in a new process, with only what was stored. */
+  final void restart() {
+    Mail stored = Mail.decode(mailbox.mail().encode());
+    mailbox = new DurableMailbox(host);
+    mailbox.load(stored);
+  }
+}
