@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -203,6 +204,71 @@ class JobsTest {
           .doesNotHaveDuplicates()
           .allMatch(it -> it.endsWith(" failed: java.lang.IllegalStateException: attempt 3"));
       assertThat(Set.copyOf(keys)).hasSize(40);
+    }
+  }
+
+  @Test
+  void a_repeated_report_of_a_failure_neither_adds_nor_takes_an_attempt() throws Exception {
+    var attempts = new CopyOnWriteArrayList<Integer>();
+    var job =
+        job((context, input) -> {
+              attempts.add(context.attempt());
+              return refuse(context, context.attempt() == 2 ? slow(context, input) : input);
+            })
+            .withRetries(3, Duration.ofSeconds(10));
+    try (var cluster = TestCluster.start(1, type, job)) {
+      start(cluster, job, 1);
+      cluster.settle();
+      reportFailure(cluster, 1);
+      reportFailure(cluster, 2);
+      cluster.advance(Duration.ofSeconds(10));
+      gate.awaitEntered();
+
+      reportFailure(cluster, 1);
+      reportFailure(cluster, 3);
+      gate.open();
+
+      await()
+          .atMost(Scripted.TIMEOUT)
+          .until(
+              () -> {
+                cluster.advance(Duration.ofSeconds(20));
+                return !results(cluster).isEmpty();
+              });
+      assertThat(attempts).containsExactly(1, 2, 3);
+      assertThat(results(cluster)).singleElement().asString().endsWith("attempt 3");
+    }
+  }
+
+  /** As a node does that has missed the reply to its report, or has run an attempt too. */
+  private void reportFailure(TestCluster cluster, int attempt) {
+    var fleet = (NodeFleet) cluster.node().fleet();
+    fleet
+        .<JobMessage>ref(new ProcessName("job.work/" + keys.getFirst()))
+        .<Boolean>call(reply -> new JobMessage.Failed(attempt, "again", reply), Scripted.TIMEOUT)
+        .orElseThrow();
+  }
+
+  @Test
+  void each_job_of_each_tick_runs() {
+    var job = job((_, input) -> input);
+    var next = new AtomicInteger();
+    Message tick =
+        words.tell(
+            turn -> {
+              turn.worker().startJob(job, String.valueOf(next.getAndIncrement()));
+              turn.worker().startJob(job, String.valueOf(next.getAndIncrement()));
+            });
+    try (var cluster = TestCluster.start(1, type, job)) {
+      words.run(
+          cluster.worker(type, "1"),
+          it -> it.scheduleCron("k", "0 * * * *", ZoneId.of("UTC"), MissedTicks.ALL, tick));
+
+      cluster.advance(Duration.ofHours(2));
+      words.run(cluster.worker(type, "1"), it -> it.cancel("k"));
+
+      assertThat(results(cluster)).containsExactlyInAnyOrderElementsOf(inputs(4));
+      assertThat(keys).hasSize(4).doesNotHaveDuplicates();
     }
   }
 
