@@ -77,14 +77,16 @@ class LeavingRegistryTest {
     var isFirst = new AtomicBoolean(true);
 
     try (var feed =
-        registry.watch(
-            "s/",
-            _ -> {
-              if (isFirst.getAndSet(false)) {
-                cluster.leave("a");
-              }
-              return true;
-            })) {
+        registry
+            .directory()
+            .watch(
+                "s/",
+                _ -> {
+                  if (isFirst.getAndSet(false)) {
+                    cluster.leave("a");
+                  }
+                  return true;
+                })) {
       assertUnavailable(feed.next(TIMEOUT));
     }
   }
@@ -92,7 +94,7 @@ class LeavingRegistryTest {
   @Test
   void a_watch_reports_no_name_as_gone_because_its_node_has_left() throws Exception {
     register("s/1");
-    try (var feed = registry.watch("s/", _ -> true)) {
+    try (var feed = registry.directory().watch("s/", _ -> true)) {
       assertThat(feed.next(TIMEOUT)).isInstanceOf(Changes.class);
       register("s/2");
 
@@ -106,7 +108,7 @@ class LeavingRegistryTest {
   void a_leaving_node_begins_no_watch() throws Exception {
     registry.leave(TIMEOUT);
 
-    try (var feed = registry.watch("", _ -> true)) {
+    try (var feed = registry.directory().watch("", _ -> true)) {
       assertUnavailable(feed.next(TIMEOUT));
     }
   }
