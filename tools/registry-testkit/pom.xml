@@ -157,5 +157,55 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <!-- Mutation tests of one package: see CONTRIBUTING.md. They run here because the simulations are here. -->
+      <id>pit</id>
+      <properties>
+        <pit.tests>${pit.package}.*Test</pit.tests>
+        <pit.root>${maven.multiModuleProjectDirectory}</pit.root>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>1.30.2</version>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>1.2.3</version>
+              </dependency>
+            </dependencies>
+            <configuration>
+              <crossModule>true</crossModule>
+              <targetClasses>${pit.package}.*</targetClasses>
+              <targetTests>${pit.tests}</targetTests>
+              <excludedGroups>slow,compatibility</excludedGroups>
+              <additionalClasspathElements>
+                <element>${pit.root}/registry-core/target/test-classes</element>
+                <element>${pit.root}/registry-node/target/test-classes</element>
+                <element>${pit.root}/tools/registry-fuzz/target/classes</element>
+              </additionalClasspathElements>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <argLine>${roster.test.flags} -XX:+UseSerialGC</argLine>
+              <timeoutConstant>2000</timeoutConstant>
+              <timeoutFactor>2</timeoutFactor>
+              <outputFormats>HTML,XML</outputFormats>
+              <reportsDirectory>${pit.root}/target/pit/${pit.package}</reportsDirectory>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>
