@@ -40,6 +40,16 @@ record Build(String label, Path root) {
     return releases().stream().skip(1).toList();
   }
 
+  /** It has schema 2, and no jobs or calendar timers. */
+  static Build secondRelease() {
+    return releases().get(1);
+  }
+
+  /** The releases from the third on, which also have HTTP, jobs, calendar timers and schema 3. */
+  static List<Build> releasesWithLeases() {
+    return releases().stream().skip(2).toList();
+  }
+
   /** The artifacts that the BOM manages. */
   List<String> artifacts() throws IOException {
     return inBom("<dependency>.*?<artifactId>(.*?)</artifactId>");

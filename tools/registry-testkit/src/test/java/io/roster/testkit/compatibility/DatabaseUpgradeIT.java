@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MINUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.testkit.compatibility.bank.BankClient;
+import io.roster.testkit.compatibility.program.AdminPort;
 import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
@@ -13,7 +14,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Replaces the nodes of a cluster on PostgreSQL one by one, while a released client calls. */
 @Tag("compatibility")
 @Requires(Requirement.POSTGRES)
+@Timeout(value = 15, unit = MINUTES)
 class DatabaseUpgradeIT {
 
   private static final List<String> NODES = List.of("a", "b");
@@ -28,9 +32,25 @@ class DatabaseUpgradeIT {
   private final Map<String, Lab.Node> nodes = new HashMap<>();
 
   @ParameterizedTest
-  @MethodSource("io.roster.testkit.compatibility.Build#releasesWithStores")
-  @Timeout(value = 15, unit = MINUTES)
+  @MethodSource("io.roster.testkit.compatibility.Build#releasesWithLeases")
   void no_call_fails_in_an_upgrade_with_a_restart_of_an_old_node_and_a_rollback(Build release)
+      throws Exception {
+    upgradeAndRollBack(release, _ -> {});
+  }
+
+  @Test
+  @Tag("slow")
+  void an_upgrade_from_schema_2_cannot_be_finished_beside_an_old_node() throws Exception {
+    upgradeAndRollBack(
+        Build.secondRelease(),
+        upgraded -> {
+          assertThat(upgraded.json("GET /doctor", "").toString()).contains("roster finish-upgrade");
+          assertThat(upgraded.send("POST /finish-upgrade", "").body()).contains("got: [b]");
+        });
+  }
+
+  /** {@code halfway} gets the new node, while the other one is old. */
+  private void upgradeAndRollBack(Build release, ThrowingConsumer<AdminPort> halfway)
       throws Exception {
     try (var server = LocalPostgres.start();
         var lab = Lab.withBank("database-upgrade")) {
@@ -45,9 +65,7 @@ class DatabaseUpgradeIT {
       awaitRounds(client);
 
       replace(lab, Build.current(), List.of("a"), client);
-      assertThat(node("a").admin().json("GET /doctor", "").toString())
-          .contains("roster finish-upgrade");
-      assertThat(node("a").admin().send("POST /finish-upgrade", "").body()).contains("got: [b]");
+      halfway.accept(node("a").admin());
       replace(lab, release, List.of("b"), client);
       replace(lab, Build.current(), List.of("b"), client);
       replace(lab, release, NODES, client);

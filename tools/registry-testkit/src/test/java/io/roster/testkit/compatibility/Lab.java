@@ -4,12 +4,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValueFactory;
 import io.roster.testkit.cluster.ChildProcesses;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.NodePorts;
 import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.compatibility.bank.Account;
 import io.roster.testkit.compatibility.program.AdminPort;
+import io.roster.testkit.compatibility.subscription.Customer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,8 +25,8 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * Runs nodes and the classes of the packages {@code program} and {@code bank} in JVMs on the jars
- * of any build. Each package is compiled against the oldest release that has its API.
+ * Runs nodes and the classes of the packages below this one in JVMs on the jars of any build. Each
+ * package is compiled against the oldest release that has its API.
  */
 final class Lab implements AutoCloseable {
 
@@ -68,6 +71,13 @@ final class Lab implements AutoCloseable {
     return lab;
   }
 
+  /** Its nodes run {@link Customer}s. */
+  static Lab withCustomers(String name) throws IOException {
+    var lab = new Lab(name);
+    lab.compilePackageOf(Customer.class, Build.releasesWithLeases().getFirst());
+    return lab;
+  }
+
   void compilePackageOf(Class<?> member, Build release) throws IOException {
     var source = Path.of("src/test/java", member.getPackageName().split("\\."));
     try (var files = Files.list(source)) {
@@ -78,8 +88,12 @@ final class Lab implements AutoCloseable {
   }
 
   /** Applies to the nodes that start afterwards. */
-  void setOption(String key, String value) throws IOException {
-    Files.writeString(options, "%n%s = \"%s\"".formatted(key, value), StandardOpenOption.APPEND);
+  void setOption(String key, Object value) throws IOException {
+    String line =
+        "%n%s = %s"
+            .formatted(
+                key, ConfigValueFactory.fromAnyRef(value).render(ConfigRenderOptions.concise()));
+    Files.writeString(options, line, StandardOpenOption.APPEND);
   }
 
   static ConditionFactory patiently(String what) {

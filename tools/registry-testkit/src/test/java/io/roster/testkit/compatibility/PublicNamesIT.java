@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import io.roster.testkit.compatibility.bank.StoreSurvey;
 import io.roster.testkit.compatibility.program.JsonKeys;
 import io.roster.testkit.compatibility.program.NameSurvey;
+import io.roster.testkit.compatibility.subscription.HttpSurvey;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -41,6 +42,9 @@ class PublicNamesIT {
           .filter(name -> !name.startsWith("json GET /picture "))
           .forEach(released::add);
     }
+    for (var release : Build.releasesWithLeases()) {
+      released.addAll(surveyHttp(release));
+    }
     if (System.getProperty("names.update") != null) {
       Files.write(RECORDED, released);
     }
@@ -54,6 +58,7 @@ class PublicNamesIT {
     var missing = new TreeSet<>(Files.readAllLines(RECORDED));
 
     missing.removeAll(surveyWithStores(Build.current()));
+    missing.removeAll(surveyHttp(Build.current()));
 
     assertThat(missing).as("names that were removed or renamed").isEmpty();
   }
@@ -65,6 +70,13 @@ class PublicNamesIT {
       names.addAll(lab.run(build, StoreSurvey.class, List.of()).awaitSuccess());
     }
     return names;
+  }
+
+  private static NavigableSet<String> surveyHttp(Build build)
+      throws IOException, InterruptedException {
+    try (var lab = Lab.withCustomers("http-names")) {
+      return new TreeSet<>(lab.run(build, HttpSurvey.class, List.of()).awaitSuccess());
+    }
   }
 
   private static NavigableSet<String> survey(Build build) throws IOException, InterruptedException {

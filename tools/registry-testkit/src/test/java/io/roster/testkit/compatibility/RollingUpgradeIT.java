@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
  * allowed.
  */
 @Tag("compatibility")
+@Tag("slow")
 class RollingUpgradeIT {
 
   private static final List<String> NODES = List.of("a", "b", "c");
@@ -95,7 +96,6 @@ class RollingUpgradeIT {
 
   @Test
   @Timeout(value = 15, unit = MINUTES)
-  @Tag("slow")
   void after_a_crash_of_the_last_old_node_an_operator_ends_the_upgrade() throws Exception {
     try (var lab = new Lab("crash")) {
       var old = lab.node(Build.firstRelease(), "a");

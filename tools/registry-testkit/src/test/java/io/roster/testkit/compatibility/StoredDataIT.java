@@ -49,10 +49,10 @@ class StoredDataIT {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("releases")
-  void finishing_the_upgrade_of_sqlite_keeps_all_and_locks_the_release_out(Build release)
-      throws Exception {
+  @Test
+  @Tag("slow")
+  void finishing_the_upgrade_of_sqlite_keeps_all_and_locks_the_release_out() throws Exception {
+    Build release = Build.secondRelease();
     try (var lab = Lab.withBank("sqlite-finish")) {
       finishUpgrade(lab, release, SQLITE, "column");
 
@@ -60,12 +60,11 @@ class StoredDataIT {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("releases")
+  @Test
   @Requires(Requirement.POSTGRES)
   @Tag("slow")
-  void finishing_the_upgrade_of_postgresql_keeps_all_and_locks_the_release_out(Build release)
-      throws Exception {
+  void finishing_the_upgrade_of_postgresql_keeps_all_and_locks_the_release_out() throws Exception {
+    Build release = Build.secondRelease();
     try (var server = LocalPostgres.start();
         var lab = Lab.withBank("postgresql-finish")) {
       finishUpgrade(lab, release, server.url(), "a newer Roster");
@@ -80,7 +79,7 @@ class StoredDataIT {
       throws Exception {
     try (var lab = new Lab("rollback")) {
       lab.compilePackageOf(RollbackNode.class, Build.current());
-      Build release = releases().getFirst();
+      Build release = Build.secondRelease();
       lab.run(release, RollbackNode.class, List.of("rollback")).awaitSuccess(); // creates schema 2
       lab.run(Build.current(), RollbackNode.class, List.of("write")).awaitSuccess();
 
