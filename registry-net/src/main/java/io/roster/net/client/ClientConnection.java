@@ -1,14 +1,13 @@
 package io.roster.net.client;
 
 import com.google.protobuf.ByteString;
-import io.netty.util.NetUtil;
 import io.roster.core.identity.NodeId;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
+import io.roster.net.internal.dns.HostLookups;
 import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.options.LinkOptions;
-import io.roster.net.transport.Backoff;
 import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.ClientDialer.NodeConnection;
 import io.roster.net.transport.Sent;
@@ -22,19 +21,14 @@ import io.roster.net.wire.WireException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -48,7 +42,8 @@ import org.slf4j.LoggerFactory;
  * <p>Only unsent requests move to a new connection. Sent requests fail with {@code Unknown}. When a
  * node announces that it is leaving, the client connects to another node and keeps the old
  * connection until it has all replies. Meanwhile it holds new messages to the recipients that have
- * not replied, so that no later message overtakes an earlier one.
+ * not replied, so that no later message overtakes an earlier one. It {@linkplain #departure moves
+ * on} from a node that cannot serve it in the same way, but only once it has the next connection.
  *
  * <p>All mutable state is guarded by the lock.
  *
@@ -58,24 +53,21 @@ import org.slf4j.LoggerFactory;
 final class ClientConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
   private static final int PENDING_MAX = 65_536;
-  private static final int ADDRESSES_MAX = 1024;
 
-  /** The delay before the next address is dialed in parallel: the minimum of RFC 8305. */
-  private static final Duration DIAL_DELAY = Duration.ofMillis(100);
+  /** Includes the old connections that still owe replies. At this limit, the client stays. */
+  private static final int OPEN_MAX = 64;
+
+  /** The least time between two attempts to move on. */
+  private static final Duration MOVE_GAP = Duration.ofMillis(500);
 
   /** Limits the wait behind an earlier message, whose recipient may defer its reply on purpose. */
   private static final Duration HOLD_MAX = Duration.ofSeconds(2);
 
   final ClientTopics topics;
   private final String label;
-  private final List<InetSocketAddress> seeds;
-
-  /** Whether to use the addresses that nodes announce. */
-  private final boolean discovers;
-
   private final ClientDialer dialer;
   private final Timers timers;
-  private final LinkOptions options;
+  private final NodeSearch search;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition connected = lock.newCondition();
   private final Map<Long, Pending> unsent = new LinkedHashMap<>();
@@ -86,23 +78,14 @@ final class ClientConnection implements AutoCloseable {
   /** Completing a request runs the caller's code, so it is deferred until the lock is released. */
   private final List<Runnable> completions = new ArrayList<>();
 
-  private final Set<Dial> dialing = new HashSet<>();
-  private final List<InetSocketAddress> untried = new ArrayList<>();
-  private volatile List<InetSocketAddress> members = List.of();
-
   /** The connection for new requests. */
   private volatile @Nullable Dial current;
-
-  /** The latest refusal in the current round over all addresses. */
-  private @Nullable String refusedInRound;
 
   /** The refusal of the last complete round. While it is set, requests fail immediately. */
   private volatile @Nullable String refusal;
 
-  private @Nullable InetSocketAddress lastAddress;
-  private @Nullable String lastFailure;
   private boolean closed;
-  private int failedRounds;
+  private boolean hasJustMoved;
   private long nextId = 1;
 
   private record Pending(
@@ -111,7 +94,7 @@ final class ClientConnection implements AutoCloseable {
       String traceparent,
       long deadlineNanos,
       Timers.Scheduled expiry,
-      CompletableFuture<Result> future) {
+      RequestFuture future) {
 
     @Nullable Recipient recipient() {
       return operation instanceof Operation.Deliver message ? message.to() : null;
@@ -120,18 +103,18 @@ final class ClientConnection implements AutoCloseable {
 
   ClientConnection(
       ProcessSystem system,
-      Collection<InetSocketAddress> seeds,
-      boolean discovers,
+      NodeAddresses addresses,
+      HostLookups.Source<InetSocketAddress> dns,
       ClientDialer dialer,
       LinkOptions options) {
     this.label = system.node().name().value();
-    this.seeds = List.copyOf(seeds);
-    this.discovers = discovers;
     this.dialer = dialer;
     this.timers = system.timers();
-    this.options = options;
+    this.search =
+        new NodeSearch(
+            addresses, new HostLookups<>("dns@" + label, dns), options.times(), new Dials());
     this.topics = new ClientTopics(this, TopicListeners.of(system));
-    locked(this::dialNext);
+    locked(search::findAny);
   }
 
   void locked(Runnable action) {
@@ -181,9 +164,26 @@ final class ClientConnection implements AutoCloseable {
   }
 
   Set<InetSocketAddress> addresses() {
-    var all = new LinkedHashSet<>(members);
-    all.addAll(seeds);
-    return all;
+    return search.addresses.all();
+  }
+
+  /**
+   * Call it before a request, and run the result if the node could not serve that. The client then
+   * looks for another node, unless it has moved meanwhile. No request fails because of that.
+   */
+  Runnable departure() {
+    Dial from = current;
+    return () -> locked(() -> moveOn(from));
+  }
+
+  private void moveOn(@Nullable Dial from) {
+    if (from == null || from != current || hasJustMoved || open.size() >= OPEN_MAX) {
+      return;
+    }
+    hasJustMoved = true;
+    after(MOVE_GAP, () -> hasJustMoved = false);
+    search.addresses.onLeft(from.address);
+    search.findOther();
   }
 
   /** The future never completes exceptionally. */
@@ -207,6 +207,12 @@ final class ClientConnection implements AutoCloseable {
 
   final class RequestFuture extends CompletableFuture<Result> {
     private long id;
+    private volatile boolean isAnswered;
+
+    /** Whether the result is from a node, and not from this client. */
+    boolean isAnswered() {
+      return isAnswered;
+    }
 
     /** Ends the request now, as its timeout would. */
     void abandon() {
@@ -273,7 +279,7 @@ final class ClientConnection implements AutoCloseable {
   private void expire(long id) {
     var waiting = unsent.remove(id);
     if (waiting != null) {
-      String cause = lastFailure == null ? "" : " (" + lastFailure + ")";
+      String cause = search.lastFailure() == null ? "" : " (" + search.lastFailure() + ")";
       String reason =
           isHeld(waiting)
               ? "an earlier call through a leaving node had no reply in time"
@@ -324,90 +330,53 @@ final class ClientConnection implements AutoCloseable {
     connected.signalAll();
   }
 
-  /** Each round dials every address once, in random order, and the previous node last. */
-  private void dialNext() {
-    if (closed || current != null || (untried.isEmpty() && !dialing.isEmpty())) {
-      return;
-    }
-    if (untried.isEmpty()) {
-      untried.addAll(addresses());
-      Collections.shuffle(untried);
-      if (lastAddress != null && untried.remove(lastAddress)) {
-        untried.addLast(lastAddress);
-      }
-      refusedInRound = null;
-    }
-    var dial = new Dial(untried.removeFirst());
-    dialing.add(dial);
-    // A partitioned node does not respond at all, so dialing in sequence would take too long.
-    after(
-        DIAL_DELAY,
-        () -> {
-          if (dialing.contains(dial)) {
-            dialNext();
-          }
-        });
-    dialer.dial(dial.address, dial);
-  }
-
   private void opened(Dial dial, NodeConnection opened) {
-    if (closed || !dialing.contains(dial)) {
+    Dial old = current;
+    if (old != null && old.connection().node().equals(opened.node())) {
+      search.onFailed(dial.attempt, false, "it is the same node");
+    }
+    if (!search.accept(dial.attempt)) {
       opened.close();
       return;
     }
-    dialing.clear();
-    untried.clear();
     refusal = null;
-    lastFailure = null;
-    failedRounds = 0;
     dial.connection = opened;
     open.add(dial);
     current = dial;
     topics.onConnected();
+    if (old != null) {
+      retire(old);
+    }
     sendUnsent();
     connected.signalAll();
     LOG.debug("{}: connected to {}", label, opened.node());
   }
 
-  private void dialFailed(Dial dial, boolean refused, String reason) {
-    if (!dialing.remove(dial)) {
-      return;
-    }
-    LOG.debug("{}: cannot connect to {}: {}", label, dial.address, reason);
-    var node = NetUtil.toSocketAddressString(dial.address);
-    lastFailure = node + ": " + reason;
-    if (refused) {
-      refusedInRound = "the node at " + node + " refuses this client: " + reason;
-    }
-    if (!untried.isEmpty()) {
-      after(Duration.ofMillis(1), this::dialNext);
-    } else if (dialing.isEmpty()) {
-      // Report a refusal even if other nodes were unreachable. A timeout would hide the cause.
-      refusal = refusedInRound;
-      if (refusedInRound != null) {
-        failUnsent(refusedInRound);
-      }
-      var times = options.times();
-      double random = ThreadLocalRandom.current().nextDouble();
-      after(
-          Backoff.pause(times.redialMin(), times.redialMax(), failedRounds++, random),
-          this::dialNext);
-    }
-  }
-
   private void receive(Dial from, Response response) {
     if (from == current && response.result() instanceof Result.Members(var addresses)) {
-      members = addresses.stream().limit(discovers ? ADDRESSES_MAX : 0).toList();
+      search.addresses.onAnnounced(addresses);
     } else if (from == current && response.result() instanceof Result.Leaving) {
       onLeaving(from);
     } else if (from == current && response.result() instanceof Result.Published publication) {
       topics.onPublished(publication);
     } else {
+      Pending pending = from.sent.get(response.id());
+      if (pending != null) {
+        pending.future.isAnswered = true;
+      }
       finish(from, response.id(), response.result());
     }
   }
 
   private void onLeaving(Dial from) {
+    retire(from);
+    if (from == current) {
+      replace(from);
+    }
+  }
+
+  /** Keeps a connection only for the replies that it owes. */
+  private void retire(Dial from) {
     if (from.sent.isEmpty()) {
       disconnect(from, "the node is leaving");
       return;
@@ -424,7 +393,6 @@ final class ClientConnection implements AutoCloseable {
           from.held.clear();
           sendUnsent();
         });
-    replace(from);
   }
 
   private void disconnect(Dial from, String reason) {
@@ -444,8 +412,10 @@ final class ClientConnection implements AutoCloseable {
 
   private void replace(Dial old) {
     current = null;
-    lastAddress = old.address;
-    dialNext();
+    search.addresses.onLeft(old.address);
+    if (!closed) {
+      search.findAny();
+    }
   }
 
   @Override
@@ -453,13 +423,40 @@ final class ClientConnection implements AutoCloseable {
     locked(
         () -> {
           closed = true;
+          search.stop();
           failUnsent("the client is closed");
           List.copyOf(open).forEach(dial -> disconnect(dial, "the client was closed"));
         });
   }
 
+  private final class Dials implements NodeSearch.Owner {
+    @Override
+    public void dial(NodeSearch.Attempt attempt) {
+      dialer.dial(attempt.address(), new Dial(attempt));
+    }
+
+    @Override
+    public void locked(Runnable action) {
+      ClientConnection.this.locked(action);
+    }
+
+    @Override
+    public Timers.Scheduled after(Duration delay, Runnable action) {
+      return ClientConnection.this.after(delay, action);
+    }
+
+    @Override
+    public void onRoundFailed(@Nullable String reason) {
+      refusal = reason;
+      if (reason != null) {
+        failUnsent(reason);
+      }
+    }
+  }
+
   /** One connection attempt and, if it succeeds, the listener of that connection. */
   private final class Dial implements ClientDialer.Listener {
+    private final NodeSearch.Attempt attempt;
     private final InetSocketAddress address;
     private final Map<Long, Pending> sent = new HashMap<>();
 
@@ -468,8 +465,9 @@ final class ClientConnection implements AutoCloseable {
 
     private @Nullable NodeConnection connection;
 
-    Dial(InetSocketAddress address) {
-      this.address = address;
+    Dial(NodeSearch.Attempt attempt) {
+      this.attempt = attempt;
+      this.address = attempt.address();
     }
 
     NodeConnection connection() {
@@ -498,7 +496,8 @@ final class ClientConnection implements AutoCloseable {
 
     @Override
     public void onFailed(boolean refused, String reason) {
-      locked(() -> dialFailed(this, refused, reason));
+      LOG.debug("{}: cannot connect to {}: {}", label, address, reason);
+      locked(() -> search.onFailed(attempt, refused, reason));
     }
   }
 }

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.Comparators;
 import io.roster.core.time.Ticker;
 import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Granted;
 import io.roster.net.wire.RegistryReply.Opened;
@@ -26,14 +27,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
 /**
  * Owns global names and locks for a program outside the cluster. Thread-safe.
  *
- * <p>The client renews the lease until it is closed. It survives a reconnect and the orderly leave
- * of its node. When it {@linkplain #ended ends}, all its names and locks are released.
+ * <p>The client renews the lease until it is closed. It moves to another node if renewals fail or
+ * get no reply. When it {@linkplain #ended ends}, all its names and locks are released.
  *
  * <p>A request is repeated for about 30 s beyond its wait while no node can decide it. If its
  * outcome is still unknown then, or its thread is interrupted, the lease ends: it never keeps what
@@ -42,6 +45,9 @@ import java.util.function.LongFunction;
  */
 public final class Lease implements AutoCloseable {
   private static final Duration RENEWAL_GAP_MAX = Duration.ofSeconds(1);
+
+  /** The delay before a renewal or revocation is repeated, by then often through another node. */
+  private static final Duration REPEAT = Duration.ofMillis(250);
 
   /** A longer wait is a series of requests. */
   private static final Duration WAIT_MAX = Duration.ofSeconds(10);
@@ -53,6 +59,17 @@ public final class Lease implements AutoCloseable {
   private final AtomicLong generation = new AtomicLong();
   private final CompletableFuture<String> ended = new CompletableFuture<>();
   private final Set<Attempts> pending = ConcurrentHashMap.newKeySet();
+
+  /** The pending requests that wait for a lock, and its name. */
+  private final Map<Attempts, String> waits = new ConcurrentHashMap<>();
+
+  /** Completes after {@link #ended}, when a node has confirmed the end or the client gives up. */
+  private final CompletableFuture<Boolean> revoked = new CompletableFuture<>();
+
+  /** The regular renewals that were sent since the last confirmation arrived. */
+  private final AtomicInteger unconfirmed = new AtomicInteger();
+
+  private final AtomicBoolean isRepeatDue = new AtomicBoolean();
 
   /** When the last confirmed renewal was sent. The node counts from later, when that arrived. */
   private final AtomicLong renewedNanos = new AtomicLong();
@@ -111,7 +128,8 @@ public final class Lease implements AutoCloseable {
    * resource, which must refuse lower ones.
    *
    * @param wait how long to wait for another holder; may be zero
-   * @return the fencing token, or empty if others held the lock throughout
+   * @return the fencing token, or empty if others held the lock throughout or {@link #unlock} ended
+   *     the wait
    */
   public OptionalLong lock(String name, Duration wait) {
     checkArgument(!wait.isNegative(), "expected a wait of zero or more, got: %s", wait);
@@ -120,7 +138,7 @@ public final class Lease implements AutoCloseable {
         : OptionalLong.empty();
   }
 
-  /** Releases a lock, if this lease has it. */
+  /** Releases a lock, if this lease has it, and ends the waits of this lease for it. */
   public void unlock(String name) {
     await("unlock " + name, release(name, true));
   }
@@ -143,7 +161,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Ends the lease, and waits up to two seconds for its node. Without a reply, it expires there.
+   * Ends the lease, and waits up to two seconds until its names are released: also if it has
+   * already ended, or the thread is interrupted. Without a reply, it expires on the nodes.
    */
   @Override
   public void close() {
@@ -155,13 +174,28 @@ public final class Lease implements AutoCloseable {
   }
 
   private CompletableFuture<?> end(Failed reason) {
-    if (!ended.complete(reason.detail())) {
-      return ended;
+    if (ended.complete(reason.detail())) {
+      var _ = revoked.thenRun(() -> calls.forget(this));
+      revoke(ticker.nowNanos());
+      pending.forEach(request -> request.result.complete(reason));
     }
-    calls.forget(this);
-    var revoked = calls.send(new Revoke(id), ttl);
-    pending.forEach(request -> request.result.complete(reason));
     return revoked;
+  }
+
+  private void revoke(long endNanos) {
+    var _ =
+        calls
+            .send(new Revoke(id), ttl)
+            .thenAccept(
+                reply -> {
+                  Duration spent = Duration.ofNanos(ticker.nowNanos() - endNanos);
+                  if (RegistryCalls.isTemporary(reply)
+                      && spent.compareTo(Comparators.min(ttl, RegistryCalls.TIMEOUT)) < 0) {
+                    calls.timers.after(REPEAT, () -> revoke(endNanos));
+                  } else {
+                    revoked.complete(true);
+                  }
+                });
   }
 
   private Duration remaining() {
@@ -170,13 +204,24 @@ public final class Lease implements AutoCloseable {
 
   private void scheduleRenewal() {
     Duration delay = Collections.min(List.of(RENEWAL_GAP_MAX, ttl.dividedBy(4), remaining()));
-    calls.timers.after(Comparators.max(delay, Duration.ZERO), this::renew);
+    calls.timers.after(Comparators.max(delay, Duration.ZERO), this::onRenewalDue);
   }
 
-  private void renew() {
+  private void onRenewalDue() {
     if (!isAlive()) {
       return;
     }
+    // A node that answers heartbeats can still be unable to reply.
+    if (unconfirmed.getAndIncrement() >= 2
+        && remaining().compareTo(ttl.minus(ttl.dividedBy(4))) < 0) {
+      calls.moveOn();
+      repeatRenewal();
+    }
+    renew();
+    scheduleRenewal();
+  }
+
+  private void renew() {
     long sentNanos = ticker.nowNanos();
     var _ =
         calls
@@ -188,10 +233,26 @@ public final class Lease implements AutoCloseable {
                     endIfTold(failed);
                   } else {
                     lastFailure = "";
+                    unconfirmed.set(0);
                     renewedNanos.updateAndGet(last -> sentNanos - last > 0 ? sentNanos : last);
                   }
+                  if (RegistryCalls.isTemporary(reply)) {
+                    repeatRenewal();
+                  }
                 });
-    scheduleRenewal();
+  }
+
+  private void repeatRenewal() {
+    if (!ended.isDone() && isRepeatDue.compareAndSet(false, true)) {
+      calls.timers.after(
+          REPEAT,
+          () -> {
+            isRepeatDue.set(false);
+            if (isAlive()) {
+              renew();
+            }
+          });
+    }
   }
 
   private void endIfTold(Failed failed) {
@@ -203,14 +264,34 @@ public final class Lease implements AutoCloseable {
   private CompletableFuture<RegistryReply> acquire(
       String name, boolean isLock, Map<String, String> metadata, Duration wait) {
     var copy = Map.copyOf(metadata);
-    return new Attempts(
-            wait, millis -> new Acquire(id, name, isLock, copy, millis, generation.get()))
-        .start();
+    var attempts =
+        new Attempts(wait, millis -> new Acquire(id, name, isLock, copy, millis, generation.get()));
+    if (wait.isPositive()) {
+      waits.put(attempts, name);
+      var _ = attempts.result.thenRun(() -> waits.remove(attempts));
+    }
+    return attempts.start();
   }
 
   private CompletableFuture<RegistryReply> release(String name, boolean isLock) {
-    return new Attempts(Duration.ZERO, _ -> new Release(id, name, isLock, generation.get()))
-        .start();
+    var attempts =
+        new Attempts(Duration.ZERO, _ -> new Release(id, name, isLock, generation.get()));
+    if (isLock && endWaits(name)) {
+      // A wait may have been granted, or still be on its way.
+      attempts.isInDoubt = true;
+      generation.incrementAndGet();
+    }
+    return attempts.start();
+  }
+
+  private boolean endWaits(String lock) {
+    boolean isAnyEnded = false;
+    for (var wait : waits.entrySet()) {
+      if (wait.getValue().equals(lock)) {
+        isAnyEnded |= wait.getKey().result.complete(new Done());
+      }
+    }
+    return isAnyEnded;
   }
 
   private RegistryReply await(String action, CompletableFuture<RegistryReply> reply) {
@@ -269,11 +350,17 @@ public final class Lease implements AutoCloseable {
       Change request =
           withWaitMillis.apply(
               Math.max(0, Comparators.min(wait.minus(spent()), WAIT_MAX).toMillis()));
-      var _ =
-          calls.send(request, RegistryCalls.TIMEOUT).thenAccept(reply -> onReply(request, reply));
+      // After the generation is read, so that a wait never has that of the release that ended it.
+      if (!result.isDone()) {
+        var _ =
+            calls.send(request, RegistryCalls.TIMEOUT).thenAccept(reply -> onReply(request, reply));
+      }
     }
 
     private void onReply(Change request, RegistryReply reply) {
+      if (result.isDone()) {
+        return;
+      }
       if (reply instanceof Failed failed) {
         onFailure(request, failed);
       } else if (!isAlive()

@@ -33,20 +33,23 @@ final class RegistryCalls {
 
   final Timers timers;
 
-  /** What to run when the client closes. Each returns the request that it has sent. */
+  /** What to run when the client closes. Each result completes when the nodes have confirmed. */
   private final Map<Object, Supplier<CompletableFuture<?>>> closers = new ConcurrentHashMap<>();
 
   private final BiFunction<Operation, Duration, CompletableFuture<Result>> connection;
   private final Supplier<Optional<String>> refusal;
+  private final Supplier<Runnable> departure;
   private final AtomicLong watches = new AtomicLong();
   private volatile boolean isClosed;
 
   RegistryCalls(
       BiFunction<Operation, Duration, CompletableFuture<Result>> connection,
       Supplier<Optional<String>> refusal,
+      Supplier<Runnable> departure,
       Timers timers) {
     this.connection = connection;
     this.refusal = refusal;
+    this.departure = departure;
     this.timers = timers;
   }
 
@@ -56,9 +59,29 @@ final class RegistryCalls {
 
   /** The future never completes exceptionally. Dependent stages must not block. */
   CompletableFuture<RegistryReply> send(RegistryRequest request, Duration timeout) {
+    Runnable moveOn = departure.get();
     return connection
         .apply(new Operation.Registry(RegistryWire.REQUESTS.encode(request)), timeout)
-        .thenApply(this::replyOf);
+        .thenApply(
+            result -> {
+              RegistryReply reply = replyOf(result);
+              if (isTemporary(reply) && blamesNode(request)) {
+                moveOn.run();
+              }
+              return reply;
+            });
+  }
+
+  /** A healthy node also refuses a late poll, and a change that a later one has overtaken. */
+  private static boolean blamesNode(RegistryRequest request) {
+    return request instanceof RegistryRequest.Poll poll
+        ? poll.isFirst()
+        : !(request instanceof RegistryRequest.Change);
+  }
+
+  /** Looks for another node, because this one does not reply. */
+  void moveOn() {
+    departure.get().run();
   }
 
   private RegistryReply replyOf(Result result) {

@@ -3,7 +3,9 @@ package io.roster.net.client;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.net.HostAndPort;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -20,6 +22,7 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.Library;
 import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.call.OnceCalls;
+import io.roster.net.internal.dns.HostLookups;
 import io.roster.net.internal.input.Secrets;
 import io.roster.net.internal.input.UserAddresses;
 import io.roster.net.internal.input.UserValues;
@@ -69,6 +72,9 @@ import java.util.function.Supplier;
  * its connection after it was sent, it fails with {@link CallFailure.Unknown}. The exception is a
  * call to a worker of a type {@linkplain WorkerType#withExactlyOnce that applies it once}.
  *
+ * <p>The client also moves to another node when its node cannot serve a lease, a watch or a lookup.
+ * Requests that it has sent still get their replies then.
+ *
  * <p>Messages from one thread to one process keep their order while the connection lasts.
  */
 public final class RosterClient implements Workers, AutoCloseable {
@@ -99,11 +105,16 @@ public final class RosterClient implements Workers, AutoCloseable {
     this.dialer = new NettyClientDialer(builder.label, builder.options);
     this.connection =
         new ClientConnection(
-            handles, builder.addresses, builder.discovers, dialer, builder.options);
+            handles,
+            new NodeAddresses(builder.addresses, builder.discovers),
+            HostLookups::ofSystem,
+            dialer,
+            builder.options);
     this.registry =
         new RegistryCalls(
             (operation, timeout) -> connection.request(operation, timeout, ""),
             connection::refusal,
+            connection::departure,
             handles.timers());
   }
 
@@ -299,16 +310,33 @@ public final class RosterClient implements Workers, AutoCloseable {
                     : failed(result));
   }
 
-  /** Looks up a global name. The reply is empty if the name is not registered. */
+  /**
+   * Looks up a global name. The reply is empty if the name is not registered. If the node cannot
+   * know that, the client asks others, and fails with {@code NotSent} if none does in time.
+   */
   public CallResult<Optional<Pid>> whereis(String name, Duration timeout) {
-    return await(
-        connection
-            .request(new Operation.Whereis(new ProcessName(name)), timeout, traceparent.get())
-            .thenApply(
-                result ->
-                    result instanceof Result.Owner(var pid)
-                        ? new CallResult.Replied<>(pid)
-                        : failed(result)));
+    var lookup = new Operation.Whereis(new ProcessName(name));
+    var spent = Stopwatch.createStarted();
+    while (true) {
+      Runnable moveOn = connection.departure();
+      var request = connection.request(lookup, timeout.minus(spent.elapsed()), traceparent.get());
+      CallResult<Optional<Pid>> owner =
+          await(
+              request.thenApply(
+                  result ->
+                      result instanceof Result.Owner(var pid)
+                          ? new CallResult.Replied<>(pid)
+                          : failed(result)));
+      if (!request.isAnswered()
+          || !(owner instanceof CallResult.Failed<Optional<Pid>>(CallFailure.NotSent _))) {
+        return owner;
+      }
+      moveOn.run();
+      if (timeout.minus(spent.elapsed()).compareTo(RegistryCalls.RETRY.multipliedBy(2)) < 0) {
+        return owner;
+      }
+      Uninterruptibles.sleepUninterruptibly(RegistryCalls.RETRY);
+    }
   }
 
   /**

@@ -2,6 +2,7 @@ package io.roster.net.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
@@ -28,21 +29,26 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Which nodes a client tries, and which connection a request takes. */
 class ClientConnectionTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  private final List<ClientDialer.Listener> dials = new ArrayList<>();
-  private final List<Runnable> timers = new ArrayList<>();
+  private final List<ClientDialer.Listener> dials = new CopyOnWriteArrayList<>();
+  private final List<InetSocketAddress> dialed = new CopyOnWriteArrayList<>();
+  private final CompletableFuture<List<InetSocketAddress>> dns = new CompletableFuture<>();
+  private final List<Runnable> timers = new CopyOnWriteArrayList<>();
   private final List<NodeId> closed = new ArrayList<>();
   private final ProcessSystem system =
       ProcessSystem.builder(node("test")).timers(this::later).build();
 
   @AfterEach
   void stop() {
+    dns.complete(List.of());
     system.close();
   }
 
@@ -67,7 +73,7 @@ class ClientConnectionTest {
   }
 
   @Test
-  void a_new_round_starts_only_after_all_dials_have_failed() {
+  void a_new_round_starts_when_all_dials_have_failed() {
     try (var _ = connection(2)) {
       timers.removeFirst().run();
       timers.removeFirst().run();
@@ -77,6 +83,103 @@ class ClientConnectionTest {
       dials.get(0).onFailed(false, "no answer");
       timers.removeLast().run();
       assertThat(dials).hasSize(3);
+    }
+  }
+
+  @Test
+  void a_silent_address_does_not_keep_the_others_from_being_tried_again() {
+    try (var _ = connection(2)) {
+      runTimers();
+      dials.get(1).onFailed(false, "refused");
+
+      runTimers();
+
+      assertThat(dialed).containsExactly(dialed.get(0), dialed.get(1), dialed.get(1));
+    }
+  }
+
+  @Test
+  void every_address_of_a_name_is_tried() {
+    try (var connection = connection(List.of(address("nodes.test")))) {
+      dns.complete(List.of(address("127.0.0.2"), address("127.0.0.3")));
+      await().atMost(TIMEOUT).until(() -> dials.size() == 1);
+      dials.get(0).onFailed(false, "refused");
+      runTimers();
+      dials.get(1).onOpen(new Line("b"));
+
+      assertThat(dialed).containsExactly(address("127.0.0.2"), address("127.0.0.3"));
+      assertThat(connection.node()).contains(node("b"));
+    }
+  }
+
+  @Test
+  void a_silent_dns_server_delays_no_other_address() {
+    try (var connection = connection(List.of(address("a.test"), address("127.0.0.2")))) {
+      timers.removeFirst().run();
+      dials.get(0).onOpen(new Line("b"));
+
+      assertThat(dialed).containsExactly(address("127.0.0.2"));
+      assertThat(connection.node()).contains(node("b"));
+    }
+  }
+
+  @Test
+  void moving_on_fails_no_request_and_keeps_the_order_of_messages() {
+    try (var connection = connection(2)) {
+      var a = new Line("a");
+      var b = new Line("b");
+      dials.get(0).onOpen(a);
+      connection.departure().run();
+      var early = call(connection, "slow");
+      dials.get(1).onOpen(b);
+      var _ = call(connection, "slow");
+      var _ = call(connection, "other");
+      assertThat(b.requests).containsExactly(3L);
+
+      respond(0, 1, new Result.Delivered());
+
+      assertThat(early).isCompletedWithValue(new Result.Delivered());
+      assertThat(a.requests).containsExactly(1L);
+      assertThat(b.requests).containsExactly(3L, 2L);
+      assertThat(closed).containsExactly(node("a"));
+    }
+  }
+
+  @Test
+  void a_client_that_finds_no_other_node_stays() {
+    try (var connection = connection(2)) {
+      var a = new Line("a");
+      dials.get(0).onOpen(a);
+      connection.departure().run();
+      dials.get(1).onFailed(true, "wrong secret");
+      runTimers();
+      dials.get(2).onOpen(new Line("a"));
+      runTimers();
+
+      var _ = call(connection, "any");
+      assertThat(a.requests).containsExactly(1L);
+      assertThat(connection.refusal()).isEmpty();
+      assertThat(dials).hasSize(3);
+    }
+  }
+
+  @Test
+  void a_client_moves_through_all_nodes_also_those_that_a_cut_off_node_no_longer_announces() {
+    var all = List.of(address("127.0.0.1"), address("127.0.0.2"), address("127.0.0.3"));
+    try (var connection = connection(all.subList(0, 1))) {
+      dials.get(0).onOpen(new Line("a"));
+      respond(0, 0, new Result.Members(all));
+      respond(0, 0, new Result.Members(all.subList(0, 2)));
+      Runnable fromFirst = connection.departure();
+      fromFirst.run();
+      dials.get(1).onOpen(new Line("b"));
+      runTimers();
+      fromFirst.run();
+      assertThat(dials).hasSize(2);
+
+      connection.departure().run();
+
+      assertThat(dialed).isEqualTo(all);
     }
   }
 
@@ -242,12 +345,26 @@ class ClientConnectionTest {
     var addresses =
         IntStream.rangeClosed(1, nodes)
             .mapToObj(i -> new InetSocketAddress(InetAddress.getLoopbackAddress(), i));
+    return connection(addresses.toList());
+  }
+
+  private ClientConnection connection(List<InetSocketAddress> seeds) {
     return new ClientConnection(
         system,
-        addresses.toList(),
-        true,
+        new NodeAddresses(seeds, true),
+        _ -> dns.join(),
         new Dialer(),
         LinkOptions.of("test", Cookie.of("0123456789abcdef")));
+  }
+
+  private static InetSocketAddress address(String host) {
+    return InetSocketAddress.createUnresolved(host, 1);
+  }
+
+  private void runTimers() {
+    List<Runnable> due = List.copyOf(timers);
+    timers.clear();
+    due.forEach(Runnable::run);
   }
 
   private Timers.Scheduled later(Duration delay, Runnable action) {
@@ -262,6 +379,7 @@ class ClientConnectionTest {
   private final class Dialer implements ClientDialer {
     @Override
     public void dial(InetSocketAddress address, Listener listener) {
+      dialed.add(address);
       dials.add(listener);
     }
 

@@ -3,7 +3,9 @@ package io.roster.net.client;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.awaitility.Awaitility.await;
 
+import com.google.common.base.Stopwatch;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -20,20 +22,22 @@ import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Open;
+import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -46,11 +50,13 @@ class LeaseTest {
   private record Due(long nanos, Runnable action) {}
 
   private final Queue<Due> timers = new PriorityQueue<>(Comparator.comparingLong(Due::nanos));
-  private final List<RegistryRequest> sent = new ArrayList<>();
+  private final List<RegistryRequest> sent = new CopyOnWriteArrayList<>();
   private final Map<Class<?>, CompletableFuture<Result>> replies = new HashMap<>();
   private final RegistryCalls calls =
-      new RegistryCalls((operation, _) -> receive(operation), Optional::empty, this::after);
+      new RegistryCalls(
+          (operation, _) -> receive(operation), Optional::empty, () -> this::moveOn, this::after);
   private long nowNanos;
+  private int moves;
 
   @Test
   void a_lease_ends_one_time_to_live_after_it_sent_its_last_confirmed_renewal() {
@@ -119,11 +125,91 @@ class LeaseTest {
   }
 
   @Test
+  void a_failed_renewal_is_repeated_on_another_node_before_the_next_is_due() {
+    var _ = open();
+    advance(5);
+    assertThat(moves).isZero();
+    var refusal = new CompletableFuture<Result>();
+    replies.put(Renew.class, refusal);
+    advance(1);
+    replies.remove(Renew.class);
+
+    refusal.complete(reply(new Failed(Problem.UNAVAILABLE, "no quorum")));
+    advance(1);
+
+    assertThat(moves).isOne();
+    assertThat(count(Renew.class)).isEqualTo(8);
+  }
+
+  @Test
+  void renewals_without_a_reply_move_the_client_within_three_seconds_and_then_again() {
+    var _ = open();
+    replies.put(Renew.class, new CompletableFuture<>());
+    advance(2);
+    assertThat(moves).isZero();
+    advance(1);
+    assertThat(moves).isOne();
+    advance(1);
+    assertThat(moves).isEqualTo(2);
+  }
+
+  @Test
+  void closing_a_lease_that_has_ended_still_waits_for_the_release() {
+    Lease lease = open();
+    replies.put(Acquire.class, new CompletableFuture<>());
+    replies.put(Revoke.class, new CompletableFuture<>());
+    Thread.currentThread().interrupt();
+    assertThatIllegalStateException().isThrownBy(() -> lease.lock("x", Duration.ofDays(1)));
+
+    for (Runnable close : List.<Runnable>of(lease::close, calls::close)) {
+      var spent = Stopwatch.createStarted();
+      close.run();
+      assertThat(spent.elapsed()).isGreaterThan(Duration.ofSeconds(1));
+    }
+    assertThat(Thread.interrupted()).isTrue();
+  }
+
+  @Test
+  void a_revocation_is_repeated_until_a_node_confirms_it() {
+    var _ = open();
+    replies.put(Renew.class, completedFuture(LOST));
+    replies.put(Revoke.class, completedFuture(LOST));
+    advance(10);
+    replies.remove(Revoke.class);
+
+    advance(5);
+
+    assertThat(count(Revoke.class)).isEqualTo(2);
+  }
+
+  @Test
+  void an_unlock_ends_the_waits_for_its_lock_and_outdates_their_requests() throws Exception {
+    Lease lease = open();
+    var answer = new CompletableFuture<Result>();
+    replies.put(Acquire.class, answer);
+    var token = new CompletableFuture<OptionalLong>();
+    Thread.startVirtualThread(() -> token.complete(lease.lock("x", Duration.ofDays(1))));
+    await().atMost(Duration.ofMinutes(1)).until(() -> count(Acquire.class) == 1);
+    lease.unlock("other");
+    assertThat(token).isNotDone();
+
+    lease.unlock("x");
+    assertThat(sent.getLast()).isEqualTo(new Release("id", "x", true, 1));
+    answer.complete(reply(new Failed(Problem.UNAVAILABLE, "cancelled")));
+    advance(1);
+
+    assertThat(token.get()).isEmpty();
+    assertThat(count(Acquire.class)).isOne();
+    assertThat(lease.isAlive()).isTrue();
+  }
+
+  @Test
   void an_old_node_causes_a_clear_error() {
     var old =
         new RegistryCalls(
             (_, _) -> completedFuture(new Result.Owner(Optional.empty())),
             Optional::empty,
+            () -> this::moveOn,
             this::after);
 
     assertThatIllegalStateException()
@@ -134,6 +220,14 @@ class LeaseTest {
         .withMessageContaining("older version");
   }
 
+  private void moveOn() {
+    moves++;
+  }
+
+  private long count(Class<?> kind) {
+    return sent.stream().filter(kind::isInstance).count();
+  }
+
   private Lease open() {
     replies.put(Open.class, completedFuture(reply(new Opened("id", OWNER))));
     return new Lease(calls, () -> nowNanos, Duration.ofSeconds(10));
@@ -141,11 +235,13 @@ class LeaseTest {
 
   private CompletableFuture<Result> receive(Operation operation) {
     try {
-      sent.add(RegistryWire.REQUESTS.decode(((Operation.Registry) operation).request()));
+      var request = RegistryWire.REQUESTS.decode(((Operation.Registry) operation).request());
+      var reply = replies.getOrDefault(request.getClass(), completedFuture(reply(new Done())));
+      sent.add(request);
+      return reply;
     } catch (WireException e) {
       throw new AssertionError(e);
     }
-    return replies.getOrDefault(sent.getLast().getClass(), completedFuture(reply(new Done())));
   }
 
   private static Result reply(RegistryReply reply) {
