@@ -98,7 +98,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             system,
             transport,
             services.types(),
-            new WorkerResolver(services.names(), services.fleet()),
+            new WorkerResolver(services.registry().directory(), services.fleet()),
             () ->
                 new ClientRegistrySession(
                     services.registry(), options.clientOwns(), system.timers()));

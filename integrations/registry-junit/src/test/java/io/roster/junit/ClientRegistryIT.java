@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.client.Lease;
 import io.roster.net.client.NameEntry;
@@ -21,12 +22,14 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -90,6 +93,47 @@ class ClientRegistryIT {
     assertThatIllegalStateException()
         .isThrownBy(() -> waiter.unlock("leader"))
         .withMessageContaining("has ended");
+  }
+
+  @Test
+  void a_client_leaves_a_node_without_the_quorum_instead_of_believing_it() throws Exception {
+    var healthy = start("a", "*");
+    try (var cutOff =
+        RosterNode.builder(NodeOptions.loopback("x").withQuorum("x", "y", "z").withClientOwns("*"))
+            .start()) {
+      var alone = connect(cutOff);
+      assertThat(alone.whereis("greeter", Duration.ofSeconds(1)))
+          .isInstanceOf(CallResult.Failed.class);
+
+      List<Consumer<RosterClient>> uses =
+          List.of(
+              client -> assertThat(client.whereis("greeter", TIMEOUT).orElseThrow()).isPresent(),
+              client -> assertThat(client.names("")).hasSize(1),
+              client -> client.members("any"),
+              client -> client.lease(TTL).close());
+      for (var use : uses) {
+        try (var client = connectToFirst(cutOff, healthy)) {
+          use.accept(client);
+          assertThat(client.node()).contains(healthy.id());
+        }
+      }
+    }
+  }
+
+  /** A client takes its addresses in random order. */
+  private static RosterClient connectToFirst(RosterNode first, RosterNode second) {
+    while (true) {
+      var client =
+          RosterClient.builder("roster", Cookie.DEVELOPMENT)
+              .address(first.linkAddress())
+              .address(second.linkAddress())
+              .open();
+      assertThat(client.awaitConnected(TIMEOUT)).isTrue();
+      if (client.node().equals(Optional.of(first.id()))) {
+        return client;
+      }
+      client.close();
+    }
   }
 
   @Test

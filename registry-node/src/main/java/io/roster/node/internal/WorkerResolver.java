@@ -1,14 +1,17 @@
 package io.roster.node.internal;
 
+import com.google.common.base.Throwables;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallException;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.net.internal.entry.NameResolver;
 import io.roster.net.internal.entry.WorkerRoute;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.names.GlobalNames;
+import io.roster.node.internal.registry.CannotKnowException;
+import io.roster.node.internal.registry.NameDirectory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +22,7 @@ import java.util.concurrent.CompletionStage;
  * Resolves names for clients; only {@link #find} blocks. An unregistered name fails at once, unless
  * it is the name of a worker: then the client waits for it to start. Thread-safe.
  */
-public record WorkerResolver(GlobalNames names, NodeFleet fleet) implements NameResolver {
+public record WorkerResolver(NameDirectory names, NodeFleet fleet) implements NameResolver {
 
   @Override
   public CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration timeout) {
@@ -44,7 +47,14 @@ public record WorkerResolver(GlobalNames names, NodeFleet fleet) implements Name
 
   @Override
   public CompletionStage<Optional<Pid>> whereis(ProcessName name, Duration timeout) {
-    return CompletableFuture.completedFuture(names.whereis(name));
+    return names
+        .whereis(name)
+        .exceptionallyCompose(
+            thrown ->
+                CompletableFuture.failedFuture(
+                    Throwables.getRootCause(thrown) instanceof CannotKnowException e
+                        ? new CallException(new CallFailure.NotSent(e.refusal().detail()))
+                        : thrown));
   }
 
   @Override

@@ -1,10 +1,12 @@
 package io.roster.net.internal.entry;
 
 import com.google.common.base.Ascii;
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.budget.Charge;
 import io.roster.core.internal.budget.Weight;
+import io.roster.core.server.CallException;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
 import io.roster.net.internal.call.FailureCode;
@@ -103,7 +105,7 @@ final class ClientConversation {
           node.names
               .whereis(name, budget)
               .<Result>thenApply(Result.Owner::new)
-              .exceptionally(e -> new Result.Failure(new CallFailure.Unknown(e.toString())))
+              .exceptionally(e -> new Result.Failure(failureOf(e)))
               .thenAccept(result -> respond(id, result));
       case Operation.Listen(var topic, boolean isOn) ->
           respond(id, isOn ? feed.subscribe(topic.value()) : feed.unsubscribe(topic.value()));
@@ -117,6 +119,12 @@ final class ClientConversation {
         }
       }
     }
+  }
+
+  private static CallFailure failureOf(Throwable thrown) {
+    return Throwables.getRootCause(thrown) instanceof CallException e
+        ? e.failure()
+        : new CallFailure.Unknown(thrown.toString());
   }
 
   void cancelAll() {

@@ -21,6 +21,7 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.internal.http.HttpFailure.Code;
 import io.roster.node.internal.http.HttpToken.Verb;
 import io.roster.node.internal.json.JsonMessages;
+import io.roster.node.internal.registry.CannotKnowException;
 import io.roster.node.internal.registry.RegistryService;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -171,14 +172,16 @@ public final class HttpPort implements AutoCloseable {
           .handler()
           .answer(new PortRequest(context, token, parameters, body.read(context), backlog));
     } catch (HttpFailure failure) {
-      fail(context, failure);
+      fail(context, route, failure);
+    } catch (CannotKnowException e) {
+      fail(context, route, HttpFailure.of(e.refusal()));
     } catch (IOException | InterruptedException e) {
-      fail(context, Code.UNKNOWN.because("the request was interrupted: " + e));
+      fail(context, route, Code.UNKNOWN.because("the request was interrupted: " + e));
     } catch (RuntimeException e) {
       if (phase.get() != Phase.STOPPING) {
         LOG.warn("HTTP request {} {} failed", context.method(), context.path(), e);
       }
-      fail(context, Code.UNKNOWN.because("the request failed; see the node's log"));
+      fail(context, route, Code.UNKNOWN.because("the request failed; see the node's log"));
     } finally {
       if (running.decrementAndGet() == 0 && phase.get() == Phase.STOPPING) {
         idle.complete(null);
@@ -240,7 +243,7 @@ public final class HttpPort implements AutoCloseable {
     }
   }
 
-  private static void fail(Context context, HttpFailure failure) {
+  private static void fail(Context context, @Nullable HttpRoute route, HttpFailure failure) {
     if (context.res().isCommitted()) {
       return;
     }
@@ -251,9 +254,14 @@ public final class HttpPort implements AutoCloseable {
       case 503 -> context.header("Retry-After", "1");
       default -> {}
     }
+    // An EventSource connects again after the end of a stream, but never after another status.
+    boolean isEvent = failure.code.status == 503 && LookupRoutes.asksForEvents(context, route);
     try {
-      byte[] bytes = PortRequest.line(failure.body());
-      context.status(failure.code.status).res().setContentLength(bytes.length);
+      byte[] bytes =
+          isEvent
+              ? LookupRoutes.refusalAsEvent(context, failure)
+              : PortRequest.line(failure.body());
+      context.status(isEvent ? 200 : failure.code.status).res().setContentLength(bytes.length);
       context.res().getOutputStream().write(bytes);
     } catch (IOException _) {
       // The client has gone.

@@ -105,12 +105,15 @@ public final class HttpSocket {
 
   /** The connection of this request is never closed to make room for another. */
   void trust(Context context) {
-    EndPoint end =
-        ServletContextRequest.getServletContextRequest(context.req())
-            .getConnectionMetaData()
-            .getConnection()
-            .getEndPoint();
+    EndPoint end = endPoint(context);
     trusted.add(end instanceof EndPoint.Wrapper tls ? tls.unwrap() : end);
+  }
+
+  static EndPoint endPoint(Context context) {
+    return ServletContextRequest.getServletContextRequest(context.req())
+        .getConnectionMetaData()
+        .getConnection()
+        .getEndPoint();
   }
 
   /** A port that is bound to one address sees local requests come from outside loopback. */

@@ -51,8 +51,10 @@ record LeaseRoutes(RegistryService registry, JsonMessages json) {
     respond(request, registry.open(request.number("ttlMs", TTL_MILLIS, 1_000, 3_600_000)));
   }
 
-  private void acquire(PortRequest request, boolean isLock) throws IOException {
+  private void acquire(PortRequest request, boolean isLock)
+      throws IOException, InterruptedException {
     String name = request.allowed(request.segment("name")).value();
+    // More than the documented maximum, which must fit the timeout of a proxy.
     int wait = request.number("waitMs", 0, 0, 60_000);
     Map<String, String> metadata = Map.of();
     if (isLock) {
@@ -63,7 +65,8 @@ record LeaseRoutes(RegistryService registry, JsonMessages json) {
               .metadata()
               .orElse(metadata);
     }
-    submit(request, new Acquire(lease(request), name, isLock, metadata, wait, 0));
+    var reply = registry.submit(new Acquire(lease(request), name, isLock, metadata, wait, 0));
+    respond(request, wait == 0 ? reply.join() : ConnectedWait.await(request.context(), reply));
   }
 
   private void release(PortRequest request, boolean isLock) throws IOException {

@@ -1,6 +1,11 @@
 package io.roster.node.internal.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Ascii;
+import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
+import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import io.roster.core.identity.Pid;
 import io.roster.net.wire.RegistryReply;
@@ -19,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
 
   private static final int PAGE_MAX = 1_000;
+  private static final String WATCH = "/v1/watch";
+  private static final String EVENT_STREAM = "text/event-stream";
 
   /** Only a write shows that the reader of a watch has gone. */
   private static final Duration HEARTBEAT = Duration.ofSeconds(2);
@@ -44,8 +51,7 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
             HandlerType.GET, "/v1/names", find, List.of("prefix", "after", "limit"), this::list),
         new HttpRoute(HandlerType.GET, "/v1/names/{name}", find, List.of(), this::find),
         new HttpRoute(HandlerType.GET, "/v1/groups/{group}", find, List.of(), this::group),
-        new HttpRoute(
-            HandlerType.GET, "/v1/watch", List.of(Verb.WATCH), List.of("prefix"), this::watch));
+        new HttpRoute(HandlerType.GET, WATCH, List.of(Verb.WATCH), List.of("prefix"), this::watch));
   }
 
   private void list(PortRequest request) throws IOException {
@@ -98,11 +104,7 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
     try (NameFeed feed =
         PortRequest.valid(() -> directory.watch(prefix(request), token::allowsName))) {
       RegistryReply.Changes changes = next(feed, token);
-      request
-          .context()
-          .contentType("text/event-stream; charset=utf-8")
-          .header("Cache-Control", "no-cache, no-transform")
-          .header("X-Accel-Buffering", "no");
+      beginEvents(request.context());
       request.write(event("snapshot", Map.of()));
       try {
         for (boolean wasSynced = false; ; changes = next(feed, token)) {
@@ -114,6 +116,25 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
         request.context().res().getOutputStream().close();
       }
     }
+  }
+
+  static boolean asksForEvents(Context context, @Nullable HttpRoute route) {
+    return route != null
+        && route.path().equals(WATCH)
+        && Ascii.toLowerCase(Strings.nullToEmpty(context.header("Accept"))).contains(EVENT_STREAM);
+  }
+
+  /** Sets the headers of a stream, and returns its whole body. */
+  static byte[] refusalAsEvent(Context context, HttpFailure failure) {
+    beginEvents(context);
+    return ("retry: 1000\n" + event("failure", failure.body())).getBytes(UTF_8);
+  }
+
+  private static void beginEvents(Context context) {
+    context
+        .contentType(EVENT_STREAM + "; charset=utf-8")
+        .header("Cache-Control", "no-cache, no-transform")
+        .header("X-Accel-Buffering", "no");
   }
 
   private RegistryReply.Changes next(NameFeed feed, HttpToken token) throws InterruptedException {

@@ -2,6 +2,7 @@ package io.roster.node.internal.registry;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.roster.core.time.Timers;
 import io.roster.net.internal.entry.RegistrySession;
@@ -58,8 +59,15 @@ public final class ClientRegistrySession implements RegistrySession {
 
   private void dispatch(RegistryRequest request, Consumer<RegistryReply> reply) {
     switch (request) {
-      case RegistryRequest.Group(String name) ->
-          reply.accept(new RegistryReply.Members(registry.directory().members(name)));
+      case RegistryRequest.Group(String name) -> {
+        var _ =
+            registry
+                .directory()
+                .membersAsync(name)
+                .<RegistryReply>thenApply(RegistryReply.Members::new)
+                .exceptionally(ClientRegistrySession::failureOf)
+                .thenAccept(reply);
+      }
       case RegistryRequest.Poll poll -> poll(poll, reply);
       case RegistryRequest.Unwatch(long watch) -> {
         unwatch(watch);
@@ -79,6 +87,12 @@ public final class ClientRegistrySession implements RegistrySession {
         var _ = result.thenAccept(reply);
       }
     }
+  }
+
+  private static Failed failureOf(Throwable thrown) {
+    return Throwables.getRootCause(thrown) instanceof CannotKnowException e
+        ? e.refusal()
+        : new Failed(Problem.UNKNOWN, thrown.toString());
   }
 
   private boolean mayOwn(String name) {

@@ -1,11 +1,13 @@
 package io.roster.node.internal.registry;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
@@ -22,14 +24,18 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Lookups, lists and watches for programs outside the cluster. Thread-safe.
  *
- * <p>Invalid input causes an {@link IllegalArgumentException}.
+ * <p>Invalid input causes an {@link IllegalArgumentException}. An answer that says or implies that
+ * a name is gone needs {@link Certainty}: it waits for that, and fails with a {@link
+ * CannotKnowException} without it.
  */
 public final class NameDirectory {
   static final Failed LEAVING = new Failed(Problem.UNAVAILABLE, "the node is leaving");
@@ -37,12 +43,15 @@ public final class NameDirectory {
   private static final int PAGE_MAX = 10_000;
   private static final int WATCHES_MAX = 4096;
   private static final int WATCH_BYTES = 8 << 10;
+  private static final int WAITING_MAX = 1024;
   private static final Duration SYNC_WAIT = Duration.ofSeconds(5);
 
   private final ProcessSystem system;
   private final Membership membership;
   private final GlobalNames names;
   private final Allowance watches;
+  private final Allowance waiting;
+  private final Certainty certainty;
   private final Map<NameFeed, NameEvent.Subscription> feeds = new ConcurrentHashMap<>();
   private volatile boolean isLeaving;
   private volatile boolean hasSynced;
@@ -52,10 +61,20 @@ public final class NameDirectory {
     this.membership = membership;
     this.names = names;
     watches = new Allowance(system, WATCHES_MAX, "watches of a node");
+    waiting = new Allowance(system, WAITING_MAX, "waiting lookups");
+    certainty = new Certainty(system, membership, names, () -> endWatches(Certainty.NO_QUORUM));
   }
 
+  /** May block if it does not find the name. */
   public Optional<RegistryReply.Entry> name(String name) {
-    return names.claim(RegistryInput.name(name)).map(NameFeed::entry);
+    ProcessName checked = RegistryInput.name(name);
+    return names.claim(checked).or(() -> read(() -> names.claim(checked))).map(NameFeed::entry);
+  }
+
+  /** The owner of any name. Does not block. */
+  public CompletableFuture<Optional<Pid>> whereis(ProcessName name) {
+    Optional<Pid> owner = names.whereis(name);
+    return owner.isPresent() ? completedFuture(owner) : readAsync(() -> names.whereis(name));
   }
 
   /** The first names that sort behind {@code after}. Blocks while it reads all names. */
@@ -63,23 +82,62 @@ public final class NameDirectory {
       String prefix, Predicate<String> visible, String after, int limit) {
     checkArgument(
         limit >= 1 && limit <= PAGE_MAX, "expected a limit from 1 to %s, got: %s", PAGE_MAX, limit);
-    return claims(RegistryInput.prefix(prefix), visible.and(name -> name.compareTo(after) > 0))
-        .map(NameFeed::entry)
-        .collect(Comparators.least(limit, Comparator.comparing(RegistryReply.Entry::name)));
+    String checked = RegistryInput.prefix(prefix);
+    return read(
+        () ->
+            claims(checked, visible.and(name -> name.compareTo(after) > 0))
+                .map(NameFeed::entry)
+                .collect(
+                    Comparators.least(limit, Comparator.comparing(RegistryReply.Entry::name))));
   }
 
-  /** The members of a group of the default scope, sorted. */
+  /** The members of a group of the default scope, sorted. May block. */
   public List<Pid> members(String group) {
-    return Toolbox.of(system).groups().members(RegistryInput.name(group).value()).stream()
-        .sorted()
-        .toList();
+    return read(membersOf(group));
+  }
+
+  CompletableFuture<List<Pid>> membersAsync(String group) {
+    return readAsync(membersOf(group));
+  }
+
+  private Supplier<List<Pid>> membersOf(String group) {
+    String checked = RegistryInput.name(group).value();
+    return () -> Toolbox.of(system).groups().members(checked).stream().sorted().toList();
+  }
+
+  private <T> T read(Supplier<T> table) {
+    try {
+      certainty.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return readIfCertain(table).orElseThrow(() -> new CannotKnowException(certainty.refusal()));
+  }
+
+  private <T> Optional<T> readIfCertain(Supplier<T> table) {
+    return certainty.isCertain()
+        ? Optional.of(table.get()).filter(_ -> certainty.isCertain())
+        : Optional.empty();
+  }
+
+  private <T> CompletableFuture<T> readAsync(Supplier<T> table) {
+    Optional<T> found = readIfCertain(table);
+    if (found.isPresent()) {
+      return completedFuture(found.get());
+    }
+    if (!certainty.hasQuorum() || waiting.take(0).isPresent()) {
+      return CompletableFuture.failedFuture(new CannotKnowException(certainty.refusal()));
+    }
+    return CompletableFuture.supplyAsync(() -> read(table), Thread::startVirtualThread)
+        .whenComplete((_, _) -> waiting.giveBack(0));
   }
 
   /** Starts a watch, which the caller must close. {@code visible} must not block. */
   public NameFeed watch(String prefix, Predicate<String> visible) {
     String checked = RegistryInput.prefix(prefix);
     var feed =
-        new NameFeed(system, names, () -> claims(checked, visible).iterator(), this::unsubscribe);
+        new NameFeed(
+            system, names, certainty, () -> claims(checked, visible).iterator(), this::unsubscribe);
     NameEvent.Listener listener =
         (NameEvent.Listener & Inline)
             event -> {
@@ -137,6 +195,10 @@ public final class NameDirectory {
   /** Ends the watches. */
   void close() {
     isLeaving = true;
-    feeds.keySet().forEach(feed -> feed.end(LEAVING));
+    endWatches(LEAVING);
+  }
+
+  private void endWatches(Failed reason) {
+    feeds.keySet().forEach(feed -> feed.end(reason));
   }
 }

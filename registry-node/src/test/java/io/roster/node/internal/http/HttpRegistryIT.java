@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Scanner;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -277,6 +278,52 @@ class HttpRegistryIT {
     }
     assertThat(stranger.send("HEAD /v1/names").status()).isEqualTo(401);
     stranger.send("GET /members").isRefusal(401, "unauthorized");
+  }
+
+  @Test
+  void an_event_source_gets_a_temporary_refusal_as_an_event() throws Exception {
+    try (var port = startingPort()) {
+      var early =
+          new PortUser(client, "http://" + HostPort.of(port.address()), user.headers())
+              .with("Accept", "text/event-stream");
+
+      try (var events = watch(early, "")) {
+        assertThat(events).containsExactly("failure unavailable");
+      }
+      early.send("GET /v1/names").isRefusal(503, "unavailable");
+      early.withToken("wrong").send("GET /v1/watch").isRefusal(401, "unauthorized");
+    }
+  }
+
+  @Test
+  void a_wait_ends_with_its_connection() throws Exception {
+    PortUser first = holder(user);
+    acquire(first, "locks/abandoned");
+    InetSocketAddress port = node.httpAddress().orElseThrow();
+    for (var sockets :
+        List.of(SocketFactory.getDefault(), client.sslContext().getSocketFactory())) {
+      try (Socket socket = sockets.createSocket(port.getAddress(), port.getPort())) {
+        var request = new StringBuilder("PUT /v1/locks/abandoned?waitMs=60000 HTTP/1.1\r\n");
+        holder(user)
+            .with("Host", "localhost")
+            .headers()
+            .forEach((name, value) -> request.append(name + ": " + value + "\r\n"));
+        socket.getOutputStream().write((request + "\r\n").getBytes(UTF_8));
+        socket.shutdownOutput();
+
+        assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+            .doesNotContain("taken");
+      }
+    }
+    first.send("DELETE /v1/locks/abandoned");
+    acquire(holder(user), "locks/abandoned?waitMs=60000");
+  }
+
+  @Test
+  void the_documented_longest_wait_is_at_most_half_of_the_timeout_of_nginx() {
+    JsonObject file = user.send("GET /v1/openapi.json").json();
+    assertThat(at(file, "#/components/parameters/waitMs/schema/maximum").getAsInt())
+        .isLessThanOrEqualTo(30_000);
   }
 
   @Test
