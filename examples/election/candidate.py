@@ -10,7 +10,7 @@ from lease import Ended, Lease
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("name")
 parser.add_argument("nodes", nargs="+", metavar="HOST:PORT")
-parser.add_argument("--ttl", type=int, default=5, help="the time to live, in seconds")
+parser.add_argument("--ttl", type=int, default=10, help="the time to live, in seconds")
 args = parser.parse_args()
 token = os.environ.get("TOKEN") or parser.error("expected a token in the variable TOKEN")
 

@@ -19,13 +19,13 @@ class Lease:
 
     def renew(self):
         sent = time.monotonic()  # the node counts from a later moment
-        self.request("PUT", "lease")
+        self.request("PUT", "lease", patience=self.ttl / 10)
         self.deadline = sent + self.ttl
 
-    def request(self, method, path, body=None):
+    def request(self, method, path, body=None, patience=None):
         """Returns the response, or None if another lease is the owner. Tries the nodes in turn."""
         while (left := self.deadline - time.monotonic()) > 0:
-            connection = http.client.HTTPConnection(self.nodes[0], timeout=min(left, self.ttl / 3))
+            connection = http.client.HTTPConnection(self.nodes[0], timeout=min(left, patience or self.ttl / 5))
             try:
                 connection.request(method, f"/v1/{path}", body and json.dumps(body), self.headers)
                 response = connection.getresponse()
@@ -44,4 +44,6 @@ class Lease:
                 connection.close()
             self.nodes = self.nodes[1:] + self.nodes[:1]
             time.sleep(0.1)
+            if not path.startswith("lease"):
+                self.renew()  # repeating another request must not use up the time to live
         raise Ended("no node has replied in time")
