@@ -142,6 +142,43 @@ class ByteBudgetTest {
   }
 
   @Test
+  void a_dropped_message_is_counted_and_its_receiver_is_logged() {
+    var isLogged = new AtomicBoolean();
+    var receiver =
+        new Object() {
+          @Override
+          public String toString() {
+            isLogged.set(true);
+            return "slow";
+          }
+        };
+
+    budget.onDropped(receiver);
+    budget.onDropped(receiver);
+
+    assertThat(budget.usage(0).dropped()).isEqualTo(2);
+    assertThat(isLogged).isTrue();
+  }
+
+  @Test
+  void a_disconnected_client_is_counted_and_silences_no_other_warning() {
+    var logged = new ArrayList<String>();
+
+    budget.onDisconnected("slow");
+    budget.warn("closed the link to", () -> String.valueOf(logged.add("b")));
+
+    assertThat(budget.disconnected()).isOne();
+    assertThat(logged).containsExactly("b");
+  }
+
+  @Test
+  void the_default_limit_leaves_room_for_overdrafts_on_the_heap() {
+    long heap = Runtime.getRuntime().maxMemory();
+
+    assertThat(new ByteBudget("a", () -> false).limitBytes()).isBetween(heap / 8, heap / 3);
+  }
+
+  @Test
   void the_estimate_follows_records_and_collections() {
     List<Box> many = Stream.generate(() -> new Box("x".repeat(1_000))).limit(1_000).toList();
 

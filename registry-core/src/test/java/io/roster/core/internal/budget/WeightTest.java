@@ -136,6 +136,14 @@ class WeightTest {
   }
 
   @Test
+  void the_messages_of_a_sample_hold_a_repeated_object_once() {
+    var sample = new Weight(1_000, 800, 7, true);
+
+    assertThat(sample.scaledTo(4_000, true).sharedBytes()).isEqualTo(800);
+    assertThat(sample.scaledTo(4_000, false).sharedBytes()).isEqualTo(3_200);
+  }
+
+  @Test
   void a_refused_message_that_is_offered_again_is_weighed_again() {
     var sampler = new MessageSampler();
     var message = new Weight(500_000, 500_000, 7, true);
