@@ -143,4 +143,30 @@ class MailLifetimeTest extends MailboxFixture {
     mailbox.commit();
     return bytes;
   }
+
+  @Test
+  void timers_sends_and_dead_letters_all_count_towards_the_size_of_the_mail() {
+    Packed large = text("x".repeat(10_000));
+    mailbox.schedule("k", START + 1, 0, large);
+    mailbox.enqueue(OTHER, large);
+    commit();
+    assertThat(mailbox.admit(new Post(address(), 1, 1, 0, START, "other", large))).isTrue();
+    assertThat(mailbox.fail("thrown")).isTrue();
+
+    assertThat(mailbox.mail().bytes()).isBetween(30_000L, 31_000L);
+  }
+
+  @Test
+  void the_summary_of_a_row_tells_whether_it_has_sends_and_when_its_timer_is_due() {
+    StoredWork idle = StoredWork.of(mailbox.mail(), 0);
+    timer("k", START + 100);
+    send();
+    StoredWork busy = StoredWork.of(mailbox.mail(), 0);
+
+    assertThat(idle.hasSends()).isFalse();
+    assertThat(idle.hasTimerBy(Long.MAX_VALUE)).isFalse();
+    assertThat(busy.hasSends()).isTrue();
+    assertThat(busy.hasTimerBy(START + 99)).isFalse();
+    assertThat(busy.hasTimerBy(START + 100)).isTrue();
+  }
 }

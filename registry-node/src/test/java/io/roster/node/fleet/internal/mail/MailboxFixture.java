@@ -1,6 +1,8 @@
 package io.roster.node.fleet.internal.mail;
 
 import io.roster.core.identity.Alias;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.internal.mail.Packed;
@@ -23,6 +25,12 @@ abstract class MailboxFixture {
 
   final <R> ReplyTo<R> address() {
     return ReplyTo.of(system, new Alias(system.node(), ++aliases));
+  }
+
+  /** An address on another node, whose aliases have the same numbers as those of this one. */
+  final <R> ReplyTo<R> remoteTwinOf(ReplyTo<?> local) {
+    var node = new NodeId(new NodeName("remote"), 1);
+    return ReplyTo.of(system, new Alias(node, local.alias().id()));
   }
 
   /** Ends a handler that has changed the state. */

@@ -256,4 +256,31 @@ class OutboxRelayTest extends MailboxFixture {
 
     assertThat(host.posts).hasSize(2);
   }
+
+  @Test
+  void a_further_send_does_not_change_the_origin_of_those_that_are_unconfirmed() {
+    send(OTHER, 1);
+    long origin = posts().getFirst().origin();
+    restart();
+
+    send(OTHER, 1);
+
+    assertThat(posts()).hasSize(3).map(Post::origin).containsOnly(origin);
+  }
+
+  @Test
+  void two_processes_that_continue_one_outbox_at_different_times_share_no_new_id() {
+    send(OTHER, 1);
+    Mail shared = mailbox.mail();
+    host.now += 10;
+    send(OTHER, 1);
+    Post first = posts().getLast();
+
+    mailbox = new DurableMailbox(host);
+    mailbox.load(shared);
+    host.now += 10;
+    send(OTHER, 1);
+
+    assertThat(posts().getLast().number()).isGreaterThan(first.number());
+  }
 }

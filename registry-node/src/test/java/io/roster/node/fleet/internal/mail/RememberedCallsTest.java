@@ -248,4 +248,30 @@ class RememberedCallsTest extends MailboxFixture {
     var _ = mailbox.undo();
     return id;
   }
+
+  @Test
+  void the_call_at_the_floor_still_runs_when_a_later_one_has_overtaken_it() {
+    apply(new OnceCall(1, 6, 5, List.of(), DEADLINE, false, "", "", address()), "later");
+
+    apply(after(1, 5), "overtaken");
+
+    assertRefused(call(1, 4), "no longer waits");
+  }
+
+  @Test
+  void a_deferred_reply_is_not_remembered_for_a_call_from_another_node() {
+    var local = call(1, 1);
+    var remote =
+        new OnceCall(2, 1, 0, List.of(), DEADLINE, false, "", "", remoteTwinOf(local.replyTo()));
+    for (var call : List.of(local, remote)) {
+      assertThat(mailbox.admit(call, false)).isTrue();
+      commit();
+    }
+
+    mailbox.onReply(local.replyTo().alias(), "for the local one");
+    commit();
+
+    assertThat(answer(repeat(local))).isEqualTo("for the local one");
+    assertThat(answer(repeat(remote))).isNull();
+  }
 }

@@ -51,4 +51,23 @@ class SendWindowsTest {
 
     assertThat(woken).containsExactly("next");
   }
+
+  @Test
+  void a_turn_that_is_used_counts_once_and_a_window_takes_posts_until_it_is_full() {
+    for (int i = 0; i < 4; i++) {
+      assertThat(windows.mayPost(SLOW, FULL / 4, () -> false)).isTrue();
+      windows.onPosted(SLOW, FULL / 4);
+    }
+
+    assertThat(windows.mayPost(SLOW, 1, () -> false)).isFalse();
+  }
+
+  @Test
+  void from_half_of_the_limit_of_the_node_only_receivers_with_nothing_in_flight_get_more() {
+    var other = new Addressee("other", "");
+    windows.onPosted(SLOW, 4 * FULL - 1);
+
+    assertThat(windows.mayPost(other, 1, () -> false)).isTrue();
+    assertThat(windows.mayPost(other, 1, () -> false)).isFalse();
+  }
 }

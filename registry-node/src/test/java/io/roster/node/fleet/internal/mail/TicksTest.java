@@ -273,4 +273,29 @@ class TicksTest extends MailboxFixture {
     assertThat(ticksUntil(999)).doesNotContain(0L);
     assertThat(ticksUntil(1_000)).startsWith(0L, 10L).hasSize(101);
   }
+
+  @Test
+  void a_calendar_timer_that_is_set_again_has_the_new_message_with_its_layouts() {
+    TickRule rule = cron("* * * * *", MissedTicks.ALL);
+    Packed changed = text("changed");
+    Packed checked = new Packed(changed.type(), changed.value(), new byte[] {1});
+    for (Packed message : List.of(TEXT, changed, checked)) {
+      mailbox.scheduleCron("k", rule, message);
+      commit();
+
+      assertThat(mailbox.timer("k").orElseThrow().message()).isEqualTo(message);
+    }
+  }
+
+  @Test
+  void a_calendar_timer_that_is_set_again_in_another_zone_follows_that_zone() {
+    byCalendar("0 12 * * *");
+    long noon = mailbox.handlerMillis();
+
+    mailbox.scheduleCron(
+        "k", TickRule.ofCron("0 12 * * *", ZoneOffset.ofHours(-1), MissedTicks.ALL), TEXT);
+    commit();
+
+    assertThat(mailbox.handlerMillis()).isEqualTo(noon + 60 * MINUTE);
+  }
 }
