@@ -3,17 +3,23 @@ package io.roster.testkit.quorum;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.NamesMessage;
+import io.roster.node.names.internal.NamesMessage.Verdict;
 import io.roster.node.quorum.internal.protocol.NameGate;
 import io.roster.testkit.quorum.Owners.Candidate;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,6 +82,32 @@ class GateTest {
       rivals.remove(owner);
       assertThat(rivals).map(it -> it.outcome).containsOnly(takenBy(owner));
     }
+  }
+
+  @Test
+  void a_node_that_has_replied_to_a_question_does_not_overtake_its_asker() {
+    var _ = cluster.delay(2, 1, 200);
+    var first = register(b);
+    runFor(50);
+
+    var second = register(a);
+
+    assertThat(outcome(second, 600)).isEqualTo(takenBy(first));
+  }
+
+  @Test
+  void the_loser_of_a_conflict_keeps_others_from_its_name_until_it_exits() {
+    var loser = granted(register(c), 400);
+    var rival = Claim.first(NAME, 0, new Pid(b.id, 99), new RegistrationId(b.id, 99), Map.of());
+    var verdict = new Verdict(NAME, new RegistrationId(c.id, 1), rival.id(), Optional.of(rival));
+    c.deliver(new NamesInput.Received(b.id, new NamesMessage.Verdicts(List.of(verdict))));
+    runFor(50);
+
+    var next = register(a);
+    runFor(200);
+
+    assertThat(cluster.owners.all()).containsExactly(loser);
+    granted(next, 400);
   }
 
   @Test

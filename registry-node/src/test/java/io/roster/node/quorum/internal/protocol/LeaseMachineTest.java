@@ -21,6 +21,7 @@ class LeaseMachineTest {
 
   private LeaseMachine machine = new LeaseMachine(SELF, VOTERS, 0);
   private final List<QuorumMessage> sent = new ArrayList<>();
+  private final List<GateInput> toGate = new ArrayList<>();
   private LeaseStatus status = LeaseStatus.alone(false);
   private long nowNanos;
 
@@ -89,6 +90,104 @@ class LeaseMachineTest {
     assertThat(status.otherHolders()).isEmpty();
   }
 
+  @Test
+  void a_grant_that_is_handled_before_a_late_timer_does_not_bridge_a_gap_in_the_lease() {
+    hold();
+    long second = tick(LeaseTiming.HOLD.minus(LeaseTiming.RENEW));
+    nowNanos += LeaseTiming.RENEW.toNanos();
+
+    grant(A, second);
+    grant(B, second);
+
+    assertThat(status.isHeld()).isFalse();
+    assertThat(toGate).containsExactly(new GateInput.Lost());
+  }
+
+  @Test
+  void owners_are_warned_only_after_the_status_shows_the_loss() {
+    hold();
+
+    assertThat(machine.tick(LeaseTiming.HOLD.toNanos()))
+        .<Class<?>>map(Object::getClass)
+        .containsSubsequence(LeaseEffect.Publish.class, LeaseEffect.WarnOwners.class);
+  }
+
+  @Test
+  void the_gate_learns_of_an_asker_before_it_gets_the_question() {
+    hold();
+
+    receive(OTHER, new QuorumMessage.Ask(List.of()));
+
+    assertThat(toGate)
+        .containsExactly(
+            new GateInput.Held(LeaseTiming.HOLD.toNanos(), Set.of(OTHER)),
+            new GateInput.Asked(OTHER, List.of()));
+  }
+
+  @Test
+  void the_gate_learns_of_a_change_of_the_holders_from_a_grant_beyond_the_majority() {
+    long round = tick(Duration.ZERO);
+    grant(A, round, OTHER);
+    grant(B, round);
+    grant(C, round);
+
+    long untilNanos = round + LeaseTiming.HOLD.toNanos();
+    assertThat(toGate)
+        .containsExactly(
+            new GateInput.Held(untilNanos, Set.of(OTHER)),
+            new GateInput.Held(untilNanos, Set.of()));
+  }
+
+  @Test
+  void a_round_that_a_later_one_has_overtaken_forgets_no_holder() {
+    long earlier = tick(Duration.ZERO);
+    grant(A, earlier);
+    long later = tick(LeaseTiming.RENEW);
+    grant(A, later, OTHER);
+    grant(B, later, OTHER);
+
+    grant(C, earlier);
+
+    assertThat(status.otherHolders()).containsExactly(OTHER);
+  }
+
+  @Test
+  void a_node_asks_for_its_extensions_with_each_renewal() {
+    record(machine.handle(new LeaseInput.LinkUp(A), nowNanos));
+    record(machine.handle(new LeaseInput.Extend(4), nowNanos));
+
+    long first = tick(Duration.ZERO);
+    long second = tick(LeaseTiming.RENEW);
+
+    assertThat(sent)
+        .contains(new QuorumMessage.Renew(first, 4), new QuorumMessage.Renew(second, 4));
+  }
+
+  @Test
+  void a_voter_lists_a_holder_until_its_lease_and_its_extensions_have_expired() {
+    machine = new LeaseMachine(A, VOTERS, 0);
+    nowNanos += LeaseTiming.EXPIRY.toNanos();
+    receive(OTHER, new QuorumMessage.Renew(1, 4));
+
+    nowNanos += LeaseTiming.EXPIRY.plus(LeaseTiming.EXTENSION.multipliedBy(4)).toNanos() - 1;
+    receive(B, new QuorumMessage.Renew(2, 0));
+    nowNanos++;
+    receive(B, new QuorumMessage.Renew(3, 0));
+
+    assertThat(sent)
+        .endsWith(
+            new QuorumMessage.Grant(2, Set.of(OTHER, B)), new QuorumMessage.Grant(3, Set.of(B)));
+  }
+
+  /** Takes a lease that no other node shares, and forgets what the gate was told about it. */
+  private void hold() {
+    long round = tick(Duration.ZERO);
+    grant(A, round);
+    grant(B, round);
+    assertThat(status.isHeld()).isTrue();
+    toGate.clear();
+  }
+
   /** Moves the clock, and returns the round that starts if a renewal is due. */
   private long tick(Duration after) {
     nowNanos += after.toNanos();
@@ -109,6 +208,7 @@ class LeaseMachineTest {
       switch (effect) {
         case LeaseEffect.Send(_, var message) -> sent.add(message);
         case LeaseEffect.Publish(var next) -> status = next;
+        case LeaseEffect.ToGate(var input) -> toGate.add(input);
         default -> {}
       }
     }
