@@ -40,37 +40,37 @@
 
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <checkstyle.version>12.1.2</checkstyle.version>
-    <config.version>1.4.9</config.version>
+    <config.version>1.4.10</config.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <echarts.version>5.5.0</echarts.version>
     <errorprone.version>2.50.0</errorprone.version>
-    <gson.version>2.13.2</gson.version>
+    <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <hazelcast.version>5.7.0</hazelcast.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <hikaricp.version>7.0.2</hikaricp.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
     <japicmp.version>0.26.5</japicmp.version>
-    <javalin.version>7.2.3</javalin.version>
+    <javalin.version>7.3.0</javalin.version>
     <jctools.version>4.0.7</jctools.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <junit.version>5.14.4</junit.version>
-    <logback.version>1.6.6</logback.version>
+    <junit.version>5.14.5</junit.version>
+    <logback.version>1.6.8</logback.version>
     <micrometer.version>1.18.0</micrometer.version>
-    <netty.version>4.2.20.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <opentelemetry.version>1.67.0</opentelemetry.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <pekko.version>1.7.0</pekko.version>
     <pekko-jdbc.version>1.1.1</pekko-jdbc.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.64.0</playwright.version>
-    <postgresql.version>42.7.13</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <sqlite.version>3.53.4.0</sqlite.version>
+    <sqlite.version>3.54.1.0</sqlite.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
     <!-- Flags that Hazelcast and Netty need on JDK 25; the launcher passes the same. -->

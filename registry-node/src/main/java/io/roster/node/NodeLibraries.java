@@ -2,7 +2,9 @@ package io.roster.node;
 
 import io.roster.net.internal.Library;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /** The libraries whose versions a node checks before it starts. */
 final class NodeLibraries {
@@ -19,5 +21,38 @@ final class NodeLibraries {
                       "hazelcast.version")))
           .toList();
 
+  /** Older versions work, but allow request smuggling (CVE-2026-19203). */
+  static final Library JETTY = jetty("12.1.12");
+
+  private static final Library JETTY_12_0 = jetty("12.0.38");
+
   private NodeLibraries() {}
+
+  private static Library jetty(String minimum) {
+    return new Library(
+        "org.eclipse.jetty:jetty-http",
+        "org.eclipse.jetty.http.HttpParser",
+        minimum,
+        "12.1.15",
+        "jetty.version");
+  }
+
+  /**
+   * Warns of a library with a known vulnerability.
+   *
+   * @throws IllegalStateException if a library is too old to work
+   */
+  static void check() {
+    Library.require(ALL);
+    vulnerability(NodeLibraries.class.getClassLoader())
+        .ifPresent(
+            problem ->
+                LoggerFactory.getLogger(NodeLibraries.class)
+                    .warn("the admin and HTTP ports allow request smuggling: {}", problem));
+  }
+
+  static Optional<String> vulnerability(ClassLoader loader) {
+    boolean isOlderLine = JETTY.version(loader).filter(it -> it.startsWith("12.0.")).isPresent();
+    return (isOlderLine ? JETTY_12_0 : JETTY).problem(loader);
+  }
 }

@@ -6,7 +6,6 @@ import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.internal.Library;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.membership.Membership;
 import io.roster.net.nodes.Nodes;
@@ -209,7 +208,7 @@ public final class RosterNode implements Workers, AutoCloseable {
       var stops = new StopStack();
       RosterNode node = null;
       try {
-        Library.require(NodeLibraries.ALL);
+        NodeLibraries.check();
         var routes = new RouteTable();
         nodeModules().forEach(module -> module.addRoutes(routes));
         node = new NodeStarter(options, ModuleSetup.of(modules), routes, stops).start();

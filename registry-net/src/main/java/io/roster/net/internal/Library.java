@@ -32,7 +32,7 @@ public record Library(
               "io.netty:netty-transport",
               "io.netty.channel.Channel",
               "4.2.10",
-              "4.2.20.Final",
+              "4.2.21.Final",
               "netty.version"),
           new Library(
               "com.google.protobuf:protobuf-java",
@@ -61,7 +61,8 @@ public record Library(
     }
   }
 
-  private Optional<String> problem(ClassLoader loader) {
+  /** Describes a version that is too old, and the remedy. */
+  public Optional<String> problem(ClassLoader loader) {
     return version(loader)
         .filter(found -> Arrays.compare(numbers(found), numbers(minimum)) < 0)
         .map(
