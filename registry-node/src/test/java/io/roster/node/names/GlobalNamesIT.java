@@ -446,13 +446,14 @@ class GlobalNamesIT {
         var to = b.spawn();
         a.names().register(name, from, Map.of("k", "v"));
         eventuallyEverywhere(name, from);
+        long epoch = a.names().claim(name).orElseThrow().epoch();
 
         assertThat(caller.names().transfer(name, from, to))
             .isEqualTo(new Registration.Registered(name, to));
 
         eventuallyEverywhere(name, to);
         var claim = b.names().claim(name).orElseThrow();
-        assertThat(claim.epoch()).isEqualTo(2);
+        assertThat(claim.epoch()).isEqualTo(epoch + 1);
         assertThat(claim.metadata()).isEqualTo(Map.of("k", "v"));
       }
     }

@@ -78,9 +78,9 @@ public record Claim(
   /** The first claim of a tenure. */
   public static Claim first(
       ProcessName name, long since, Pid owner, RegistrationId id, Map<String, String> metadata) {
-    // The epoch of a lock must grow even if the store has lost the last one, so it is at least the
-    // time in microseconds.
-    long epoch = isLock(name) ? 1 + HybridClock.millis(since) * 1_000 : 1;
+    // The epoch must grow even if the store has lost the last one, so it is at least the time in
+    // microseconds.
+    long epoch = 1 + HybridClock.millis(since) * 1_000;
     return new Claim(name, epoch, since, owner, id, Optional.empty(), metadata);
   }
 
