@@ -31,6 +31,7 @@ import io.roster.node.names.NamesOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +41,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of leases, which the Java client and the HTTP port share. */
 class ClientLeasesTest {
@@ -93,10 +96,10 @@ class ClientLeasesTest {
     assertThat(token(ask("c", lock(first, 0)))).isEqualTo(token);
     assertThat(cluster.node("c").locks().tryLock("leader")).isInstanceOf(LockResult.Busy.class);
     assertThat(cluster.node("a").locks().list().getFirst().owner()).isEqualTo("lease");
-    var brief = on("b").submit(lock(second, 1500));
-    cluster.advance(Duration.ofSeconds(1));
+    var brief = on("b").submit(lock(second, 60_000));
+    assertThat(ask("b", lock(second, 0))).isInstanceOf(Taken.class);
     assertThat(brief).isNotDone();
-    cluster.advance(Duration.ofSeconds(1));
+    cluster.advance(Duration.ofMinutes(1));
     assertThat(result(brief)).isInstanceOf(Taken.class);
 
     var wait = on("b").submit(lock(second, 60_000));
@@ -136,8 +139,10 @@ class ClientLeasesTest {
     assertThat(token(ask("a", lock(holder, 0)))).isEqualTo(token);
     assertThat(on("c").directory().name("svc").orElseThrow().metadata()).isEqualTo(ADDRESS);
     assertThat(released).isNotEmpty().noneMatch(NameEvent.Unregistered.class::isInstance);
+    cluster.advance(Duration.ofMinutes(1));
+    assertThat(result(wait)).isInstanceOf(Taken.class);
     ask("a", new Revoke(holder));
-    assertThat(token(result(wait))).isGreaterThan(token);
+    assertThat(token(ask("c", lock(waiter, 60_000)))).isGreaterThan(token);
   }
 
   @Test
@@ -167,14 +172,106 @@ class ClientLeasesTest {
   }
 
   @Test
-  void the_holder_learns_of_a_crash() {
+  void a_lease_outlives_its_node_and_its_adopter() {
+    cluster.addNode("d");
     String lease = open("a");
     long token = token(ask("b", lock(lease, 0)));
+    token(ask("b", name(lease, "svc")));
+    var events = new ConcurrentLinkedQueue<NameEvent>();
+    var _ = cluster.node("c").names().watchAll(events::add);
 
     cluster.kill("a");
+    assertThat(cluster.node("c").locks().tryLock("leader")).isInstanceOf(LockResult.Busy.class);
+    assertThat(ask("b", new Renew(lease))).isEqualTo(new Done());
+    cluster.kill("b");
 
-    assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "node has failed");
-    assertThat(token(ask("b", lock(open("b"), 60_000)))).isGreaterThan(token);
+    assertThat(token(ask("d", lock(lease, 0)))).isEqualTo(token);
+    assertThat(cluster.node("c").names().claim("svc").orElseThrow().metadata()).isEqualTo(ADDRESS);
+    cluster.settle();
+    assertThat(events).isNotEmpty().noneMatch(NameEvent.Unregistered.class::isInstance);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_dead_holder_loses_its_lock_a_time_to_live_after_the_crash_of_its_node(boolean hasQuorum) {
+    if (hasQuorum) {
+      restartWithQuorum("a", "b", "c");
+    }
+    String lease = ((Opened) result(on("a").open(60_000))).lease();
+    long token = token(ask("b", lock(lease, 0)));
+    String standby = open("b");
+
+    cluster.kill("a");
+    assertThat(ask("c", lock(standby, 0))).isInstanceOf(Taken.class);
+    cluster.advance(Duration.ofSeconds(60));
+
+    assertThat(token(ask("c", lock(standby, 60_000)))).isGreaterThan(token);
+    assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "ended");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_lease_that_was_closed_during_a_pause_of_its_node_stays_closed(boolean hasQuorum) {
+    if (hasQuorum) {
+      restartWithQuorum("a", "b", "c");
+    }
+    String first = open("a");
+    long token = token(ask("a", name(first, "svc")));
+    cluster.pause("a");
+    assertThat(ask("b", new Revoke(first))).isEqualTo(new Done());
+    String second = open("b");
+    assertThat(token(ask("b", name(second, "svc")))).isGreaterThan(token);
+
+    cluster.resume("a");
+
+    assertFailed(ask("a", new Renew(first)), Problem.ENDED, "closed");
+    assertThat(ask("a", new Renew(second))).isEqualTo(new Done());
+    assertThat(cluster.nodeOf("svc")).isEqualTo("b");
+  }
+
+  @Test
+  void both_sides_of_a_split_serve_a_lease_and_the_heal_merges_their_changes() {
+    String lease = open("a");
+    token(ask("a", name(lease, "released")));
+    cluster.split("a");
+    token(ask("a", name(lease, "left")));
+    token(ask("b", name(lease, "right")));
+    assertThat(ask("a", new Release(lease, "released", false, 0))).isEqualTo(new Done());
+
+    cluster.heal();
+
+    assertThat(ask("c", new Renew(lease))).isEqualTo(new Done());
+    for (var node : cluster.nodes()) {
+      assertThat(node.names().names().keySet())
+          .map(Object::toString)
+          .containsExactly("left", "right");
+      assertThat(Set.copyOf(node.names().names().values())).hasSize(1);
+      assertThat(node.names().conflicts()).isEmpty();
+    }
+  }
+
+  @Test
+  void a_release_through_another_node_ends_the_waits_of_its_lease() {
+    String holder = open("a");
+    String waiter = open("b");
+    token(ask("a", lock(holder, 0)));
+    var wait = on("c").submit(lock(waiter, 60_000));
+    cluster.settle();
+
+    assertThat(ask("a", new Release(waiter, "leader", true, 0))).isEqualTo(new Done());
+    ask("a", new Revoke(holder));
+
+    assertThat(result(wait)).isInstanceOf(Taken.class);
+    token(ask("a", lock(open("a"), 60_000)));
+  }
+
+  @Test
+  void the_token_of_a_name_grows_across_a_restart_of_all_nodes() {
+    long token = token(ask("a", name(open("a"), "svc")));
+
+    cluster.restartAll();
+
+    assertThat(token(ask("a", name(open("a"), "svc")))).isGreaterThan(token);
   }
 
   @Test
@@ -193,18 +290,21 @@ class ClientLeasesTest {
   }
 
   @Test
-  void a_minority_ends_its_own_leases_and_does_not_judge_others() {
+  void a_minority_judges_no_lease_and_the_majority_continues_them() {
     restartWithQuorum("a", "b", "c");
     String inside = open("b");
     String outside = open("a");
-    token(ask("a", lock(outside, 0)));
+    long token = token(ask("a", lock(outside, 0)));
 
     cluster.split("a");
 
-    assertFailed(ask("a", new Renew(outside)), Problem.ENDED, "quorum");
+    assertFailed(ask("a", new Renew(outside)), Problem.UNAVAILABLE, "quorum");
     assertFailed(ask("a", new Renew(inside)), Problem.UNAVAILABLE, "quorum");
-    assertFailed(on("a").open(TTL), Problem.UNAVAILABLE, "quorum");
-    token(ask("c", lock(inside, 60_000)));
+    assertFailed(result(on("a").open(TTL)), Problem.UNAVAILABLE, "quorum");
+    assertThat(ask("c", lock(inside, 0))).isInstanceOf(Taken.class);
+    assertThat(token(ask("c", lock(outside, 0)))).isEqualTo(token);
+    cluster.heal();
+    assertThat(token(ask("a", lock(outside, 0)))).isEqualTo(token);
   }
 
   @Test
@@ -251,7 +351,7 @@ class ClientLeasesTest {
     String lease = open("a");
 
     assertFailed(firstFailure(i -> ask("a", name(lease, "n" + i))), Problem.FULL, "budget");
-    assertFailed(firstFailure(_ -> on("a").open(TTL)), Problem.FULL, "budget");
+    assertFailed(firstFailure(_ -> result(on("a").open(TTL))), Problem.FULL, "budget");
 
     assertThat(ask("a", new Renew(lease))).isEqualTo(new Done());
     assertThat(ask("a", new Release(lease, "n0", false, 0))).isEqualTo(new Done());
@@ -289,7 +389,7 @@ class ClientLeasesTest {
             new Settle(lease),
             "only nodes")
         .forEach((request, text) -> assertFailed(ask("b", request), Problem.INVALID, text));
-    assertFailed(on("a").open(999), Problem.INVALID, "1 s to 1 h");
+    assertFailed(result(on("a").open(999)), Problem.INVALID, "1 s to 1 h");
     for (String id : List.of("", "0".repeat(32) + "a", "\ud800".repeat(32) + "a", lease + "x")) {
       assertFailed(ask("b", new Renew(id)), Problem.ENDED, "lease");
     }
@@ -369,7 +469,7 @@ class ClientLeasesTest {
   }
 
   private String open(String node) {
-    return ((Opened) on(node).open(TTL)).lease();
+    return ((Opened) result(on(node).open(TTL))).lease();
   }
 
   private RegistryReply ask(String node, OfLease request) {

@@ -27,7 +27,11 @@ public final class RegistryWire<T> {
 
   public record Returned(long id, RegistryReply reply) implements BetweenNodes {}
 
-  private RegistryWire(Class<T> type) {
+  /** A batch of the protocol that replicates leases. Since link protocol 5. */
+  @SuppressWarnings("ArrayRecordComponent") // it is only encoded and decoded
+  public record Replicated(byte[] batch) implements BetweenNodes {}
+
+  public RegistryWire(Class<T> type) {
     this.type = type;
     codec = TYPES.codecOf(type);
   }

@@ -15,7 +15,7 @@ import io.roster.net.transport.Transport;
 import io.roster.node.internal.listeners.Inline;
 import io.roster.node.internal.listeners.ListenerQueue;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.NameReleases;
+import io.roster.node.names.internal.LeasedNames;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.start.StartGate;
@@ -72,9 +72,8 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
       NamesOptions options) {
     var part = new NamesPart(system, transport, membership, store, options);
     part.start();
-    var names = new GlobalNames(part);
-    var _ = system.extension(NameReleases.class, () -> names::release);
-    return names;
+    var _ = system.extension(LeasedNames.class, () -> part.new ForLeases());
+    return new GlobalNames(part);
   }
 
   @Override

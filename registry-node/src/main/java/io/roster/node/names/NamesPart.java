@@ -22,6 +22,7 @@ import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.internal.LeasedNames;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
@@ -51,6 +52,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -91,6 +93,7 @@ final class NamesPart {
   /** Indexed by the losing registration. Guarded by this. */
   private final SequencedMap<RegistrationId, Conflict> conflicts = new LinkedHashMap<>();
 
+  private volatile Consumer<Claim> onDisplaced = _ -> {};
   private volatile boolean closed;
   private volatile long busyUntilNanos;
 
@@ -116,7 +119,8 @@ final class NamesPart {
     replica = new Replica(table.table(), WorkerNames.of(system));
     leases = Leases.of(system);
     gate = StartGate.of(system);
-    var machine = leases.isEnabled() ? new NameGate(self, table, part.nowNanos()) : table;
+    var machine =
+        leases.isEnabled() ? new NameGate(self, leases.voters(), table, part.nowNanos()) : table;
     host = new Host<>(machine, part, this::perform);
     quorum =
         leases.isEnabled()
@@ -356,6 +360,7 @@ final class NamesPart {
         now.ifPresent(claim -> clock.observe(claim.since()));
         watches.changed(name, before.map(Claim::owner), now.map(Claim::owner));
       }
+      case NamesEffect.Displaced(Claim claim) -> onDisplaced.accept(claim);
       case NamesEffect.Submit(long ticket, var operation) ->
           store.submit(operation, answer -> host.send(new NamesInput.Stored(ticket, answer)));
       case NamesEffect.Scan() -> store.scan(held -> host.send(new NamesInput.Scanned(held)));
@@ -400,6 +405,39 @@ final class NamesPart {
 
   synchronized List<Conflict> conflicts() {
     return List.copyOf(conflicts.values());
+  }
+
+  final class ForLeases implements LeasedNames {
+    @Override
+    public void register(
+        ProcessName name,
+        Pid pid,
+        Map<String, String> metadata,
+        Mode mode,
+        BiConsumer<Registration, Optional<Claim>> done) {
+      Supplier<Optional<Claim>> holder =
+          () ->
+              replica.table.claimOf(name.value(), self).or(() -> replica.table.claim(name.value()));
+      var _ =
+          NamesPart.this
+              .register(name, pid, metadata, mode)
+              .thenAccept(result -> done.accept(result, holder.get()));
+    }
+
+    @Override
+    public void send(NamesInput input) {
+      host.send(input);
+    }
+
+    @Override
+    public void afterInputs(Runnable task) {
+      part.execute(task);
+    }
+
+    @Override
+    public void onDisplaced(Consumer<Claim> listener) {
+      onDisplaced = listener;
+    }
   }
 
   private record Call<T>(long id, NodeId node, T failure, CompletableFuture<T> result) {}

@@ -75,6 +75,7 @@ class HouseRulesTest {
               "io.roster.node.fleet.internal.side",
               "io.roster.node.fleet.internal.store",
               "io.roster.node.fleet.internal.upgrade.format",
+              "io.roster.node.internal.registry.lease",
               "io.roster.node.names.claim",
               "io.roster.node.names.internal",
               "io.roster.node.quorum.internal.protocol")

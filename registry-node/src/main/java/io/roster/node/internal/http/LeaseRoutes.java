@@ -48,7 +48,7 @@ record LeaseRoutes(RegistryService registry, JsonMessages json) {
 
   private void open(PortRequest request) throws IOException {
     requireNoBody(request);
-    respond(request, registry.open(request.number("ttlMs", TTL_MILLIS, 1_000, 3_600_000)));
+    respond(request, registry.open(request.number("ttlMs", TTL_MILLIS, 1_000, 3_600_000)).join());
   }
 
   private void acquire(PortRequest request, boolean isLock)

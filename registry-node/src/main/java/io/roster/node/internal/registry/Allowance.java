@@ -16,19 +16,10 @@ final class Allowance {
   private final Semaphore free;
 
   Allowance(ProcessSystem system, int countMax, String things) {
-    this(ByteBudget.of(system).open("registry", () -> things), countMax, things);
-  }
-
-  private Allowance(Backlog backlog, int countMax, String things) {
-    this.backlog = backlog;
+    backlog = ByteBudget.of(system).open("registry", () -> things);
     this.countMax = countMax;
     this.things = things;
     free = new Semaphore(countMax);
-  }
-
-  /** Has its own count, but shares the bytes, because the budget never refuses a small backlog. */
-  Allowance another() {
-    return new Allowance(backlog, countMax, things);
   }
 
   /** Counts one more, or returns the refusal. */
@@ -43,10 +34,6 @@ final class Allowance {
           new Failed(Problem.FULL, "the node's budget has no room for more " + things));
     }
     return Optional.empty();
-  }
-
-  int count() {
-    return countMax - free.availablePermits();
   }
 
   void giveBack(long bytes) {

@@ -73,8 +73,10 @@ public final class ClientRegistrySession implements RegistrySession {
         unwatch(watch);
         reply.accept(new Done());
       }
-      case Open(long ttlMillis) ->
-          reply.accept(ownable.isEmpty() ? forbidden("anything") : registry.open(ttlMillis));
+      case Open _ when ownable.isEmpty() -> reply.accept(forbidden("anything"));
+      case Open(long ttlMillis) -> {
+        var _ = registry.open(ttlMillis).thenAccept(reply);
+      }
       case Acquire acquire when !mayOwn(acquire.name()) ->
           reply.accept(forbidden(RegistryInput.name(acquire.name()).value()));
       case OfLease forLease -> {

@@ -14,8 +14,8 @@ import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.net.wire.RegistryRequest.Settle;
+import io.roster.node.internal.registry.lease.LeasedName;
 import io.roster.node.names.claim.Claim;
-import java.util.Map;
 import java.util.function.Predicate;
 
 /** Checks what comes from outside. Invalid input causes an {@link IllegalArgumentException}. */
@@ -38,7 +38,7 @@ final class RegistryInput {
     return text.isEmpty() ? text : name(text).value();
   }
 
-  static ProcessName globalName(Change change) {
+  private static ProcessName globalName(Change change) {
     ProcessName name = name(change.name());
     if (!change.isLock()) {
       return name;
@@ -47,7 +47,7 @@ final class RegistryInput {
     int bytesMax = ProcessName.BYTES_MAX - Claim.LOCK_PREFIX.length();
     checkArgument(
         bytes <= bytesMax, "expected a lock name of at most %s bytes, got: %s", bytesMax, bytes);
-    return new ProcessName(Claim.LOCK_PREFIX + name);
+    return LeasedName.of(change);
   }
 
   static void check(OfLease request, Predicate<ProcessName> isWorker) {
@@ -77,18 +77,5 @@ final class RegistryInput {
         request.waitMillis() >= 0 && request.waitMillis() <= WAIT_MILLIS_MAX,
         "expected a wait from 0 to 60 s, got: %s ms",
         request.waitMillis());
-  }
-
-  static int bytes(Change change) {
-    return bytes(change.name(), change instanceof Acquire acquire ? acquire.metadata() : Map.of());
-  }
-
-  /** Estimates the heap that a name needs. */
-  static int bytes(String name, Map<String, String> metadata) {
-    int bytes = 256 + 3 * name.length();
-    for (var entry : metadata.entrySet()) {
-      bytes += 96 + 3 * (entry.getKey().length() + entry.getValue().length());
-    }
-    return bytes;
   }
 }

@@ -12,6 +12,7 @@ import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.node.internal.registry.lease.LeasedName;
 import io.roster.node.names.GlobalNames;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,10 +28,8 @@ public final class RegistryService implements AutoCloseable {
   private static final int PENDING_MAX = 65_536;
 
   private final Predicate<ProcessName> isWorker;
-  private final LocalLeases local;
-  private final LeaseRouter router;
-  private final LeaseMoves moves;
-  private final NameWaits waits;
+  private final LeaseIds ids;
+  private final LeasePart leases;
   private final Allowance acquisitions;
   private final Allowance otherRequests;
   private final NameDirectory directory;
@@ -42,11 +41,8 @@ public final class RegistryService implements AutoCloseable {
       GlobalNames names,
       Predicate<ProcessName> isWorker) {
     this.isWorker = isWorker;
-    local = new LocalLeases(system, names);
-    var links = new LeaseLinks(transport, system.timers(), local);
-    router = new LeaseRouter(system, membership, links);
-    moves = new LeaseMoves(membership, links);
-    waits = new NameWaits(system, names, router);
+    ids = new LeaseIds(system.node().name());
+    leases = new LeasePart(system, transport, membership, names);
     directory = new NameDirectory(system, membership, names);
     acquisitions = new Allowance(system, PENDING_MAX, "pending registrations and waits");
     otherRequests = new Allowance(system, PENDING_MAX, "pending renewals and releases");
@@ -60,6 +56,7 @@ public final class RegistryService implements AutoCloseable {
       GlobalNames names,
       Predicate<ProcessName> isWorker) {
     var service = new RegistryService(system, transport, membership, names, isWorker);
+    service.leases.start();
     return system.extension(RegistryService.class, () -> service);
   }
 
@@ -72,13 +69,21 @@ public final class RegistryService implements AutoCloseable {
   }
 
   /** Starts a lease on this node. Returns {@code Opened} or {@code Failed}. */
-  public RegistryReply open(long ttlMillis) {
+  public CompletableFuture<RegistryReply> open(long ttlMillis) {
     if (!TTL_MILLIS.contains(ttlMillis)) {
-      return new Failed(
-          Problem.INVALID, "expected a time to live from 1 s to 1 h, got: " + ttlMillis + " ms");
+      return completedFuture(
+          new Failed(
+              Problem.INVALID,
+              "expected a time to live from 1 s to 1 h, got: " + ttlMillis + " ms"));
     }
-    var ttl = Duration.ofMillis(ttlMillis);
-    return local.open(router.newId(), ttl, ttl.toNanos());
+    Optional<Failed> refusal = acquisitions.take(0);
+    if (refusal.isPresent()) {
+      return completedFuture(refusal.get());
+    }
+    return leases
+        .open(ids.next(), Duration.ofMillis(ttlMillis))
+        .whenComplete((_, _) -> acquisitions.giveBack(0))
+        .copy();
   }
 
   /**
@@ -91,19 +96,20 @@ public final class RegistryService implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       return completedFuture(new Failed(Problem.INVALID, String.valueOf(e.getMessage())));
     }
+    if (!LeaseIds.isWellFormed(request.lease())) {
+      return completedFuture(new Failed(Problem.ENDED, "this is not the id of a lease"));
+    }
     // A node without room must still renew and release.
     Allowance room = request instanceof Acquire ? acquisitions : otherRequests;
-    int bytes = request instanceof Acquire acquire ? RegistryInput.bytes(acquire) : 0;
+    int bytes =
+        request instanceof Acquire acquire
+            ? LeasedName.bytes(acquire.name(), acquire.metadata())
+            : 0;
     Optional<Failed> refusal = room.take(bytes);
     if (refusal.isPresent()) {
       return completedFuture(refusal.get());
     }
-    if (request instanceof Acquire acquire && acquire.waitMillis() > 0) {
-      var wait = waits.start(acquire);
-      var _ = wait.whenComplete((_, _) -> room.giveBack(bytes));
-      return wait;
-    }
-    return router.route(request).whenComplete((_, _) -> room.giveBack(bytes)).copy();
+    return leases.submit(request, () -> room.giveBack(bytes));
   }
 
   /** The lookups, lists and watches. */
@@ -112,17 +118,18 @@ public final class RegistryService implements AutoCloseable {
   }
 
   /**
-   * Closes the service, and moves this node's leases to others. Blocks for at most {@code timeout}.
+   * Ends the watches and waits, and moves this node's leases to others. Blocks for at most {@code
+   * timeout}.
    */
   public void leave(Duration timeout) {
-    close();
-    moves.moveAll(local.leave(), timeout);
+    directory.close();
+    leases.leave(timeout);
   }
 
-  /** Ends the watches and waits. */
+  /** Ends the watches and the pending requests. The leases fail over as after a crash. */
   @Override
   public void close() {
     directory.close();
-    waits.leave();
+    leases.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.roster.node.names.internal;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
@@ -47,6 +48,7 @@ final class ClaimIndex {
   }
 
   final ClaimTable table;
+  final FormerOwners former = new FormerOwners();
 
   /** Nodes that are gone, but still have claims in the table. */
   private final Set<NodeId> departed = new HashSet<>();
@@ -86,15 +88,14 @@ final class ClaimIndex {
   }
 
   Optional<Claim> of(ProcessName name, NodeId node) {
-    ClaimRow row = table.row(name.value());
-    return row == null ? Optional.empty() : row.claimOf(node);
+    return table.claimOf(name.value(), node);
   }
 
   Optional<Claim> winner(ProcessName name) {
     return winner(of(name));
   }
 
-  /** Ignores claims that were replaced or fenced. */
+  /** Ignores claims that were replaced or fenced, and reservations. */
   Optional<Claim> winner(List<Claim> claims) {
     var candidates = candidates(claims);
     return switch (candidates.size()) {
@@ -165,7 +166,7 @@ final class ClaimIndex {
   }
 
   boolean isReplaced(Claim claim) {
-    return replaced.containsKey(claim.id());
+    return replaced.containsKey(claim.id()) || table.reservations.isRetired(claim.owner());
   }
 
   /** The names of the replaced claims whose id and expiry time match. */
@@ -201,7 +202,31 @@ final class ClaimIndex {
     set(claim.name(), row, next);
   }
 
+  /** Whether a claim that has just arrived would take lookups back to an earlier owner. */
+  boolean isOlderThanShown(Claim claim) {
+    return former.isOlder(claim, shown(table.row(claim.name().value())));
+  }
+
+  private static Optional<Claim> shown(@Nullable ClaimRow row) {
+    return row == null ? Optional.empty() : row.winner();
+  }
+
+  /** Call it after a reservation was added or removed. */
+  void reservationChanged(Claim reservation) {
+    ClaimRow row = table.row(reservation.name().value());
+    Pid owner = reservation.owner();
+    boolean isClaimed =
+        row != null
+            && owner.equals(row.owner())
+            && row.claimOf(owner.node()).equals(row.winner())
+            && !table.reservations.isRetired(owner);
+    if (!isClaimed) {
+      refresh(reservation.name());
+    }
+  }
+
   void remove(Claim claim) {
+    former.forget(claim.id());
     ClaimRow row = table.row(claim.name().value());
     var next = new ArrayList<>(live(row));
     next.removeIf(other -> other.id().equals(claim.id()));
@@ -215,11 +240,18 @@ final class ClaimIndex {
   }
 
   private void set(ProcessName name, @Nullable ClaimRow before, List<Claim> claims) {
-    Optional<Claim> winner = winner(claims);
-    ClaimRow row = claims.isEmpty() ? null : ClaimRow.of(claims, winner);
+    Optional<Claim> shown = shown(before);
+    Optional<Claim> winner = winner(former.withoutDoubted(claims));
+    if (winner.isEmpty()) {
+      winner = table.reservations.of(name.value()).filter(it -> !former.isOlder(it, shown));
+    }
+    if (shown.isPresent() && winner.isEmpty() && !isDeparted(shown.get().owner().node())) {
+      former.ended(shown.get());
+    }
+    ClaimRow row = claims.isEmpty() && winner.isEmpty() ? null : ClaimRow.of(claims, winner);
     table.set(name.value(), before, row);
     boolean hasRivals = before instanceof ClaimRow.Full || row instanceof ClaimRow.Full;
-    listener.changed(name, before == null ? Optional.empty() : before.winner(), winner, hasRivals);
+    listener.changed(name, shown, winner, hasRivals);
   }
 
   /** From now on, the claims of this node do not count. */
@@ -244,6 +276,7 @@ final class ClaimIndex {
     }
     var gone = new ArrayList<>(row.claims());
     gone.removeIf(claim -> !isDeparted(claim.owner().node()));
+    gone.forEach(claim -> former.forget(claim.id()));
     if (!gone.isEmpty()) {
       refresh(gone.getFirst().name());
     }
@@ -257,7 +290,7 @@ final class ClaimIndex {
   }
 
   private List<Claim> candidates(List<Claim> claims) {
-    if (replaced.isEmpty() && claims.size() < 2) {
+    if (claims.isEmpty() || (claims.size() == 1 && !isReplaced(claims.getFirst()))) {
       return claims;
     }
     var candidates = new ArrayList<>(claims);

@@ -26,13 +26,14 @@ sealed interface ClaimRow {
 
   boolean hasClaimOf(NodeId node);
 
-  /** {@code claims} must not be empty. */
+  /** Without claims, the winner must be a reservation. */
   static ClaimRow of(List<Claim> claims, Optional<Claim> winner) {
-    Claim first = claims.getFirst();
+    Claim first = claims.isEmpty() ? winner.orElseThrow() : claims.getFirst();
     Pid owner = first.owner();
     boolean isPlain =
         claims.size() == 1
             && winner.isPresent()
+            && winner.get().id().equals(first.id())
             && first.replaces().isEmpty()
             && first.metadata().isEmpty()
             && first.id().node().equals(owner.node());
@@ -87,7 +88,7 @@ sealed interface ClaimRow {
 
     @Override
     public String name() {
-      return claims.getFirst().name().value();
+      return winner.orElseGet(claims::getFirst).name().value();
     }
 
     @Override

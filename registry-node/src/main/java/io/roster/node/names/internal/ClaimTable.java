@@ -4,6 +4,7 @@ import com.google.common.collect.Streams;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.node.names.claim.Claim;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +36,8 @@ public final class ClaimTable {
   /** The members whose claims have all arrived since they came up. */
   final Set<NodeId> complete = ConcurrentHashMap.newKeySet();
 
+  final Reservations reservations = new Reservations();
+
   ClaimTable(long seed) {
     rows = new RowMap(seed);
   }
@@ -60,7 +63,10 @@ public final class ClaimTable {
     if (hiddenSize.get() == 0) {
       return rows.get(name);
     }
-    for (ClaimRow row = rows.get(name); row != null && !isHidden(row); ) {
+    for (ClaimRow row = rows.get(name); row != null; ) {
+      if (isHidden(row)) {
+        return reservedRow(row);
+      }
       // Reads again: an owner is no longer hidden once its rows have been removed.
       ClaimRow again = rows.get(name);
       if (row.equals(again)) {
@@ -69,6 +75,21 @@ public final class ClaimTable {
       row = again;
     }
     return null;
+  }
+
+  /** The names of a lease outlast its process and its node. */
+  private @Nullable ClaimRow reservedRow(ClaimRow hiddenRow) {
+    return reservations
+        .of(hiddenRow.name())
+        .filter(reserved -> reserved.since() == hiddenRow.winner().orElseThrow().since())
+        .map(reserved -> ClaimRow.of(List.of(), Optional.of(reserved)))
+        .orElse(null);
+  }
+
+  /** The claim of a process of {@code node}, even if lookups show another. */
+  public Optional<Claim> claimOf(String name, NodeId node) {
+    ClaimRow row = rows.get(name);
+    return row == null ? Optional.empty() : row.claimOf(node);
   }
 
   /** The winning claims. Locks count only if the prefix is theirs. */

@@ -156,6 +156,9 @@ final class Disputes {
       // Not a conflict: the peer drops its claim when it receives the successor.
       return;
     }
+    if (state.index.table.reservations.mayBeStale(mine.get(), from)) {
+      return; // the peer repeats its request
+    }
     if (bothLose(mine.get(), theirs)) {
       decide(from, dispute, mine);
       lose(mine.get(), theirs);

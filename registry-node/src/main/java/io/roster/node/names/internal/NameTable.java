@@ -111,7 +111,17 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return state.index.of(name);
   }
 
-  /** The claim that lookups show. */
+  /** The reservation of a lease, which keeps the name even without a claim. */
+  public Optional<Claim> reservation(ProcessName name) {
+    return table().reservations.of(name.value());
+  }
+
+  /** Whether {@code process} is a former process of a lease. */
+  public boolean isRetired(Pid process) {
+    return table().reservations.isRetired(process);
+  }
+
+  /** The claim that wins among those of processes. */
   public Optional<Claim> winner(ProcessName name) {
     return state.index.winner(name);
   }
@@ -200,6 +210,25 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       }
       case NamesInput.ForGate _ -> throw new IllegalStateException("invariant: no gate: " + input);
       case NamesInput.Scanned(var held) -> store.scanned(held);
+      case NamesInput.FromLeases news -> fromLeases(news);
+    }
+  }
+
+  private void fromLeases(NamesInput.FromLeases news) {
+    Reservations reservations = table().reservations;
+    switch (news) {
+      case NamesInput.Reserve(Claim reservation) -> {
+        reservations.add(reservation);
+        state.index.reservationChanged(reservation);
+      }
+      case NamesInput.Unreserve(Claim reservation) -> {
+        reservations.remove(reservation);
+        state.index.reservationChanged(reservation);
+      }
+      case NamesInput.Retire(Pid pid, boolean isRetired) -> reservations.setRetired(pid, isRetired);
+      case NamesInput.Merged(NodeId peer, boolean isMerged) ->
+          reservations.setMerged(peer, isMerged);
+      case NamesInput.ReservationsLoaded() -> {}
     }
   }
 
@@ -257,6 +286,8 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       var one = registered.get(i);
       if (!valid.get(i)) {
         stream.retract(one.name(), one.id());
+      } else if (state.index.former.forget(one.id())) {
+        state.index.refresh(one.name());
       }
       store.verified(one, valid.get(i));
       registrations.verified(one, valid.get(i));
@@ -270,6 +301,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     if (nowNanos - lastDigestNanos >= DIGEST_NANOS) {
       lastDigestNanos = nowNanos;
       store.expireVerifications();
+      state.index.former.doubted().forEach(state::verify);
       var digest = state.own.digest(false);
       state.outbox.send(state.peers.reachable(), digest);
     }

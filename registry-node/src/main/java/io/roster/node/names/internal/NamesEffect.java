@@ -16,6 +16,9 @@ public sealed interface NamesEffect {
   record Publish(ProcessName name, Optional<Claim> before, Optional<Claim> now)
       implements NamesEffect {}
 
+  /** A local claim was released or replaced on purpose. */
+  record Displaced(Claim claim) implements NamesEffect {}
+
   record Submit(long ticket, StoreOperation operation) implements NamesEffect {}
 
   /** Scans the store and reports the records as {@link NamesInput.Scanned}. */

@@ -3,6 +3,7 @@ package io.roster.node.names.internal;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.names.claim.Claim;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -48,8 +49,33 @@ public sealed interface NamesInput {
   /** An input of the quorum's gate, which wraps the table. */
   non-sealed interface ForGate extends NamesInput {}
 
+  /** What the leases of clients tell the table. See {@link Reservations}. */
+  sealed interface FromLeases extends NamesInput {}
+
+  record Reserve(Claim reservation) implements FromLeases {}
+
+  record Unreserve(Claim reservation) implements FromLeases {}
+
+  /** Whether a remote process has stopped serving its lease. Precedes the lease's reservations. */
+  record Retire(Pid process, boolean isRetired) implements FromLeases {}
+
+  /** Whether this node and {@code peer} have exchanged their records since their link came up. */
+  record Merged(NodeId peer, boolean isMerged) implements FromLeases {}
+
+  /** This node has received the reservations from before its start, so its vote counts. */
+  record ReservationsLoaded() implements FromLeases {}
+
   /** What a registration does if the name is taken. */
   sealed interface Mode {
+    /** Whether a reservation with this token makes the registration fail. Zero means none. */
+    default boolean yieldsTo(long token) {
+      return switch (this) {
+        case Unique _, Supersede _ -> token > 0;
+        case Restore(Claim reservation) -> token > reservation.epoch();
+        case Replace _, Transfer _ -> false;
+      };
+    }
+
     /** Fails. */
     record Unique() implements Mode {}
 
@@ -61,5 +87,8 @@ public sealed interface NamesInput {
 
     /** Replaces only {@code from}, and fails if the name is free. */
     record Transfer(Pid from) implements Mode {}
+
+    /** Continues the tenure of a lease's reservation. Replaces only a retired process. */
+    record Restore(Claim reservation) implements Mode {}
   }
 }

@@ -9,7 +9,9 @@ import io.roster.node.names.internal.NamesMessage.Change;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,11 @@ final class PeerStream {
   private Iterator<NamesMessage> unsentParts = Collections.emptyIterator();
   private @Nullable IncomingSnapshot incoming;
   private long applied;
+
+  /** The sequence at which a gap was noticed. The changes up to it wait in {@link #missed}. */
+  private long catchUpTo;
+
+  private final Map<ProcessName, Change> missed = new LinkedHashMap<>();
   private long hash;
   private int count;
   private boolean wanting;
@@ -97,22 +104,36 @@ final class PeerStream {
       incoming = null;
       onComplete();
     } else if (digest.sequence() >= applied) {
+      catchUpTo = Math.max(catchUpTo, digest.sequence());
       wantUnlessWaiting(digest.sequence() == applied ? -1 : applied);
     }
   }
 
   void delta(NamesMessage.Delta delta) {
     if (delta.after() > applied) {
+      catchUpTo = Math.max(catchUpTo, delta.after());
       wantUnlessWaiting(applied);
       return;
     }
     for (var change : skip(delta.changes(), applied - delta.after())) {
-      apply(change);
-      applied++;
+      applyOrHold(change);
     }
     wanting = incoming != null;
     if (!hasSkipped && applied >= firstDigest) {
       onComplete();
+    }
+  }
+
+  /** Only the last missed change of a name counts, because the earlier owners have ended. */
+  private void applyOrHold(Change change) {
+    if (applied >= catchUpTo) {
+      apply(change);
+    } else if (missed.put(nameOf(change), change) instanceof Change.Lost(var lost, var winner)) {
+      onLost.accept(lost, winner);
+    }
+    if (++applied == catchUpTo) {
+      missed.values().forEach(this::apply);
+      missed.clear();
     }
   }
 
@@ -158,6 +179,8 @@ final class PeerStream {
           .forEach(row -> snapshot.stale.add(row.name()));
     }
     incoming = snapshot;
+    missed.clear();
+    catchUpTo = 0;
     applied = sequence;
     hasSkipped = true;
   }
@@ -166,13 +189,16 @@ final class PeerStream {
     state.index.of(name, peer).filter(claim -> claim.id().equals(id)).ifPresent(this::remove);
   }
 
+  private static ProcessName nameOf(Change change) {
+    return switch (change) {
+      case Change.Hold(var claim) -> claim.name();
+      case Change.Drop(var dropped, _) -> dropped;
+      case Change.Lost(var lost, _) -> lost.name();
+    };
+  }
+
   private void apply(Change change) {
-    ProcessName name =
-        switch (change) {
-          case Change.Hold(var claim) -> claim.name();
-          case Change.Drop(var dropped, _) -> dropped;
-          case Change.Lost(var lost, _) -> lost.name();
-        };
+    ProcessName name = nameOf(change);
     if (incoming != null) {
       incoming.stale.remove(name.value());
       incoming.changed.add(name.value());
@@ -194,6 +220,10 @@ final class PeerStream {
       return;
     }
     previous.ifPresent(this::uncount);
+    previous.ifPresent(replaced -> state.index.former.forget(replaced.id()));
+    if (state.index.isOlderThanShown(claim) && state.index.former.doubt(claim)) {
+      state.verify(claim);
+    }
     count++;
     hash += OwnStream.hash(claim);
     // Replaces the previous claim in one step, so that lookups never miss the name.

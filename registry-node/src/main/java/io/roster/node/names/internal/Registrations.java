@@ -151,10 +151,7 @@ final class Registrations {
         own.or(() -> state.index.winner(attempt.name))
             .filter(claim -> !attempt.ended.contains(claim.id()));
     if (holder.isEmpty()) {
-      switch (attempt.request.mode()) {
-        case Mode.Transfer _ -> find(attempt);
-        default -> take(attempt, first(attempt));
-      }
+      unclaimed(attempt);
       return;
     }
     if (holder.get().owner().equals(attempt.request.pid()) && !supersedes(attempt, holder.get())) {
@@ -164,8 +161,38 @@ final class Registrations {
     held(attempt, holder.get());
   }
 
+  private void unclaimed(Attempt attempt) {
+    Mode mode = attempt.request.mode();
+    var reservation = state.index.table.reservations.of(attempt.name.value());
+    if (reservation.isPresent() && mode.yieldsTo(reservation.get().epoch())) {
+      finish(attempt, attempt.taken(reservation.get()));
+      return;
+    }
+    switch (mode) {
+      case Mode.Transfer _ -> find(attempt);
+      case Mode.Restore(Claim reserved) ->
+          take(attempt, restored(attempt, reserved, Optional.empty()));
+      default -> take(attempt, first(attempt));
+    }
+  }
+
+  private static Claim restored(
+      Attempt attempt, Claim reserved, Optional<RegistrationId> replaces) {
+    return new Claim(
+        attempt.name,
+        reserved.epoch() + 1,
+        reserved.since(),
+        attempt.request.pid(),
+        attempt.id,
+        replaces,
+        reserved.metadata());
+  }
+
   private void held(Attempt attempt, Claim holder) {
     switch (attempt.request.mode()) {
+      case Mode.Restore(Claim reserved)
+          when state.index.table.reservations.isRetired(holder.owner()) ->
+          take(attempt, restored(attempt, reserved, Optional.of(holder.id())));
       case Mode.Replace() -> replace(attempt, holder);
       case Mode.Supersede() when supersedes(attempt, holder) -> replace(attempt, holder);
       default -> verify(attempt, holder);
@@ -231,7 +258,7 @@ final class Registrations {
         attempt.verifying = Optional.of(holder);
         attempt.untilNanos = state.nowNanos + VERIFY_TIMEOUT_NANOS;
         attempt.waitsFor = "node " + node.name();
-        state.outbox.verify(node, new Registered(holder.name(), holder.id()));
+        state.verify(holder);
       }
       case GONE -> retryWithout(attempt, holder);
       case UNKNOWN -> {

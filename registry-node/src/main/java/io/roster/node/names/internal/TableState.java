@@ -54,9 +54,15 @@ final class TableState {
     index.add(claim, nowNanos);
   }
 
+  /** Asks a remote claim's node whether it is still valid. */
+  void verify(Claim claim) {
+    outbox.verify(claim.owner().node(), new NamesMessage.Registered(claim.name(), claim.id()));
+  }
+
   void drop(Claim claim) {
     own.drop(claim);
     index.remove(claim);
+    outbox.effect(new NamesEffect.Displaced(claim));
   }
 
   void lose(Claim lost, Claim winner) {
@@ -117,6 +123,12 @@ final class TableState {
     }
     if (!before.equals(now)) {
       outbox.effect(new NamesEffect.Publish(name, before, now));
+    }
+    if (before.isPresent()
+        && now.isPresent()
+        && now.get().isSuccessorOf(before.get())
+        && before.get().id().node().equals(self)) {
+      outbox.effect(new NamesEffect.Displaced(before.get()));
     }
   }
 }

@@ -14,6 +14,7 @@ import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +35,7 @@ import java.util.function.Supplier;
  */
 public final class Leases {
   final EndingOwners ending;
+  final List<LongConsumer> renewalListeners = new CopyOnWriteArrayList<>();
 
   private final ProcessSystem system;
   private final SortedSet<NodeName> voters;
@@ -96,6 +98,14 @@ public final class Leases {
   public Runnable onChange(Runnable listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);
+  }
+
+  /**
+   * Calls {@code listener} with the end of the lease after each renewal, and with {@link
+   * Long#MIN_VALUE} at its loss, before the owners are warned. It must not block.
+   */
+  public void onRenewal(LongConsumer listener) {
+    renewalListeners.add(listener);
   }
 
   /**

@@ -131,7 +131,9 @@ public final class QuorumPart {
   private void toGate(GateInput input) {
     if (input instanceof GateInput.Held held) {
       heldUntilNanos = held.untilNanos();
+      leases.renewalListeners.forEach(listener -> listener.accept(held.untilNanos()));
     } else if (input instanceof GateInput.Lost) {
+      leases.renewalListeners.forEach(listener -> listener.accept(Long.MIN_VALUE));
       leases.ending.beginGrace();
     }
     gate.accept(input);

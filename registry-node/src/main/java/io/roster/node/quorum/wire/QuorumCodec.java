@@ -69,7 +69,7 @@ public final class QuorumCodec {
   private static io.roster.proto.quorum.Ownership encode(Ownership ownership) {
     var out = io.roster.proto.quorum.Ownership.newBuilder();
     ownership.owner().ifPresent(pid -> out.setOwner(IdentityWire.toProto(pid)));
-    return out.setQuestion(encode(ownership.question())).build();
+    return out.setQuestion(encode(ownership.question())).setReserved(ownership.reserved()).build();
   }
 
   private static io.roster.proto.quorum.Question encode(Question question) {
@@ -134,7 +134,8 @@ public final class QuorumCodec {
         decode(ownership.getQuestion()),
         ownership.hasOwner()
             ? Optional.of(IdentityWire.fromProto(ownership.getOwner()))
-            : Optional.empty());
+            : Optional.empty(),
+        ownership.getReserved());
   }
 
   private static Question decode(io.roster.proto.quorum.Question question) throws WireException {

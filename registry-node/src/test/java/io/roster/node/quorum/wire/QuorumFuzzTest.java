@@ -34,8 +34,8 @@ class QuorumFuzzTest {
               new QuorumMessage.Ask(List.of(QUESTION)),
               new QuorumMessage.Tell(
                   List.of(
-                      new Ownership(QUESTION, Optional.empty()),
-                      new Ownership(QUESTION, Optional.of(new Pid(NODE, 2))))))
+                      new Ownership(QUESTION, Optional.empty(), 7),
+                      new Ownership(QUESTION, Optional.of(new Pid(NODE, 2)), 0))))
           .map(message -> new Addressed(9, message))
           .toList();
 

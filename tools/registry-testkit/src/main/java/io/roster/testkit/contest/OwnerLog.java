@@ -37,19 +37,24 @@ final class OwnerLog {
 
   /** Call this before the process asks for the prize, so that its exit reason cannot be missed. */
   Entry watch(ProcessContext owner, Prize prize) {
-    return watch(owner.system(), owner.pid(), owner.trapsExits(), prize);
-  }
-
-  Entry watch(ProcessSystem system, Pid owner, boolean traps, Prize prize) {
-    var entry = new Entry(() -> system.isAlive(owner), prize);
-    entries.add(entry);
+    ProcessSystem system = owner.system();
+    Pid pid = owner.pid();
+    boolean traps = owner.trapsExits();
+    var entry = watch(() -> system.isAlive(pid), prize);
     system.whenExited(
-        owner,
+        pid,
         reason ->
             entry.end(
                 traps && reason instanceof ExitReason.Killed
                     ? Ownership.FORCED
                     : reason.getClass().getSimpleName()));
+    return entry;
+  }
+
+  /** The caller must end the entry. */
+  Entry watch(BooleanSupplier isOwner, Prize prize) {
+    var entry = new Entry(isOwner, prize);
+    entries.add(entry);
     return entry;
   }
 

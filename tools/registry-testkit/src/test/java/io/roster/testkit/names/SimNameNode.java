@@ -148,7 +148,7 @@ final class SimNameNode {
           granted.put(pid, name);
         }
       }
-      case NamesEffect.Unregistered _, NamesEffect.OfGate _ -> {}
+      case NamesEffect.Unregistered _, NamesEffect.Displaced _, NamesEffect.OfGate _ -> {}
       case NamesEffect.StopLoser(var lost, _) -> {
         assertThat(losers.contains(lost.owner())).as("notified twice").isFalse();
         losers.add(lost.owner());

@@ -3,6 +3,7 @@ package io.roster.testkit.quorum;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
@@ -10,11 +11,13 @@ import io.roster.node.names.internal.StoredName;
 import io.roster.testkit.sim.Simulation;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
@@ -40,6 +43,15 @@ final class QuorumSim {
   /** Whether the name store sometimes takes seconds. */
   boolean isStoreSlow;
 
+  /** Whether all nodes use one name store, which survives any crash. */
+  boolean isStoreShared;
+
+  /** Called when the lookups of a node begin to show another tenure. */
+  BiConsumer<SimQuorumNode, Claim> onShown = (_, _) -> {};
+
+  Consumer<Owners.Candidate> onRegistered = _ -> {};
+
+  private final Set<Integer> frozen = new HashSet<>();
   private final Route[][] routes;
   private final Map<Integer, Map<ProcessName, StoredName>> stores = new HashMap<>();
 
@@ -125,6 +137,33 @@ final class QuorumSim {
     return () -> repairs.forEach(Runnable::run);
   }
 
+  /**
+   * Pauses a node. After a second, the others begin to drop their links and to declare it dead,
+   * while its own list of members stays.
+   */
+  Runnable freeze(int index) {
+    var repairs = new ArrayList<>(List.of(nodes.get(index).pause()));
+    boolean isNew = frozen.add(index);
+    after(
+        1_000,
+        () -> {
+          if (isNew && !repairs.isEmpty()) {
+            repairs.add(isolate(index));
+          }
+        });
+    return () -> {
+      repairs.reversed().forEach(Runnable::run);
+      repairs.clear();
+      if (isNew) {
+        frozen.remove(index);
+      }
+    };
+  }
+
+  Runnable isolate(int index) {
+    return split(IntStream.range(0, nodes.size()).mapToObj(it -> it == index ? 1 : 0).toList());
+  }
+
   Runnable delay(int from, int to, int millis) {
     routes[from][to].delayMillis += millis;
     return () -> routes[from][to].delayMillis -= millis;
@@ -145,7 +184,7 @@ final class QuorumSim {
   void submit(SimQuorumNode node, StoreOperation operation, Consumer<StoreAnswer> done) {
     int from = index(node.id);
     int host = storeSplits > 0 ? from : 0;
-    while (host < from && !isOpen(from, host)) {
+    while (!isStoreShared && host < from && !isOpen(from, host)) {
       host++;
     }
     var records = stores.computeIfAbsent(host, _ -> new HashMap<>());
@@ -183,16 +222,12 @@ final class QuorumSim {
     var route = routes[from][to];
     int millisMax = route.wasOpen ? 300 : 4_000;
     Consumer<Change> link = change -> nodes.get(from).setLink(change.peer, change.isUp);
-    Consumer<Change> member =
-        change ->
-            nodes
-                .get(from)
-                .deliver(
-                    change.isUp
-                        ? new NamesInput.MemberUp(change.peer)
-                        : new NamesInput.MemberDown(change.peer));
+    Consumer<Change> member = change -> nodes.get(from).setMember(change.peer, change.isUp);
     after(random.nextInt(millisMax), () -> follow(route, route.linked, nodes.get(to).id, link));
-    after(random.nextInt(millisMax), () -> follow(route, route.members, nodes.get(to).id, member));
+    if (route.wasOpen || !frozen.contains(from)) {
+      after(
+          random.nextInt(millisMax), () -> follow(route, route.members, nodes.get(to).id, member));
+    }
   }
 
   private record Change(NodeId peer, boolean isUp) {}

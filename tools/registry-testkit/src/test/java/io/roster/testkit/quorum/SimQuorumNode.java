@@ -8,6 +8,8 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Host;
 import io.roster.core.naming.Registration;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.internal.registry.lease.ClientLeaseInput;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NameTable;
@@ -31,7 +33,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** One incarnation of a node: the real lease machine, gate and name table, on two threads. */
+/**
+ * One incarnation of a node: the real quorum, gate, name table and leases of clients, on three
+ * threads. Without voters it has no quorum and no gate.
+ */
 final class SimQuorumNode {
   private static final long REGISTER_NANOS = 5_000_000_000L;
 
@@ -46,7 +51,8 @@ final class SimQuorumNode {
   private final QuorumSim cluster;
   private final DriftingScheduler quorumThread;
   private final DriftingScheduler namesThread;
-  private final NameTable table;
+  final NameTable table;
+  final SimClientLeases clients;
   private final Host<LeaseInput, LeaseEffect> leases;
   private final Host<NamesInput, NamesEffect> names;
   private final Map<Pid, Candidate> alive = new LinkedHashMap<>();
@@ -67,9 +73,17 @@ final class SimQuorumNode {
     namesThread = new DriftingScheduler(new SimScheduler(cluster.simulation), rate, origin);
     long now = namesThread.nowNanos();
     table = new NameTable(id, Resolver.KEEP_OLDER, now);
-    names = new Host<>(new NameGate(id, table, now), namesThread, this::performForNames);
+    var machine = voters.isEmpty() ? table : new NameGate(id, voters, table, now);
+    names = new Host<>(machine, namesThread, this::performForNames);
+    clients =
+        new SimClientLeases(
+            cluster,
+            this,
+            new DriftingScheduler(new SimScheduler(cluster.simulation), rate, origin));
     leases = new Host<>(new LeaseMachine(id, voters, now), quorumThread, this::performForLeases);
-    leases.send(new LeaseInput.Start());
+    if (!voters.isEmpty()) {
+      leases.send(new LeaseInput.Start());
+    }
   }
 
   boolean isUp() {
@@ -84,6 +98,7 @@ final class SimQuorumNode {
   void crash() {
     quorumThread.thread().crash();
     namesThread.thread().crash();
+    clients.thread.crash();
     alive.values().forEach(cluster.owners::ended);
     alive.clear();
   }
@@ -95,9 +110,11 @@ final class SimQuorumNode {
     }
     pauses++;
     quorumThread.thread().pause();
+    clients.thread.pause();
     Runnable resumeNames = stallNames();
     return () -> {
       quorumThread.thread().resume();
+      clients.thread.resume();
       resumeNames.run();
       cluster.after(
           20,
@@ -124,8 +141,35 @@ final class SimQuorumNode {
   }
 
   void setLink(NodeId peer, boolean isUp) {
-    leases.send(isUp ? new LeaseInput.LinkUp(peer) : new LeaseInput.LinkDown(peer));
+    if (!voters.isEmpty()) {
+      leases.send(isUp ? new LeaseInput.LinkUp(peer) : new LeaseInput.LinkDown(peer));
+    }
+    clients.send(
+        isUp
+            ? new ClientLeaseInput.LinkUp(peer, Integer.MAX_VALUE)
+            : new ClientLeaseInput.LinkDown(peer));
     names.send(isUp ? new NamesInput.LinkUp(peer) : new NamesInput.LinkDown(peer));
+  }
+
+  void setMember(NodeId peer, boolean isUp) {
+    deliver(isUp ? new NamesInput.MemberUp(peer) : new NamesInput.MemberDown(peer));
+    clients.send(new ClientLeaseInput.Member(peer, isUp));
+  }
+
+  void sendToNames(NamesInput input) {
+    names.send(input);
+  }
+
+  /** A number for a pid or a registration. */
+  long nextSerial() {
+    return ++serial;
+  }
+
+  void submit(
+      long request, ProcessName name, Pid pid, Map<String, String> metadata, NamesInput.Mode mode) {
+    long time = cluster.simulation.now().toMillis() << 16;
+    long deadline = namesThread.nowNanos() + REGISTER_NANOS;
+    names.send(new NamesInput.Register(request, name, pid, metadata, mode, time, deadline));
   }
 
   void deliver(NamesInput input) {
@@ -142,10 +186,7 @@ final class SimQuorumNode {
     cluster.owners.started(candidate);
     String fence = candidate.fence;
     Map<String, String> metadata = fence.isEmpty() ? Map.of() : Map.of(Claim.FENCE, fence);
-    long time = cluster.simulation.now().toMillis() << 16;
-    long deadline = namesThread.nowNanos() + REGISTER_NANOS;
-    names.send(
-        new NamesInput.Register(serial, name, candidate.pid, metadata, mode, time, deadline));
+    submit(serial, name, candidate.pid, metadata, mode);
     return candidate;
   }
 
@@ -159,6 +200,7 @@ final class SimQuorumNode {
 
   /** As in a node, a lock's name is released at the warning, while its holder still runs. */
   private void end(Pid pid) {
+    clients.exit(pid, new ExitReason.QuorumLost("default"));
     var candidate = alive.get(pid);
     if (candidate == null || !isInGrace) {
       kill(pid);
@@ -181,6 +223,11 @@ final class SimQuorumNode {
       case LeaseEffect.Send(var to, var message) -> send(to, message);
       case LeaseEffect.ToGate(var input) -> {
         isInGrace |= input instanceof GateInput.Lost;
+        if (input instanceof GateInput.Held held) {
+          clients.send(new ClientLeaseInput.Quorum(held.untilNanos()));
+        } else if (input instanceof GateInput.Lost) {
+          clients.send(new ClientLeaseInput.Quorum(Long.MIN_VALUE));
+        }
         names.send(input);
       }
       case LeaseEffect.Publish(var next) -> {
@@ -212,10 +259,20 @@ final class SimQuorumNode {
       }
       case NamesEffect.Submit(long ticket, var operation) ->
           cluster.submit(this, operation, reply -> deliver(new NamesInput.Stored(ticket, reply)));
-      case NamesEffect.Publish(_, _, Optional<Claim> now) ->
-          now.map(claim -> alive.get(claim.owner())).ifPresent(cluster.owners::claimed);
+      case NamesEffect.Publish(_, Optional<Claim> before, Optional<Claim> now) -> {
+        now.map(claim -> alive.get(claim.owner())).ifPresent(cluster.owners::claimed);
+        now.filter(claim -> before.filter(it -> it.since() == claim.since()).isEmpty())
+            .ifPresent(claim -> cluster.onShown.accept(this, claim));
+      }
+      case NamesEffect.Displaced(Claim claim) ->
+          clients.send(new ClientLeaseInput.Displaced(claim));
+      case NamesEffect.Reply(long request, var outcome) when clients.awaits(request) ->
+          clients.registered(request, outcome);
       case NamesEffect.Reply(long request, var outcome) -> replied(request, outcome);
-      case NamesEffect.StopLoser(var lost, _) -> stopLoser(lost);
+      case NamesEffect.StopLoser(var lost, var winner) -> {
+        clients.exit(lost.owner(), new ExitReason.NameConflict(lost.name(), winner.owner()));
+        stopLoser(lost);
+      }
       default -> {}
     }
   }
@@ -241,6 +298,7 @@ final class SimQuorumNode {
       kill(candidate.pid);
     } else if (alive.containsKey(candidate.pid)) {
       cluster.owners.registered(candidate);
+      cluster.onRegistered.accept(candidate);
     }
   }
 }

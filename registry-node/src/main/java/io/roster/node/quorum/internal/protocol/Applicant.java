@@ -26,6 +26,9 @@ final class Applicant {
   /** The nodes that wait for the outcome of this registration, with their tickets. */
   final Map<NodeId, Long> deferred = new LinkedHashMap<>(2);
 
+  /** The highest token of the reservations that they have reported. */
+  long reserved;
+
   Step step = Step.QUEUED;
   long ticket;
 
@@ -71,7 +74,7 @@ final class Applicant {
   /** Whether the caller has asked to replace this claim. */
   boolean replaces(Claim holder) {
     return switch (request.mode()) {
-      case Mode.Unique() -> false;
+      case Mode.Unique _, Mode.Restore _ -> false;
       case Mode.Replace() -> true;
       case Mode.Transfer(Pid from) -> holder.owner().equals(from);
       case Mode.Supersede() ->

@@ -4,14 +4,18 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Machine;
 import io.roster.core.naming.Registration;
+import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.quorum.internal.protocol.Applicant.Step;
 import io.roster.node.quorum.internal.protocol.QuorumMessage.Ownership;
 import io.roster.node.quorum.internal.protocol.QuorumMessage.Question;
@@ -35,6 +39,11 @@ import org.jspecify.annotations.Nullable;
  * lease. If two nodes want a name, the one with the lower ticket delays its reply until it has the
  * outcome. That is the mutual exclusion of Ricart and Agrawala, for each name. It is enough that
  * one of the two knows the other, because a node that is asked learns of the asker first.
+ *
+ * <p>It also hears a majority of the voters, because a client's lease keeps its names when its node
+ * fails. A grant to a lease is confirmed only when a majority has its reservation, and while the
+ * lease's node holds the quorum. So the replies that count are those after that node's reply, or
+ * after the end of its quorum lease.
  */
 public final class NameGate implements Machine<NamesInput, NamesEffect> {
   public static final String NO_QUORUM = "this node does not hold the quorum";
@@ -44,6 +53,8 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   private static final int WAITING_MAX = 200_000;
 
   private final NodeId self;
+  private final Set<NodeName> voters;
+  private final Set<NodeId> linkedVoters = new LinkedHashSet<>();
   private final NameTable table;
   private final GateOutbox outbox = new GateOutbox();
   private final List<NamesEffect> effects = new ArrayList<>();
@@ -73,13 +84,19 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
 
   private GateInput.@Nullable Held lease;
   private boolean isEnding;
+
+  /** False while this voter may lack reservations that its earlier run has acknowledged. */
+  private boolean mayReply;
+
   private int extensions;
   private long lastTicket;
   private long nowNanos;
   private long scanNanos;
 
-  public NameGate(NodeId self, NameTable table, long nowNanos) {
+  public NameGate(NodeId self, Set<NodeName> voters, NameTable table, long nowNanos) {
     this.self = self;
+    this.voters = voters;
+    mayReply = !voters.contains(self.name());
     this.table = table;
     this.nowNanos = nowNanos;
     scanNanos = nowNanos;
@@ -95,7 +112,11 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
         exited(pid);
         observe(table.handle(input, nowNanos));
       }
-      default -> observe(table.handle(input, nowNanos));
+      case NamesInput.ReservationsLoaded() -> mayReply = true;
+      default -> {
+        followLinks(input);
+        observe(table.handle(input, nowNanos));
+      }
     }
     advance();
     return takeEffects();
@@ -124,6 +145,14 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     return outbox.isEmpty()
         ? Math.min(table.wakeNanos(), queues.isEmpty() ? NEVER : scanNanos)
         : nowNanos;
+  }
+
+  private void followLinks(NamesInput input) {
+    if (input instanceof NamesInput.LinkUp(NodeId peer) && voters.contains(peer.name())) {
+      linkedVoters.add(peer);
+    } else if (input instanceof NamesInput.LinkDown(NodeId peer)) {
+      linkedVoters.remove(peer);
+    }
   }
 
   private void extendLease() {
@@ -157,8 +186,13 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
       return;
     }
     releaseWithheld();
+    Set<NodeId> expired = Sets.difference(before, next.otherHolders());
     for (var applicant : waiting()) {
-      if (applicant.step == Step.ASKING) {
+      if (applicant.step == Step.ASKING && !applicant.replied.containsAll(expired)) {
+        // The silent node may have granted the name to a lease after the voters replied.
+        pause(applicant);
+        start(applicant);
+      } else if (applicant.step == Step.ASKING) {
         ask(applicant, before);
         decide(applicant);
       }
@@ -211,6 +245,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     applicant.ticket = ++lastTicket;
     applicant.replied.clear();
     applicant.owners.clear();
+    applicant.reserved = 0;
     decide(applicant);
     if (applicant.step == Step.ASKING) {
       repeat(applicant);
@@ -224,7 +259,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
 
   private void ask(Applicant applicant, Set<NodeId> except) {
     var question = applicant.question();
-    for (NodeId node : otherHolders()) {
+    for (NodeId node : Sets.union(otherHolders(), linkedVoters)) {
       if (!except.contains(node) && !applicant.replied.contains(node)) {
         outbox.ask(node, question);
       }
@@ -238,6 +273,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
       start(applicant);
     } else if (applicant.step == Step.ASKING && nowNanos >= applicant.retryNanos) {
       repeat(applicant);
+      decide(applicant);
     }
   }
 
@@ -248,8 +284,9 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
       rival.get().deferred.merge(by, question.ticket(), Math::max);
     } else if (isEnding) {
       postponed.add(new GateInput.Asked(by, List.of(question)));
-    } else {
-      outbox.tell(by, new Ownership(question, localOwner(question.name())));
+    } else if (mayReply) {
+      long reserved = table.reservation(question.name()).map(Claim::epoch).orElse(0L);
+      outbox.tell(by, new Ownership(question, localOwner(question.name()), reserved));
     }
   }
 
@@ -260,6 +297,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
         .ifPresent(
             asker -> {
               asker.replied.add(by);
+              asker.reserved = Math.max(asker.reserved, ownership.reserved());
               ownership.owner().ifPresent(asker.owners::add);
               decide(asker);
             });
@@ -268,20 +306,41 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   /** An owner counts only when the table shows it too, so that lookups agree with the outcome. */
   private void decide(Applicant applicant) {
     var owners = applicant.owners;
+    Mode mode = applicant.request.mode();
     localOwner(applicant.name()).ifPresent(owners::add);
+    if (mode instanceof Mode.Restore) {
+      owners.removeIf(table::isRetired);
+    }
+    var reservation = table.reservation(applicant.name()).filter(it -> mode.yieldsTo(it.epoch()));
     var holder = table.winner(applicant.name()).filter(claim -> owners.contains(claim.owner()));
     if (holder.isPresent() && !applicant.replaces(holder.get())) {
       finish(applicant, applicant.heldBy(holder.get().owner()));
-    } else if (isInTime() && applicant.replied.containsAll(otherHolders())) {
-      if (owners.size() == (holder.isPresent() ? 1 : 0)) {
+    } else if (reservation.isPresent()) {
+      finish(applicant, applicant.heldBy(reservation.get().owner()));
+    } else if (isInTime()
+        && applicant.replied.containsAll(otherHolders())
+        && hasMajority(applicant)) {
+      if (owners.size() == (holder.isPresent() ? 1 : 0) && !mode.yieldsTo(applicant.reserved)) {
         applicant.step = Step.ADMITTED;
         admitted.put(applicant.request.request(), applicant);
         observe(table.handle(applicant.request, nowNanos));
       } else {
-        applicant.step = Step.PAUSING;
-        replyToDeferred(applicant);
+        pause(applicant);
       }
     }
+  }
+
+  private boolean hasMajority(Applicant applicant) {
+    int votes = mayReply && voters.contains(self.name()) ? 1 : 0;
+    for (NodeId node : applicant.replied) {
+      votes += voters.contains(node.name()) ? 1 : 0;
+    }
+    return 2 * votes > voters.size();
+  }
+
+  private void pause(Applicant applicant) {
+    applicant.step = Step.PAUSING;
+    replyToDeferred(applicant);
   }
 
   /** Passes the table's effects on, and learns from them. */

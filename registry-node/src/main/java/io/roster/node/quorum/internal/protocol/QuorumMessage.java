@@ -36,5 +36,6 @@ public sealed interface QuorumMessage {
   /** {@code ticket} is a Lamport time: of two nodes that want a name, the lower goes first. */
   record Question(ProcessName name, long ticket) {}
 
-  record Ownership(Question question, Optional<Pid> owner) {}
+  /** {@code reserved} is the token of a client's lease that has reserved the name, or zero. */
+  record Ownership(Question question, Optional<Pid> owner, long reserved) {}
 }

@@ -1,0 +1,39 @@
+package io.roster.node.names.internal;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Registration;
+import io.roster.core.process.ProcessSystem;
+import io.roster.node.names.claim.Claim;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** What the leases of clients need of a node's names. Thread-safe and non-blocking. */
+public interface LeasedNames {
+  /** Registers a local process. {@code done} also gets the claim that holds the name by then. */
+  void register(
+      ProcessName name,
+      Pid pid,
+      Map<String, String> metadata,
+      NamesInput.Mode mode,
+      BiConsumer<Registration, Optional<Claim>> done);
+
+  /** Queues an input. Registrations and inputs keep their order. */
+  void send(NamesInput input);
+
+  /** Runs {@code task} when lookups show the effects of all earlier inputs. */
+  void afterInputs(Runnable task);
+
+  /** Sets the listener for {@link NamesEffect.Displaced}. It runs on the names thread. */
+  void onDisplaced(Consumer<Claim> listener);
+
+  static LeasedNames of(ProcessSystem system) {
+    return system.extension(
+        LeasedNames.class,
+        () -> {
+          throw new IllegalStateException("invariant: the global names have started");
+        });
+  }
+}

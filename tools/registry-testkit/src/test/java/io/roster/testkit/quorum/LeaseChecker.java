@@ -1,0 +1,189 @@
+package io.roster.testkit.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.NamesInput;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Runs holders and processes that compete for a few names, and checks the rules of leases. */
+final class LeaseChecker {
+  private static final List<String> SHARED = List.of("n1", "n2", "n3");
+  private static final int HOLDERS = 4;
+
+  final List<SimHolder> holders = new ArrayList<>();
+
+  /** False while a split may give a name two owners, and may hide the end of a lease. */
+  boolean isExclusive = true;
+
+  private final QuorumSim cluster;
+  private final Map<String, Long> lastTokens = new HashMap<>();
+  private final Map<String, Long> lastShown = new HashMap<>();
+
+  /** The first epoch of each tenure. A failover raises it, and a reservation shows the first. */
+  private final Map<String, Long> tenures = new HashMap<>();
+
+  LeaseChecker(QuorumSim cluster) {
+    this.cluster = cluster;
+    cluster.onShown = this::shown;
+    cluster.onRegistered =
+        owner -> {
+          checkFree(owner.name.value(), owner);
+          cluster.after(300, () -> owner.node.kill(owner.pid));
+        };
+  }
+
+  List<SimHolder> alive() {
+    return holders.stream().filter(SimHolder::isAlive).toList();
+  }
+
+  /** Processes register only on the nodes that are {@code eligible}. */
+  void operate(Predicate<SimQuorumNode> eligible) {
+    var random = cluster.random;
+    List<SimHolder> alive = alive();
+    if (alive.size() < HOLDERS
+        && holders.stream().noneMatch(it -> it.state == SimHolder.State.OPENING)) {
+      holders.add(new SimHolder(cluster, this, "lease" + holders.size()));
+      return;
+    }
+    SimHolder holder =
+        alive.isEmpty() ? holders.getLast() : alive.get(random.nextInt(alive.size()));
+    SimHolder any = holders.get(random.nextInt(holders.size()));
+    String name = SHARED.get(random.nextInt(SHARED.size()));
+    switch (random.nextInt(40)) {
+      case 0 -> holder.close();
+      case 1 -> holder.stop();
+      case 2, 3, 4 -> holder.acquire(holder.id, 0);
+      case 5, 6, 7 -> holder.acquire(name, 2_000);
+      case 8, 9, 10 -> {
+        SimQuorumNode node = cluster.nodes.get(random.nextInt(cluster.nodes.size()));
+        if (eligible.test(node)) {
+          node.register(new ProcessName(name), new NamesInput.Mode.Unique());
+        }
+      }
+      case 11, 12, 13 -> {
+        if (any.endedNanos != Long.MAX_VALUE) {
+          any.probe();
+        }
+      }
+      default -> {
+        if (random.nextBoolean()) {
+          holder.acquire(name, 0);
+        } else {
+          holder.release(name);
+        }
+      }
+    }
+  }
+
+  /** A release on one side of a split does not reach a grant that only the other side knows. */
+  void repeatReleases() {
+    for (SimHolder holder : alive()) {
+      SHARED.stream().filter(name -> !holder.names.containsKey(name)).forEach(holder::release);
+    }
+  }
+
+  void granted(SimHolder holder, String name, long token, SimHolder.@Nullable Held before) {
+    if (!isExclusive) {
+      return;
+    }
+    if (before != null) {
+      assertThat(token).as("the token of %s for %s", holder, name).isEqualTo(before.token());
+      return;
+    }
+    checkFree(name, holder);
+    assertThat(cluster.owners.of(new ProcessName(name)).filter(it -> !it.node.isPaused()))
+        .as("the rival of %s for %s", holder, name)
+        .isEmpty();
+    assertThat(token)
+        .as("the new token of %s", name)
+        .isGreaterThan(lastTokens.getOrDefault(name, 0L));
+    lastTokens.put(name, token);
+  }
+
+  private void checkFree(String name, Object newOwner) {
+    assertThat(alive())
+        .as("the holders when %s got %s", newOwner, name)
+        .noneMatch(
+            other -> isExclusive && !other.equals(newOwner) && other.names.containsKey(name));
+  }
+
+  void returned(SimHolder holder) {
+    assertThat(isExclusive).as("%s was renewed after its end", holder).isFalse();
+  }
+
+  private void shown(SimQuorumNode node, Claim claim) {
+    cluster.simulation.note(() -> node.id + " shows " + claim);
+    long epoch = tenures.merge(claim.name() + "/" + claim.since(), claim.epoch(), Math::min);
+    Long before = lastShown.put(node.id + "/" + claim.name(), epoch);
+    if (isExclusive && before != null) {
+      assertThat(epoch)
+          .as("what %s shows of %s", node.id, claim.name())
+          .isGreaterThanOrEqualTo(before);
+    }
+  }
+
+  /** A node that has shown a name of a live holder keeps showing it, with its metadata. */
+  void checkNoGap(SimQuorumNode node) {
+    for (SimHolder holder : holders) {
+      holder.names.forEach(
+          (name, held) -> {
+            if (isShown(node, name, holder)) {
+              held.shownBy().add(node.id);
+            } else if (held.shownBy().contains(node.id)) {
+              throw new AssertionError(
+                  "%s does not show %s of %s".formatted(node.id, name, holder));
+            }
+          });
+    }
+  }
+
+  private static boolean isShown(SimQuorumNode node, String name, SimHolder holder) {
+    return node.table
+        .table()
+        .claim(name)
+        .filter(it -> holder.id.equals(it.metadata().get("by")))
+        .isPresent();
+  }
+
+  /** Whether every node shows the names of the live holders, and nothing else is left. */
+  boolean isSettled() {
+    List<SimHolder> alive = alive();
+    int names = alive.stream().mapToInt(it -> it.names.size()).sum();
+    return alive.stream().allMatch(SimHolder::isIdle)
+        && cluster.nodes.stream().mapToInt(it -> it.clients.processes.size()).sum() == alive.size()
+        && cluster.nodes.stream()
+            .allMatch(
+                node ->
+                    node.table.table().count("") == names
+                        && alive.stream()
+                            .allMatch(
+                                it ->
+                                    it.names.keySet().stream()
+                                        .allMatch(name -> isShown(node, name, it))));
+  }
+
+  @Override
+  public String toString() {
+    return alive().stream().map(it -> it.id + it.names.keySet()).toList()
+        + ", "
+        + cluster.nodes.stream()
+            .map(
+                it ->
+                    it.clients.processes
+                        + " "
+                        + it.table
+                            .table()
+                            .claims("")
+                            .map(claim -> claim.name() + "=" + claim.metadata() + claim.owner())
+                            .sorted()
+                            .toList())
+            .toList();
+  }
+}

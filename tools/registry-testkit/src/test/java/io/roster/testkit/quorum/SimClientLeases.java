@@ -1,0 +1,141 @@
+package io.roster.testkit.quorum;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.machine.Host;
+import io.roster.core.naming.Registration;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.wire.RegistryReply;
+import io.roster.node.internal.registry.lease.ClientLeaseEffect;
+import io.roster.node.internal.registry.lease.ClientLeaseInput;
+import io.roster.node.internal.registry.lease.ClientLeases;
+import io.roster.node.internal.registry.lease.LeaseBatch;
+import io.roster.node.internal.registry.lease.LeaseMessage;
+import io.roster.node.internal.registry.lease.LeaseResources;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.ClaimTable;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.testkit.sim.SimScheduler;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/** The host of one simulated node's {@link ClientLeases}. Their processes are only pids. */
+final class SimClientLeases implements LeaseResources {
+  final SimScheduler thread;
+  final Set<Pid> processes = new HashSet<>();
+  long chargedBytes;
+
+  private final QuorumSim cluster;
+  private final SimQuorumNode node;
+  private final Host<ClientLeaseInput, ClientLeaseEffect> host;
+  private final Map<Long, Consumer<RegistryReply>> pending = new HashMap<>();
+  private final Map<Long, ClientLeaseEffect.Register> registrations = new HashMap<>();
+  private Runnable onLeft = () -> {};
+  private long lastTicket;
+
+  SimClientLeases(QuorumSim cluster, SimQuorumNode node, DriftingScheduler scheduler) {
+    this.cluster = cluster;
+    this.node = node;
+    thread = scheduler.thread();
+    var machine = new ClientLeases(node.id, node.voters, this, scheduler.nowNanos());
+    host = new Host<>(machine, scheduler, this::perform);
+    // A node's first input starts its timers.
+    send(new ClientLeaseInput.Cancel(0));
+  }
+
+  void send(ClientLeaseInput input) {
+    host.send(input);
+  }
+
+  void ask(LongFunction<ClientLeaseInput> withTicket, Consumer<RegistryReply> then) {
+    pending.put(++lastTicket, then);
+    send(withTicket.apply(lastTicket));
+  }
+
+  int pendingCount() {
+    return pending.size();
+  }
+
+  void leave(Runnable then) {
+    onLeft = then;
+    send(new ClientLeaseInput.Leave(Set.of()));
+  }
+
+  void exit(Pid process, ExitReason reason) {
+    if (processes.remove(process)) {
+      node.sendToNames(new NamesInput.Exited(process));
+      send(new ClientLeaseInput.Exited(process, reason));
+    }
+  }
+
+  boolean awaits(long request) {
+    return registrations.containsKey(request);
+  }
+
+  void registered(long request, Registration result) {
+    ClientLeaseEffect.Register register = Objects.requireNonNull(registrations.remove(request));
+    String name = register.name().value();
+    ClaimTable claims = node.table.table();
+    Optional<Claim> holder = claims.claimOf(name, node.id).or(() -> claims.claim(name));
+    send(new ClientLeaseInput.Registered(register.ticket(), result, holder));
+  }
+
+  private void perform(ClientLeaseEffect effect) {
+    switch (effect) {
+      case ClientLeaseEffect.Reply(long ticket, RegistryReply reply) ->
+          Objects.requireNonNull(pending.remove(ticket), "a second reply").accept(reply);
+      case ClientLeaseEffect.Send(NodeId to, LeaseBatch batch) -> {
+        batch.messages().stream()
+            .filter(
+                it ->
+                    !(it instanceof LeaseMessage.Mark
+                        || it instanceof LeaseMessage.Seen
+                        || it instanceof LeaseMessage.Call
+                        || it instanceof LeaseMessage.Answer))
+            .forEach(it -> cluster.simulation.note(() -> node.id + " to " + to + ": " + it));
+        var input = new ClientLeaseInput.Received(node.id, batch);
+        cluster.send(node, to, peer -> peer.clients.send(input));
+      }
+      case ClientLeaseEffect.SendToOld _ -> throw new AssertionError("no node is old");
+      case ClientLeaseEffect.ToNames(NamesInput input) -> node.sendToNames(input);
+      case ClientLeaseEffect.Register register -> register(register);
+      case ClientLeaseEffect.Stop(Pid process, ExitReason reason) -> exit(process, reason);
+      case ClientLeaseEffect.Watch _ -> {} // the waits poll
+      case ClientLeaseEffect.Left _ -> onLeft.run();
+    }
+  }
+
+  private void register(ClientLeaseEffect.Register register) {
+    long request = node.nextSerial();
+    registrations.put(request, register);
+    if (processes.contains(register.process())) {
+      node.submit(
+          request, register.name(), register.process(), register.metadata(), register.mode());
+    } else {
+      registered(request, new Registration.NotAlive(register.name(), register.process()));
+    }
+  }
+
+  @Override
+  public Optional<Pid> startProcess() {
+    var process = new Pid(node.id, node.nextSerial());
+    processes.add(process);
+    return Optional.of(process);
+  }
+
+  @Override
+  public boolean hasRoom(long bytes) {
+    return true;
+  }
+
+  @Override
+  public void charge(long bytes) {
+    chargedBytes += bytes;
+  }
+}

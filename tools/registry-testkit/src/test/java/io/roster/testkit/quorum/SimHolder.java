@@ -1,0 +1,233 @@
+package io.roster.testkit.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeId;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryRequest;
+import io.roster.node.internal.registry.lease.ClientLeaseInput;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+
+/**
+ * A program outside the cluster that follows the documented rules. It renews each second, repeats a
+ * request that fails on another node, and gives up one time to live after it sent its last
+ * confirmed renewal.
+ */
+final class SimHolder {
+  static final Duration TTL = Duration.ofSeconds(10);
+
+  /** The clock of a node may be 5 % fast. */
+  private static final long VALID_NANOS = (long) (TTL.toNanos() / 1.05);
+
+  private static final int RENEWAL_TIMEOUT_MILLIS = 1_000;
+  private static final int CHANGE_TIMEOUT_MILLIS = 6_000;
+
+  enum State {
+    OPENING,
+    ALIVE,
+    /** It has closed its lease, or has stopped without a word. */
+    DONE,
+    /** It had no confirmation in time, or has learned of the end. */
+    LOST
+  }
+
+  record Held(long token, Set<NodeId> shownBy) {}
+
+  final String id;
+  final Map<String, Held> names = new LinkedHashMap<>();
+  State state = State.OPENING;
+  String whyLost = "";
+
+  /** When it was told that the lease has ended, or that its close was confirmed. */
+  long endedNanos = Long.MAX_VALUE;
+
+  private final QuorumSim cluster;
+  private final LeaseChecker checker;
+  private final Set<String> changing = new HashSet<>();
+  private long validUntilNanos;
+  private long generation;
+  private int node;
+
+  SimHolder(QuorumSim cluster, LeaseChecker checker, String id) {
+    this.cluster = cluster;
+    this.checker = checker;
+    this.id = id;
+    node = cluster.random.nextInt(cluster.nodes.size());
+    long sentNanos = now();
+    send(
+        ticket -> new ClientLeaseInput.Open(ticket, id, TTL.toNanos()),
+        RENEWAL_TIMEOUT_MILLIS,
+        reply -> {
+          state = reply instanceof RegistryReply.Opened ? State.ALIVE : State.DONE;
+          validUntilNanos = sentNanos + VALID_NANOS;
+          cluster.after(1_000, this::renew);
+        });
+  }
+
+  boolean isAlive() {
+    if (state == State.ALIVE && now() >= validUntilNanos) {
+      lose("no renewal was confirmed in time");
+    }
+    return state == State.ALIVE;
+  }
+
+  boolean isIdle() {
+    return changing.isEmpty();
+  }
+
+  private void lose(String why) {
+    cluster.simulation.note(id + " is lost: " + why);
+    state = State.LOST;
+    whyLost = why;
+    names.clear();
+  }
+
+  /** Some holders are behind a load balancer. */
+  private void renew() {
+    if (!isAlive()) {
+      return;
+    }
+    node = cluster.random.nextInt(4) == 0 ? cluster.random.nextInt(cluster.nodes.size()) : node;
+    long sentNanos = now();
+    request(
+        new RegistryRequest.Renew(id),
+        RENEWAL_TIMEOUT_MILLIS,
+        reply -> {
+          boolean isConfirmed = reply instanceof RegistryReply.Done && isAlive();
+          validUntilNanos = isConfirmed ? sentNanos + VALID_NANOS : validUntilNanos;
+          cluster.after(isConfirmed ? 1_000 : 100, this::renew);
+        });
+  }
+
+  /** Renews a lease that its holder has given up, as a careless program might. */
+  void probe() {
+    long sentNanos = now();
+    node = cluster.random.nextInt(cluster.nodes.size());
+    request(
+        new RegistryRequest.Renew(id),
+        CHANGE_TIMEOUT_MILLIS,
+        reply -> {
+          if (reply instanceof RegistryReply.Done && sentNanos > endedNanos) {
+            checker.returned(this);
+          }
+        });
+  }
+
+  void acquire(String name, long waitMillis) {
+    if (isAlive() && changing.add(name)) {
+      change(
+          () ->
+              new RegistryRequest.Acquire(
+                  id, name, false, Map.of("by", id), waitMillis, generation),
+          reply -> {
+            if (reply instanceof RegistryReply.Granted(long token)) {
+              Held before = names.putIfAbsent(name, new Held(token, new HashSet<>()));
+              checker.granted(this, name, token, before);
+            }
+          });
+    }
+  }
+
+  void release(String name) {
+    if (isAlive() && changing.add(name)) {
+      names.remove(name);
+      change(() -> new RegistryRequest.Release(id, name, false, generation), _ -> {});
+    }
+  }
+
+  private void change(Supplier<RegistryRequest.Change> next, Consumer<RegistryReply> then) {
+    RegistryRequest.Change change = next.get();
+    request(
+        change,
+        CHANGE_TIMEOUT_MILLIS,
+        reply -> {
+          cluster.simulation.note(() -> change + ": " + reply);
+          if (!isAlive()) {
+            changing.clear();
+          } else if (reply instanceof RegistryReply.Failed failed) {
+            assertThat(failed.problem())
+                .isIn(RegistryReply.Problem.UNKNOWN, RegistryReply.Problem.UNAVAILABLE);
+            if (failed.problem() == RegistryReply.Problem.UNKNOWN) {
+              generation = Math.max(generation, change.generation() + 1);
+            }
+            cluster.after(100, () -> change(next, then));
+          } else {
+            changing.remove(change.name());
+            then.accept(reply);
+          }
+        });
+  }
+
+  void close() {
+    if (isAlive()) {
+      stop();
+      request(
+          new RegistryRequest.Revoke(id),
+          CHANGE_TIMEOUT_MILLIS,
+          reply ->
+              endedNanos =
+                  reply instanceof RegistryReply.Done ? Math.min(endedNanos, now()) : endedNanos);
+    }
+  }
+
+  void stop() {
+    if (isAlive()) {
+      cluster.simulation.note(id + " stops");
+      state = State.DONE;
+      names.clear();
+    }
+  }
+
+  private void request(
+      RegistryRequest.OfLease request, int timeoutMillis, Consumer<RegistryReply> then) {
+    send(
+        ticket -> new ClientLeaseInput.Request(ticket, request),
+        timeoutMillis,
+        reply -> {
+          if (reply instanceof RegistryReply.Failed failed
+              && failed.problem() == RegistryReply.Problem.ENDED) {
+            endedNanos = Math.min(endedNanos, now());
+            if (isAlive()) {
+              lose(failed.detail());
+            }
+          }
+          then.accept(reply);
+        });
+  }
+
+  private void send(
+      LongFunction<ClientLeaseInput> input, int timeoutMillis, Consumer<RegistryReply> then) {
+    int target = node;
+    var isOver = new AtomicBoolean();
+    Consumer<RegistryReply> once =
+        reply -> {
+          if (!isOver.getAndSet(true)) {
+            if (reply instanceof RegistryReply.Failed && node == target) {
+              node = (node + 1) % cluster.nodes.size();
+            }
+            then.accept(reply);
+          }
+        };
+    cluster.nodes.get(target).clients.ask(input, once);
+    cluster.after(
+        timeoutMillis,
+        () -> once.accept(new RegistryReply.Failed(RegistryReply.Problem.UNKNOWN, "timeout")));
+  }
+
+  private long now() {
+    return cluster.simulation.nowNanos();
+  }
+
+  @Override
+  public String toString() {
+    return id;
+  }
+}
