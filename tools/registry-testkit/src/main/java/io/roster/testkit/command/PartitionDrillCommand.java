@@ -5,6 +5,7 @@ import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import io.roster.testkit.drill.NetnsHosts;
 import io.roster.testkit.drill.Split;
+import io.roster.testkit.drill.internal.lease.LeaseDrill;
 import io.roster.testkit.drill.partition.AgentDrillCluster;
 import io.roster.testkit.drill.partition.DrillTraffic;
 import io.roster.testkit.drill.partition.History;
@@ -35,6 +36,8 @@ import picocli.CommandLine.Option;
       "Calls, names, groups, a lock and a topic are used and checked throughout.",
       "With --quorum, all nodes compete for names, locks and workers instead. None may ever have"
           + " two owners, and only a side with a majority of the voters may go on.",
+      "With --fault, programs outside hold leases over HTTP and Java instead. None may be lost,"
+          + " overlap as a leader, or be reported as gone.",
       "Needs Linux network namespaces: root, or a user who may create namespaces."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
@@ -97,6 +100,12 @@ public final class PartitionDrillCommand implements RosterCommand {
       description = "Minimum duration of the cut, such as 500ms, 10s, 2m. Default: 10s.")
   private Duration hold;
 
+  @Option(
+      names = "--fault",
+      paramLabel = "kill|pause|split",
+      description = "Check leases while the last node is killed or paused, or the network is cut.")
+  private @Nullable String fault;
+
   @Option(names = "--report", paramLabel = "FILE", description = "Write an HTML report.")
   private @Nullable Path report;
 
@@ -105,9 +114,25 @@ public final class PartitionDrillCommand implements RosterCommand {
     var options = new PartitionOptions(oneWay ? split().oneWay() : split(), names, hold, flap);
     ReportFile.check(report);
     var withQuorum = quorum == null ? null : new QuorumDrillOptions(options, quorum);
+    if (fault != null) {
+      return run(
+          new LeaseDrill(leaseFault(fault), options.split(), quorum == null ? 0 : quorum, hold));
+    }
     runner.requireNamespaces();
     return runner.run(
         (logs, out) -> withQuorum == null ? run(options, logs, out) : run(withQuorum, logs, out));
+  }
+
+  private LeaseDrill.Fault leaseFault(String text) {
+    if (report != null || flap.isPositive()) {
+      throw CommandFailure.usage("expected --fault without --report and --flap, got: both");
+    }
+    return switch (text) {
+      case "kill" -> LeaseDrill.Fault.KILL;
+      case "pause" -> LeaseDrill.Fault.PAUSE;
+      case "split" -> LeaseDrill.Fault.SPLIT;
+      default -> throw CommandFailure.usage("expected kill, pause or split, got: " + text);
+    };
   }
 
   private int nodes() {
@@ -136,6 +161,16 @@ public final class PartitionDrillCommand implements RosterCommand {
     return cut != null
         ? Split.parseCut(cut, nodes)
         : Split.parse(split != null ? split : (nodes - nodes / 2) + "," + nodes / 2, nodes);
+  }
+
+  private int run(LeaseDrill drill) throws IOException, InterruptedException {
+    runner.requireNamespaces();
+    return runner.run(
+        (logs, out) -> {
+          var verdict = drill.run(logs, ipv6.isOn(), runner::progress);
+          out.println(verdict.summary());
+          return new DrillRunner.Result(verdict.isPass(), verdict.toJson());
+        });
   }
 
   private DrillRunner.Result run(PartitionOptions options, Path logs, PrintWriter out)

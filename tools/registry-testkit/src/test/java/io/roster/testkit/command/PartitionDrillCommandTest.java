@@ -30,6 +30,8 @@ class PartitionDrillCommandTest {
         "--quorum 3 --names 2001|expected 1 to 2000 names with a quorum, got: 2001",
         "--hold soon|expected a duration such as 500ms, 10s or 2m, got: soon",
         "--report /no/such/folder/a.html|expected a file in an existing folder for --report",
+        "--fault flood|expected kill, pause or split, got: flood",
+        "--fault kill --flap 1s|expected --fault without --report and --flap",
         "--frobnicate|got: --frobnicate",
       })
   void invalid_input_is_rejected_with_an_explanation(String arguments, String says) {
