@@ -301,7 +301,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     if (nowNanos - lastDigestNanos >= DIGEST_NANOS) {
       lastDigestNanos = nowNanos;
       store.expireVerifications();
-      state.index.former.doubted().forEach(state::verify);
+      state.index.former.doubted().forEach(state::verifyDoubted);
       var digest = state.own.digest(false);
       state.outbox.send(state.peers.reachable(), digest);
     }

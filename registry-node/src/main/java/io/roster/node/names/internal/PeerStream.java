@@ -222,7 +222,7 @@ final class PeerStream {
     previous.ifPresent(this::uncount);
     previous.ifPresent(replaced -> state.index.former.forget(replaced.id()));
     if (state.index.isOlderThanShown(claim) && state.index.former.doubt(claim)) {
-      state.verify(claim);
+      state.verifyDoubted(claim);
     }
     count++;
     hash += OwnStream.hash(claim);

@@ -59,6 +59,13 @@ final class TableState {
     outbox.verify(claim.owner().node(), new NamesMessage.Registered(claim.name(), claim.id()));
   }
 
+  /** If the claim rivals a local one, their dispute decides instead: both may have to lose. */
+  void verifyDoubted(Claim claim) {
+    if (own.claim(claim.name()).isEmpty()) {
+      verify(claim);
+    }
+  }
+
   void drop(Claim claim) {
     own.drop(claim);
     index.remove(claim);

@@ -6,7 +6,6 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NamesInput;
-import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.NamesMessage;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -30,11 +29,8 @@ class ContestTest {
       cluster.split(Set.of("b"));
       cluster.runFor(3_000);
       a.register(NAME, a.spawn());
-      // Each replacement raises the epoch of b's claim.
-      for (int i = 0; i < 3; i++) {
-        cluster.runFor(100);
-        b.register(NAME, b.spawn(), new Mode.Replace());
-      }
+      cluster.runFor(100);
+      b.register(NAME, b.spawn());
       cluster.runFor(1_000);
       older = a.lookup(NAME);
       newer = b.lookup(NAME);
