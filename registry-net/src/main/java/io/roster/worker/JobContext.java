@@ -9,7 +9,10 @@ public interface JobContext {
    */
   String key();
 
-  /** One more than the failures so far. An attempt that ends with its node is not counted. */
+  /**
+   * The number of this attempt, from 1. Earlier attempts count if they have failed, or have ended
+   * with a failed node. One that a leaving node has broken off does not count.
+   */
   int attempt();
 
   /** See {@link WorkerContext#provided}. */

@@ -7,7 +7,6 @@ import com.google.common.primitives.Primitives;
 import io.roster.worker.internal.JobPolicy;
 import io.roster.worker.internal.Traits;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
@@ -18,8 +17,9 @@ import java.util.function.BiFunction;
  * other messages. The job runs at least once, on any node with this type. The worker then gets one
  * message: the job's result, or its final failure.
  *
- * <p>A job runs again if its node fails or leaves, and may do so if another node joins. Two
- * attempts can then overlap, so make them idempotent with {@link JobContext#key}.
+ * <p>A job runs again if its node fails, or leaves before the job ends. Attempts can overlap after
+ * a timeout or a network split, so make them idempotent with {@link JobContext#key}. A job is given
+ * up when three of its attempts have ended with their node.
  *
  * @param <I> the input of a job
  * @param <M> the message that reports its end
@@ -35,12 +35,13 @@ public final class JobType<I, M> implements RosterModule {
   private final BiFunction<I, String, M> onFailure;
   private final JobPolicy policy;
 
-  /** The work of a job. Each attempt runs in a new process, and may block. */
+  /** The work of a job. Each attempt runs in a new process, and may block or compute. */
   @FunctionalInterface
   public interface Body<I, M> {
     /**
      * Returns the message for the worker, of at most 1 MiB. An exception causes a retry, so return
-     * a message also for a refusal that is final, such as a declined card.
+     * a message also for a refusal that is final, such as a declined card. A message that cannot be
+     * encoded causes no retry: the worker gets the final failure.
      */
     M run(JobContext job, I input) throws Exception;
   }
@@ -100,7 +101,7 @@ public final class JobType<I, M> implements RosterModule {
         "expected 1 to %s running jobs, got: %s",
         RUNNING_MAX,
         runningMax);
-    return with(new JobPolicy(runningMax, policy.retries(), policy.timeout(), policy.role()));
+    return with(policy.withRunningMax(runningMax));
   }
 
   /**
@@ -110,23 +111,40 @@ public final class JobType<I, M> implements RosterModule {
   public JobType<I, M> withRetries(int attemptsMax, Duration firstDelay) {
     checkArgument(attemptsMax >= 1, "expected one attempt or more, got: %s", attemptsMax);
     var retries = new Traits.Retries(attemptsMax, checked("a delay", firstDelay));
-    return with(new JobPolicy(policy.runningMax(), retries, policy.timeout(), policy.role()));
+    return with(policy.withRetries(retries));
   }
 
   /**
-   * Sets after how long an attempt is killed, which interrupts its thread. It counts as running
-   * until its code returns or throws. Default: ten minutes.
+   * Sets after how long an attempt has failed. Its thread is interrupted, and it keeps its place
+   * among the {@linkplain #withRunningMax running jobs} until its code ends. If that code returns
+   * while the job is still pending, the worker gets that result. Default: ten minutes.
    */
   public JobType<I, M> withTimeout(Duration timeout) {
-    return with(
-        new JobPolicy(
-            policy.runningMax(), policy.retries(), checked("a timeout", timeout), policy.role()));
+    return with(policy.withTimeout(checked("a timeout", timeout)));
+  }
+
+  /**
+   * Frees the place of an attempt at its timeout, even if its code ignores the interrupt. A node
+   * abandons up to 100 attempts of this type at a time; further ones keep their places.
+   */
+  public JobType<I, M> withAbandonAtTimeout() {
+    return with(policy.withAbandonAtTimeout());
+  }
+
+  /**
+   * Ends the jobs of a worker when it is deleted or expires. No further attempt starts, and no
+   * message of these jobs reaches the worker, even if its id is created again. An attempt that is
+   * running may still have its effect. Each attempt first asks the worker, which wakes it.
+   *
+   * <p>By default, a job outlasts its worker, and its result creates a deleted id again.
+   */
+  public JobType<I, M> withCancelOnDelete() {
+    return with(policy.withCancelOnDelete());
   }
 
   /** Runs the jobs only on nodes with this role in {@code roster.roles}. Others can start them. */
   public JobType<I, M> withRole(String name) {
-    return with(
-        new JobPolicy(policy.runningMax(), policy.retries(), policy.timeout(), Optional.of(name)));
+    return with(policy.withRole(name));
   }
 
   private static Duration checked(String what, Duration span) {

@@ -168,7 +168,7 @@ class JobsTest {
           MessageCodec.of(MessageTypes.standard(), cluster.node().system())
               .encodeValue(String.class, "x")
               .toByteArray();
-      var stored = new StoredJob(new Addressee("words/1", ""), input, "");
+      var stored = new StoredJob(new Addressee("words/1", ""), input, "", 0);
       var fleet = (NodeFleet) cluster.node().fleet();
 
       fleet

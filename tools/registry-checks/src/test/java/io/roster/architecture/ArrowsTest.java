@@ -183,7 +183,7 @@ class ArrowsTest {
           Map.entry("host.delivery", hostAnd("host.routing")),
           Map.entry("host.process", hostAnd("host.routing")),
           Map.entry("host.job", hostAnd("host.routing", "host.process")),
-          Map.entry("host.cluster", hostAnd("host.routing", "wire")),
+          Map.entry("host.cluster", hostAnd("host.routing", "host.job", "wire")),
           Map.entry("query", hostAnd("host.routing", "host.delivery")),
           Map.entry("upgrade.format", Set.of("store")),
           Map.entry("upgrade.wire", Set.of("store", "upgrade.format")),

@@ -115,6 +115,16 @@ final class Audit {
 
   private static boolean isParked(Thread thread) {
     Thread.State state = thread.getState();
-    return state == Thread.State.WAITING || state == Thread.State.TIMED_WAITING;
+    return state == Thread.State.WAITING
+        || state == Thread.State.TIMED_WAITING
+        || (!thread.isVirtual() && thread.getName().startsWith("job@") && isInIo(thread));
+  }
+
+  /** A virtual thread would be parked instead. */
+  private static boolean isInIo(Thread platform) {
+    StackTraceElement[] stack = platform.getStackTrace();
+    return stack.length > 0
+        && stack[0].isNativeMethod()
+        && stack[0].getClassName().startsWith("sun.nio.ch.");
   }
 }

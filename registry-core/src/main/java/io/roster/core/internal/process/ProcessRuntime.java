@@ -150,6 +150,18 @@ public final class ProcessRuntime implements ProcessSystem {
     return runPlain(createPlain(body, currentCell(), StartRelations.NONE));
   }
 
+  /** Like {@link #spawn(ProcessBody)}, for code that may compute or block in native calls. */
+  public Pid spawnApart(ProcessBody body) {
+    ProcessCell cell = createPlain(body, currentCell(), StartRelations.NONE);
+    try {
+      dispatcher.runApart(cell);
+    } catch (OutOfMemoryError noThread) {
+      exits.terminate(cell, new ExitReason.Crashed(noThread.toString()));
+      exits.codeReturned(cell);
+    }
+    return cell.pid();
+  }
+
   @Override
   public PendingStart<Pid> startAsync(ProcessBody body, StartOptions options) {
     return PlainRunner.start(this, body, options, _ -> {});

@@ -3,6 +3,7 @@ package io.roster.core.internal.scheduler;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.carrier.Carriers;
 import io.roster.core.internal.carrier.JdkCarrierMonitor;
+import io.roster.core.internal.carrier.SeparateThreads;
 import io.roster.core.process.RunsOn;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,6 +30,7 @@ public final class Dispatcher implements AutoCloseable {
   private final CallThreads callThreads;
   private final JdkCarrierMonitor.@Nullable Lease monitor;
   private final ExecutorService platform;
+  private final ThreadFactory separate;
 
   public Dispatcher(NodeName node) {
     virtual =
@@ -36,6 +38,7 @@ public final class Dispatcher implements AutoCloseable {
     pool = new VirtualThreadPool(virtual);
     callThreads = new CallThreads(virtual);
     monitor = ON_CARRIERS ? null : JdkCarrierMonitor.ofJvm().acquire();
+    separate = SeparateThreads.named("job@" + node);
     platform =
         Executors.newCachedThreadPool(
             Thread.ofPlatform()
@@ -68,11 +71,17 @@ public final class Dispatcher implements AutoCloseable {
   }
 
   private void runOnPlatform(Schedulable turn) {
-    platform.execute(
-        () -> {
-          var context = new ThreadContext();
-          context.bindWhile(() -> turn.run(context));
-        });
+    platform.execute(() -> runHere(turn));
+  }
+
+  /** Runs a whole process on a new thread that cannot delay those of other processes. */
+  public void runApart(Schedulable process) {
+    separate.newThread(() -> runHere(process)).start();
+  }
+
+  private static void runHere(Schedulable turn) {
+    var context = new ThreadContext();
+    context.bindWhile(() -> turn.run(context));
   }
 
   /** Whether a thread can spin without delaying other work. */

@@ -43,6 +43,9 @@ public sealed interface MailMessage {
    */
   record FillView(ReplyTo<Answer> replyTo) implements MailMessage {}
 
+  /** The answer is {@code MISSING} if a deletion has ended this life of the worker. */
+  record Probe(ReplyTo<Answer> replyTo, long life) implements MailMessage {}
+
   /** The reply to any of the others. */
   record Answer(Kind kind, long millis) implements MailMessage {
 

@@ -8,9 +8,13 @@ import java.util.Arrays;
  * @param layouts describes the types that the value was encoded with; empty if it is not checked. A
  *     node that does not know this component drops it when it writes the message again
  * @param traceparent the trace that its handler continues, or empty. Such a node drops it too
+ * @param life unless it is zero, the receiver drops the message if this life of it has ended
  */
 @SuppressWarnings("ArrayRecordComponent") // the codec has no other type for bytes
-public record Packed(String type, byte[] value, byte[] layouts, String traceparent) {
+public record Packed(String type, byte[] value, byte[] layouts, String traceparent, long life) {
+
+  /** Stands for the present life of a worker that is not deleted. */
+  public static final long ANY_LIFE = -1;
 
   private static final byte[] UNCHECKED = {};
 
@@ -19,11 +23,15 @@ public record Packed(String type, byte[] value, byte[] layouts, String tracepare
   }
 
   public Packed(String type, byte[] value, byte[] layouts) {
-    this(type, value, layouts, "");
+    this(type, value, layouts, "", 0);
   }
 
   public Packed withTrace(String parent) {
-    return parent.equals(traceparent) ? this : new Packed(type, value, layouts, parent);
+    return parent.equals(traceparent) ? this : new Packed(type, value, layouts, parent, life);
+  }
+
+  public Packed onlyFor(long receiversLife) {
+    return new Packed(type, value, layouts, traceparent, receiversLife);
   }
 
   public boolean hasValueOf(Packed other) {

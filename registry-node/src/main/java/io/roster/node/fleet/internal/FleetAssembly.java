@@ -42,7 +42,8 @@ import io.roster.node.fleet.internal.host.cluster.TrafficReceiver;
 import io.roster.node.fleet.internal.host.delivery.Alarms;
 import io.roster.node.fleet.internal.host.delivery.MailTransport;
 import io.roster.node.fleet.internal.host.delivery.StoredTopics;
-import io.roster.node.fleet.internal.host.job.JobQueue;
+import io.roster.node.fleet.internal.host.job.JobPorts;
+import io.roster.node.fleet.internal.host.job.Jobs;
 import io.roster.node.fleet.internal.host.limit.ChangeLimits;
 import io.roster.node.fleet.internal.host.limit.Freeze;
 import io.roster.node.fleet.internal.host.limit.HeapWatch;
@@ -104,7 +105,6 @@ import io.roster.node.internal.listeners.Inline;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.names.NameEvent;
 import io.roster.node.quorum.internal.Leases;
-import io.roster.worker.JobType;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.Collection;
@@ -113,7 +113,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Creates the parts of a fleet from the bottom up, and starts, ticks and closes them. Only here are
@@ -149,6 +148,7 @@ final class FleetAssembly {
   final WorkerLocator locator;
   final RoutedCalls calls;
   final RoutedCasts casts;
+  final Jobs jobs;
   final MailTransport mailTransport;
   final StoredTopics topics;
   final Declarations starts;
@@ -173,7 +173,6 @@ final class FleetAssembly {
   private final SideAdmission admission;
   private final TrafficReceiver traffic;
   private final WorkerProcess.Shared processes;
-  private final List<JobQueue> jobs = new CopyOnWriteArrayList<>();
 
   FleetAssembly(Fleet api, FleetPorts ports, ShardSetup setup, FleetOptions options) {
     this.ports = ports;
@@ -223,7 +222,10 @@ final class FleetAssembly {
     var meter = new CallerMeter(system, types, node.directory, meters);
     calls = new RoutedCalls(system, envelopes, codec, meter, part);
     casts = new RoutedCasts(system, envelopes, types, locator, checks);
-    mailTransport = new MailTransport(system, envelopes, addresses, loop, store);
+    var services =
+        new NodeWorkerContext.Services(api, ports.names(), types, ports.provided(), ports.clock());
+    jobs = new Jobs(newJobPorts(services));
+    mailTransport = new MailTransport(system, envelopes, addresses, loop, store, jobs::onDeleting);
     topics = new StoredTopics(loop, lanes, mailTransport, ByteBudget.of(system));
     alarms =
         new Alarms(node, loop, lanes, links, mailTransport, ports.clock(), system.timers(), heap);
@@ -238,14 +240,13 @@ final class FleetAssembly {
     var seeds = new SeedSearch(memory.isEmpty() && setup.hasSeeds(), loop.nowNanos());
     admission = new SideAdmission(node.side, membership, seeds, peers::hasNamedStore);
     standing = new StandingWatch(node.side, membership, loop);
-    drain = new ShardDrain(node, loop, members, running, store, standIn, options.drainTimeout());
+    drain =
+        new ShardDrain(node, loop, members, running, store, standIn, jobs, options.drainTimeout());
     traffic =
         new TrafficReceiver(node, loop, envelopes, names, starts, addresses, freeze, alarms::onDue);
     frames = new FrameReceiver(traffic, peers, probes, this::onFailed, this::onOldFrame);
 
     // The processes of workers
-    var services =
-        new NodeWorkerContext.Services(api, ports.names(), types, ports.provided(), ports.clock());
     processes =
         new WorkerProcess.Shared(
             system,
@@ -348,7 +349,7 @@ final class FleetAssembly {
     if (canStore()) {
       alarms.tick(types);
     }
-    jobs.forEach(JobQueue::tick);
+    jobs.tick();
     heap.relieve(
         system,
         () -> node.activations().filter(it -> !alarms.hasTurn(it)),
@@ -362,22 +363,24 @@ final class FleetAssembly {
         && freeze.refusal().isEmpty();
   }
 
-  /** Returns the type of the workers that keep these jobs, which has to be registered. */
-  WorkerType<?, ?, ?> addJobs(JobType<?, ?> type) {
-    var queue =
-        new JobQueue(
-            type,
-            new JobQueue.Ports(
-                system,
-                node,
-                loop,
-                lanes,
-                envelopes,
-                addresses,
-                processes.services(),
-                this::canStore));
-    jobs.add(queue);
-    return queue.workers();
+  private JobPorts newJobPorts(NodeWorkerContext.Services services) {
+    return new JobPorts(
+        system,
+        node,
+        loop,
+        lanes,
+        envelopes,
+        addresses,
+        services,
+        this::canStore,
+        () -> store.refuseGrowth().isPresent(),
+        this::seesAllWorkers);
+  }
+
+  private boolean seesAllWorkers() {
+    return store instanceof MemoryHost host
+        ? host.status().filter(it -> it.lostPercent() == 0).isPresent()
+        : node.side.seesAllWorkers();
   }
 
   void close(boolean isPartAlive) {
@@ -482,6 +485,11 @@ final class FleetAssembly {
     @Override
     public boolean isRebalancing() {
       return store.isRebalancing();
+    }
+
+    @Override
+    public boolean isNeeded(ShardId shard) {
+      return jobs.awaitsAttemptIn(shard);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.roster.net.internal.entry.WorkerRoute;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.host.job.JobCounts;
 import io.roster.node.fleet.internal.host.storage.MemoryStatus;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.query.ExportAccess;
@@ -33,6 +34,9 @@ public interface NodeFleet extends Fleet {
 
   /** Lets this node start and run jobs of a type. */
   void register(JobType<?, ?> type);
+
+  /** The jobs of this node, for each job type that it has registered. */
+  List<JobCounts> jobCounts();
 
   /** A reference to any owner of a global name. It waits if the name is a worker's. */
   <M> WorkerRef<M> ref(ProcessName name);

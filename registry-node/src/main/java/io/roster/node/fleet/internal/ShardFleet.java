@@ -24,6 +24,7 @@ import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.host.Waits;
+import io.roster.node.fleet.internal.host.job.JobCounts;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
 import io.roster.node.fleet.internal.host.routing.RoutedRef;
 import io.roster.node.fleet.internal.host.storage.DatabaseHost;
@@ -133,7 +134,12 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public void register(JobType<?, ?> type) {
-    register(parts.addJobs(type));
+    register(parts.jobs.add(type));
+  }
+
+  @Override
+  public List<JobCounts> jobCounts() {
+    return parts.jobs.counts();
   }
 
   @Override

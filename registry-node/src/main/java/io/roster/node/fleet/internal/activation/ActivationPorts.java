@@ -81,6 +81,9 @@ public record ActivationPorts(
     /** A worker that has had mail is gone, and leaves this in the store. */
     default void onGone(ProcessName worker, StoredWork work) {}
 
+    /** A worker is about to be deleted, and may have jobs that end with this life of it. */
+    default void onDeleting(Addressee worker, long life) {}
+
     /** A receiver has taken no message for a while. */
     void onStuck(ProcessName sender, Addressee to);
 

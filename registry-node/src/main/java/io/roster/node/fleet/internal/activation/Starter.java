@@ -322,7 +322,7 @@ final class Starter<S> {
       }
       loop.row.onStarted(false);
     }
-    if (mail.hasMessages()) {
+    if (mail.hasMessages() || !mail.lives().isEmpty()) {
       loop.row.mail().mailbox.merge(mail);
       loop.row.mail().setAlarm();
     }

@@ -186,11 +186,16 @@ final class WorkerMail implements DurableMailbox.Host {
           answer(
               post.replyTo().alias(),
               new Answer(Answer.Kind.STALE, worker.ports.carrier().lostUntilMillis()));
+      case Post post when !isIn(post.message().life()) ->
+          answer(post.replyTo().alias(), Answer.DONE);
+      case MailMessage.Probe probe ->
+          answer(probe.replyTo().alias(), isIn(probe.life()) ? Answer.DONE : Answer.MISSING);
       case Post post -> {
         if (!mailbox.admit(post)) {
           return Verdict.ANSWERED;
         }
         if (worker.row.isDeleted()) {
+          warnIfResult(post);
           return Verdict.RUN; // it creates the worker, and is then admitted again
         }
         posted = read(post.message());
@@ -217,6 +222,31 @@ final class WorkerMail implements DurableMailbox.Host {
       }
     }
     return Verdict.ANSWERED;
+  }
+
+  /** Whether this life of the worker goes on. See {@link Packed#life}. */
+  private boolean isIn(long life) {
+    if (life == Packed.ANY_LIFE) {
+      return !isSurelyDeleted();
+    }
+    return life == 0 || (!worker.row.isDeleted() && mailbox.mail().lives().contains(life));
+  }
+
+  /** A worker that stores only changes may also have no state because it has had none. */
+  private boolean isSurelyDeleted() {
+    return worker.row.isDeleted() && !worker.type.traits().storesOnChange();
+  }
+
+  private void warnIfResult(Post post) {
+    if (post.sender().startsWith("job.") && isSurelyDeleted() && !worker.activation.isDeclared()) {
+      worker
+          .ports
+          .warnings()
+          .hintOnce(
+              worker.type.alias(),
+              "the result of a job has created a deleted id again;"
+                  + " with JobType.withCancelOnDelete, a deletion ends the worker's jobs");
+    }
   }
 
   /** The message as the server gets it. */

@@ -6,6 +6,7 @@ import io.roster.core.time.Ticker;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.node.fleet.internal.codec.StateSnapshot;
+import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.DurableMailbox;
 import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.mail.Mail;
@@ -256,7 +257,8 @@ final class WorkerRow<S> {
     if (mail != null) {
       mail.mailbox.commit();
     }
-    if (blank != null && (differsFrom(blank) || !mailNow().timers().isEmpty())) {
+    if (blank != null
+        && (differsFrom(blank) || !mailNow().timers().isEmpty() || !mailNow().lives().isEmpty())) {
       blank = null;
     }
     boolean mayExpire = worker.type.traits().expiry().isPresent() || mail != null;
@@ -311,6 +313,11 @@ final class WorkerRow<S> {
           last instanceof RowSnapshot known
               ? known.mail
               : Mail.decode(RowBytes.decode(last.bytes()).mail());
+      var self =
+          new Addressee(
+              worker.activation.name().value(),
+              worker.activation.isDeclared() ? worker.type.alias() : "");
+      all.lives().forEach(life -> worker.ports.carrier().onDeleting(self, life));
       return all.remains(worker.ports.clocks().wall().millis())
           .filter(rest -> !worker.activation.isDeclared() || rest.hasMessages())
           .map(

@@ -18,11 +18,14 @@ import io.roster.net.internal.codec.Snapshot;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.store.StoredArgs;
 import io.roster.node.internal.json.JsonView;
+import io.roster.worker.JobType;
 import io.roster.worker.WorkerType;
 import io.roster.worker.internal.Traits;
 import java.lang.reflect.Type;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -39,6 +42,9 @@ public final class MessageCodec {
   private final TypeWarnings warnings;
   private final ByteString noArgs;
   private final Supplier<JsonView> views;
+
+  /** The messages of job types, by an alias that no module can choose. */
+  private final Map<String, Class<?>> resultTypes = new ConcurrentHashMap<>();
 
   @SuppressWarnings("unchecked") // it throws no other checked exception
   private MessageCodec(MessageTypes types, ProcessSystem system) {
@@ -82,6 +88,33 @@ public final class MessageCodec {
     return local.pack(message);
   }
 
+  /** Throws {@link IllegalArgumentException} if the job's messages cannot be encoded. */
+  public void addResultType(JobType<?, ?> job) {
+    requireEncodable(job.messages(), "its results cannot be stored. ");
+    resultTypes.put(aliasOfResults(job), job.messages());
+  }
+
+  private static String aliasOfResults(JobType<?, ?> job) {
+    return "Result:" + job.name();
+  }
+
+  /**
+   * Like {@link #pack}, but this node need not have the type of the job's worker. It cannot know
+   * the alias of that type then, so it uses one that every node with the job type can read.
+   */
+  Packed packResult(JobType<?, ?> job, Object message) throws CodecException {
+    try {
+      return pack(message);
+    } catch (CodecException e) {
+      String alias = aliasOfResults(job);
+      if (e.kind() != CodecException.Kind.UNKNOWN_TYPE || !resultTypes.containsKey(alias)) {
+        throw e;
+      }
+      Packed packed = local.pack(job.messages(), message);
+      return new Packed(alias, packed.value(), packed.layouts());
+    }
+  }
+
   /** Tells requests apart; zero if the request cannot be encoded. */
   public long fingerprint(Object request) {
     try {
@@ -93,6 +126,11 @@ public final class MessageCodec {
 
   /** Refuses a message that it would misread. The codec does not change the array. */
   public Object unpack(Packed message) throws CodecException {
+    Class<?> result = resultTypes.get(message.type());
+    if (result != null) {
+      local.checkPacked(result, message.layouts());
+      return local.loadValue(result, ByteString.copyFrom(message.value()), replies::replyTo);
+    }
     local.checkPacked(message);
     return types.decode(message.type(), UnsafeByteOperations.unsafeWrap(message.value()), replies);
   }

@@ -9,6 +9,7 @@ import io.roster.net.internal.mail.Packed;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.store.StoredArgs;
 import io.roster.node.internal.metrics.NodeMeters;
+import io.roster.worker.JobType;
 import io.roster.worker.WorkerType;
 import java.util.Collections;
 import java.util.Map;
@@ -98,18 +99,26 @@ public final class WorkerTypes {
   /** Throws {@link IllegalArgumentException} if the message cannot be stored in a worker's row. */
   public Packed packStored(Object message) {
     try {
-      Packed packed = codec.pack(message);
-      int bytes = packed.bytes() - packed.layouts().length;
-      int bytesMax = Math.min(STORED_BYTES_MAX, messageBytesMax / 2);
-      checkArgument(
-          bytes <= bytesMax,
-          "expected a stored message of at most %s bytes, got: %s",
-          bytesMax,
-          bytes);
-      return packed;
+      return checkSize(codec.pack(message));
     } catch (CodecException e) {
       throw new IllegalArgumentException("the message cannot be stored: " + e.getMessage(), e);
     }
+  }
+
+  /** Like {@link #packStored}, for the message with which a job ends. */
+  public Packed packResult(JobType<?, ?> job, Object message) throws CodecException {
+    return checkSize(codec.packResult(job, message));
+  }
+
+  private Packed checkSize(Packed packed) {
+    int bytes = packed.bytes() - packed.layouts().length;
+    int bytesMax = Math.min(STORED_BYTES_MAX, messageBytesMax / 2);
+    checkArgument(
+        bytes <= bytesMax,
+        "expected a stored message of at most %s bytes, got: %s",
+        bytesMax,
+        bytes);
+    return packed;
   }
 
   public MessageCodec codec() {

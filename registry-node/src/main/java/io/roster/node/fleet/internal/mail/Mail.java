@@ -199,9 +199,15 @@ public record Mail(
     return outbox.entries().isEmpty() ? Math.max(handlerMillis(), endMillis(isDeleted)) : AT_ONCE;
   }
 
+  /** Empty unless the worker has started a job that ends with its deletion. */
+  public List<Long> lives() {
+    return receipts.lives();
+  }
+
   /** What outlasts the deletion of the state. Empty if the row may go. */
   public Optional<Mail> remains(long nowMillis) {
-    Mail rest = new Mail(calls.withoutWaiting(), receipts, outbox, NONE.timers, dead, 0, 0);
+    Mail rest =
+        new Mail(calls.withoutWaiting(), receipts.withoutLives(), outbox, NONE.timers, dead, 0, 0);
     return Optional.of(rest).filter(it -> it.hasMessages() || nowMillis < it.endMillis(true));
   }
 

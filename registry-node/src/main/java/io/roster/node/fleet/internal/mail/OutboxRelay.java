@@ -132,7 +132,8 @@ final class OutboxRelay {
     long removed = 0;
     for (StoredOutbox.Entry entry : mail.outbox().to(line.to, 0)) {
       Optional<String> hopeless = whyHopeless(line, entry, nowMillis);
-      if (entry.number() <= line.confirmed) {
+      boolean isCancelled = line.isAbandoned && entry.message().life() != 0;
+      if (entry.number() <= line.confirmed || isCancelled) {
         removed = entry.number();
       } else if (hopeless.isPresent() && next.dead().size() < DeadLetter.COUNT_MAX) {
         DeadLetter letter =

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * release, the bound takes the place of a receipt. It stops late copies without any clock, and only
  * delays other messages, whose senders repeat them with a later stamp.
  *
+ * <p>A receipt that never expires names a <i>life</i> of the worker, which ends with its deletion.
+ * It has this form because nodes of earlier releases keep it. A merge can leave more than one.
+ *
  * @param boundMillis no attempt with this stamp or an earlier one is accepted
  */
 public record Receipts(List<Receipt> origins, long boundMillis) {
@@ -35,6 +38,9 @@ public record Receipts(List<Receipt> origins, long boundMillis) {
   static final long GRACE_MILLIS = 1_000;
 
   static final int COUNT_MAX = 50_000;
+
+  /** The end of the year 9999. */
+  private static final long NEVER_MILLIS = 253_402_300_799_000L;
 
   /**
    * What has come from one origin.
@@ -115,6 +121,28 @@ public record Receipts(List<Receipt> origins, long boundMillis) {
       bound = Math.max(bound, known.stampMillis);
     }
     return new Receipts(next.minus(expired), bound);
+  }
+
+  List<Long> lives() {
+    return lifeMarks().stream().map(Receipt::origin).toList();
+  }
+
+  private List<Receipt> lifeMarks() {
+    return origins.isEmpty()
+        ? List.of()
+        : ORIGINS.of(origins).range(BY_TIME, it -> it.untilMillis < NEVER_MILLIS ? -1 : 0);
+  }
+
+  Receipts withLife(long life) {
+    return find(life) != null
+        ? this
+        : new Receipts(
+            ORIGINS.of(origins).plus(new Receipt(life, 0, NEVER_MILLIS, 0, 0, 0)), boundMillis);
+  }
+
+  Receipts withoutLives() {
+    List<Receipt> marks = lifeMarks();
+    return marks.isEmpty() ? this : new Receipts(ORIGINS.of(origins).minus(marks), boundMillis);
   }
 
   /** When the last of it may be forgotten; zero if there is nothing. */

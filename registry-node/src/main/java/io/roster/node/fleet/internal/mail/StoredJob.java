@@ -10,9 +10,10 @@ import java.util.UUID;
  * @param owner the worker that gets the result
  * @param input encoded like the arguments of a worker; never changed
  * @param traceparent of the handler that has started it, or empty
+ * @param life of the owner, if the job ends with it; otherwise zero
  */
 @SuppressWarnings("ArrayRecordComponent") // the codec has no other type for bytes
-public record StoredJob(Addressee owner, byte[] input, String traceparent) {
+public record StoredJob(Addressee owner, byte[] input, String traceparent, long life) {
 
   /** A UUID of version 7. It begins with the time, so a store lists the oldest jobs first. */
   static UUID key(long millis, UUID cause, int position) {

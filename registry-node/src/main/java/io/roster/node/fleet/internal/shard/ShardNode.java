@@ -94,6 +94,11 @@ public final class ShardNode {
       return false;
     }
 
+    /** Whether a leaving node has to keep this shard for now. */
+    default boolean isNeeded(ShardId shard) {
+      return false;
+    }
+
     /** The exception: this blocks, on a thread of the store. */
     default List<Header> readHeaders(WorkerStore store) throws StoreException {
       return store.headers();
@@ -543,6 +548,9 @@ public final class ShardNode {
     Optional<NodeId> target = placement.place(ownership.type(), ownership.shard());
     boolean isLeaving = placement.isLeaving(self);
     boolean isMovable = host.type(ownership.type()).isMovable();
+    if (isLeaving && host.isNeeded(ownership.shard())) {
+      return false;
+    }
     if (isLeaving && (target.isEmpty() || !isMovable)) {
       shutDown(shard);
       return true;

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.job.Jobs;
 import io.roster.node.fleet.internal.host.report.RunningWorkers;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.shard.Shard;
@@ -16,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Waits until the shards of a leaving node have moved or stopped. Thread-safe. */
+/**
+ * Waits until the jobs of a leaving node have ended, and its shards have moved or stopped.
+ * Thread-safe.
+ */
 public final class ShardDrain {
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardDrain.class);
@@ -33,6 +37,8 @@ public final class ShardDrain {
   private final RunningWorkers workers;
   private final StoreHost store;
   private final StandIn standIn;
+  private final Jobs jobs;
+  private final Duration timeout;
   private final long timeoutNanos;
 
   // Guarded by this.
@@ -53,6 +59,7 @@ public final class ShardDrain {
       RunningWorkers workers,
       StoreHost store,
       StandIn standIn,
+      Jobs jobs,
       Duration timeout) {
     this.node = node;
     this.loop = loop;
@@ -60,6 +67,8 @@ public final class ShardDrain {
     this.workers = workers;
     this.store = store;
     this.standIn = standIn;
+    this.jobs = jobs;
+    this.timeout = timeout;
     timeoutNanos = TimeUnit.NANOSECONDS.convert(Comparators.max(timeout, TIMEOUT_MIN));
   }
 
@@ -73,6 +82,7 @@ public final class ShardDrain {
           true,
           () -> {
             running = result;
+            jobs.drainWithin(timeout);
             before = workers.departures();
             deadlineNanos = loop.nowNanos() + timeoutNanos;
           });
@@ -97,6 +107,7 @@ public final class ShardDrain {
           false,
           () -> {
             running = null;
+            jobs.undrain();
             progress = new DrainReport(0, 0);
             result.cancel(false);
           });
@@ -134,7 +145,7 @@ public final class ShardDrain {
     DrainReport now = workers.departures();
     progress = new DrainReport(now.moved() - before.moved(), now.ended() - before.ended());
     // Behind a stand-in it has no shard, and its requests to the store would wait for the switch.
-    if (isLate || node.isEmpty() || standIn.isActive()) {
+    if (isLate || (node.isEmpty() && !jobs.areAwaited()) || standIn.isActive()) {
       running = null;
       // A leaving node gives up the memory store next, and cannot read its workers after that.
       var saved = store.save();

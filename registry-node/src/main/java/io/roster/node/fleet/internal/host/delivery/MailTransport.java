@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +56,7 @@ public final class MailTransport implements ActivationPorts.Carrier {
   private final ShardAddresses addresses;
   private final ShardLoop loop;
   private final StoreHost store;
+  private final ObjLongConsumer<Addressee> onDeleting;
   private final Backlog sends;
 
   /** The rows of the ids that are being started for their stored work. */
@@ -78,7 +80,9 @@ public final class MailTransport implements ActivationPorts.Carrier {
       Envelopes envelopes,
       ShardAddresses addresses,
       ShardLoop loop,
-      StoreHost store) {
+      StoreHost store,
+      ObjLongConsumer<Addressee> onDeleting) {
+    this.onDeleting = onDeleting;
     this.system = system;
     this.envelopes = envelopes;
     this.addresses = addresses;
@@ -196,6 +200,11 @@ public final class MailTransport implements ActivationPorts.Carrier {
     } else {
       idleSenders.invalidate(worker);
     }
+  }
+
+  @Override
+  public void onDeleting(Addressee worker, long life) {
+    onDeleting.accept(worker, life);
   }
 
   @Override

@@ -1,29 +1,33 @@
 package io.roster.node.fleet.internal.host.job;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.scheduler.ThreadContext;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Tracing;
-import io.roster.core.signal.ExitReason;
-import io.roster.core.time.Timers;
+import io.roster.net.codec.CodecException;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.host.process.NodeWorkerContext;
 import io.roster.node.fleet.internal.mail.JobMessage;
 import io.roster.worker.JobContext;
-import java.time.Duration;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Runs one attempt of a job in a process of its own. Thread-safe. */
+/** Runs the code of one attempt in a process, apart from the threads of workers. Thread-safe. */
 final class JobAttempt implements JobContext {
 
-  /** How an attempt has ended. */
+  /** How the code has ended. */
   sealed interface Outcome {
     record Returned(Packed result) implements Outcome {}
 
+    /** It has returned something that cannot be stored. */
+    record ResultLost(Throwable cause) implements Outcome {}
+
     record Threw(Throwable thrown) implements Outcome {}
+
+    /** It has not begun, because its input does not fit. */
+    record Unreadable(Exception cause) implements Outcome {}
   }
 
   private final ProcessSystem system;
@@ -34,8 +38,6 @@ final class JobAttempt implements JobContext {
 
   /** Set by the code when it begins, or by an exit before that. The winner reports the outcome. */
   private final AtomicBoolean isClaimed = new AtomicBoolean();
-
-  private volatile boolean isTimedOut;
 
   JobAttempt(
       ProcessSystem system,
@@ -53,53 +55,62 @@ final class JobAttempt implements JobContext {
   /**
    * {@code done} runs once, when the user's code is over, even if its process was killed before.
    */
-  void start(Consumer<Outcome> done) {
+  Pid start(Consumer<Outcome> done) {
     Pid pid =
-        system.spawn(
-            self -> {
-              if (!isClaimed.getAndSet(true)) {
-                Outcome outcome = run(self);
-                ThreadContext.runOutsideProcess(() -> done.accept(outcome));
-              }
-            });
-    Timers.Scheduled limit =
-        system.timers().after(code.type().policy().timeout(), () -> timeOut(pid));
+        ProcessRuntime.of(system)
+            .spawnApart(
+                self -> {
+                  if (!isClaimed.getAndSet(true)) {
+                    Outcome outcome = runInSpan(self);
+                    ThreadContext.runOutsideProcess(() -> done.accept(outcome));
+                  }
+                });
     system.whenExited(
         pid,
         reason -> {
-          var _ = limit.cancel();
           if (!isClaimed.getAndSet(true)) {
-            done.accept(failure(new IllegalStateException("its process has exited: " + reason)));
+            done.accept(
+                new Outcome.Threw(new IllegalStateException("its process has exited: " + reason)));
           }
         });
+    return pid;
   }
 
-  private void timeOut(Pid pid) {
-    isTimedOut = true;
-    system.exit(pid, ExitReason.killed());
-  }
-
-  private Outcome run(ProcessContext self) {
+  private Outcome runInSpan(ProcessContext self) {
     try (Tracing.Span span =
         system.tracing().handling(code.type().name(), attempt.job().traceparent())) {
-      try {
-        self.setLabel(name());
-        return new Outcome.Returned(code.run(attempt.job(), this).withTrace(span.traceparent()));
-      } catch (Throwable thrown) {
-        span.fail(thrown.toString());
-        throw thrown;
+      self.setLabel(name());
+      Outcome outcome = run(code, span.traceparent());
+      switch (outcome) {
+        case Outcome.Returned _ -> {}
+        case Outcome.ResultLost(Throwable cause) -> span.fail(cause.toString());
+        case Outcome.Threw(Throwable thrown) -> span.fail(thrown.toString());
+        case Outcome.Unreadable(Exception cause) -> span.fail(cause.toString());
       }
+      return outcome;
     } catch (Throwable thrown) {
-      return failure(thrown);
+      return new Outcome.Threw(thrown);
     }
   }
 
-  private Outcome failure(Throwable thrown) {
-    Duration timeout = code.type().policy().timeout();
-    return new Outcome.Threw(
-        isTimedOut
-            ? new TimeoutException("no result within " + timeout).initCause(thrown)
-            : thrown);
+  private <I, M> Outcome run(JobCode<I, M> typed, String traceparent) {
+    I input;
+    try {
+      input = typed.inputOf(attempt.job());
+    } catch (CodecException | RuntimeException e) {
+      return new Outcome.Unreadable(e);
+    }
+    M result;
+    try {
+      result = typed.type().body().run(this, input);
+    } catch (Throwable thrown) {
+      return new Outcome.Threw(thrown);
+    }
+    try {
+      return new Outcome.Returned(typed.pack(result).withTrace(traceparent));
+    } catch (Throwable thrown) {
+      return new Outcome.ResultLost(thrown);
+    }
   }
 
   private String name() {

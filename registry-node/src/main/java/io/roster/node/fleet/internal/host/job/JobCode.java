@@ -7,26 +7,31 @@ import io.roster.net.codec.CodecException;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.mail.StoredJob;
-import io.roster.worker.JobContext;
 import io.roster.worker.JobType;
+import org.jspecify.annotations.Nullable;
 
-/** Calls the functions of a job type with a stored input, and encodes what they return. */
+/** Decodes the input for the functions of a job type, and encodes what they return. */
 record JobCode<I, M>(JobType<I, M> type, WorkerTypes types) {
 
-  Packed run(StoredJob job, JobContext context) throws Exception {
-    return pack(type.body().run(context, inputOf(job)));
+  I inputOf(StoredJob job) throws CodecException {
+    return type.input()
+        .cast(types.codec().decodeValue(type.input(), ByteString.copyFrom(job.input())));
+  }
+
+  Packed pack(@Nullable M message) throws CodecException {
+    return types.packResult(
+        type, requireNonNull(message, "expected a message from the job, got: null"));
   }
 
   Packed onFailure(StoredJob job, String reason) throws CodecException {
     return pack(type.onFailure().apply(inputOf(job), reason));
   }
 
-  private I inputOf(StoredJob job) throws CodecException {
-    return type.input()
-        .cast(types.codec().decodeValue(type.input(), ByteString.copyFrom(job.input())));
-  }
-
-  private Packed pack(M message) {
-    return types.packStored(requireNonNull(message, "expected a message from the job, got: null"));
+  /** The life of its owner with which a job ends; zero if it outlasts its owner. */
+  long lifeOf(StoredJob job) {
+    if (!type.policy().cancelsOnDelete()) {
+      return 0;
+    }
+    return job.life() == 0 ? Packed.ANY_LIFE : job.life();
   }
 }

@@ -1,226 +1,332 @@
 package io.roster.node.fleet.internal.host.job;
 
-import io.roster.core.identity.ProcessName;
+import io.roster.core.identity.NodeId;
 import io.roster.core.internal.process.FailureLog;
-import io.roster.core.internal.process.Request;
-import io.roster.core.internal.scheduler.ThreadContext;
-import io.roster.core.process.ProcessSystem;
-import io.roster.core.server.CallResult;
-import io.roster.core.server.ReplyTo;
-import io.roster.net.internal.mail.Packed;
-import io.roster.node.fleet.internal.activation.ShardEnvelope;
-import io.roster.node.fleet.internal.host.ShardLoop;
-import io.roster.node.fleet.internal.host.process.NodeWorkerContext;
-import io.roster.node.fleet.internal.host.routing.Envelopes;
-import io.roster.node.fleet.internal.host.routing.ShardAddresses;
-import io.roster.node.fleet.internal.host.storage.StoreLanes;
-import io.roster.node.fleet.internal.mail.DeadLetter;
+import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.JobMessage;
-import io.roster.node.fleet.internal.mail.Labels;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.worker.JobType;
 import io.roster.worker.WorkerType;
+import io.roster.worker.internal.JobPolicy;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.NavigableSet;
-import java.util.Optional;
+import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the jobs of one type that belong on this node, oldest first, and only so many at a time.
- * Confined to the part.
+ * Gives the jobs of one type their places on this node. Confined to the part.
  *
- * <p>The real queue is the store's index of ready jobs. This class knows only the first keys, from
- * regular scans. A job also announces itself, which spares it the wait for a scan. It stays ready
- * until its outcome is stored, so after a crash its next node finds it in the same way.
+ * <p>The real queue is the store's index of ready jobs, which this class scans regularly. A job
+ * also announces itself, which spares it the wait for a scan. It stays ready until its outcome is
+ * stored, so after a crash its next node finds it in the same way.
  */
-public final class JobQueue {
+final class JobQueue {
 
   private static final Logger LOG = LoggerFactory.getLogger(JobQueue.class);
 
-  private static final int WAITING_MAX = 2_000;
-  private static final int PAGE = 1_000;
+  /** For waiting jobs, and again for unreadable ones. They take about 2% of the heap. */
+  private static final int KEYS_MAX =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 10_000, 2_000, 100_000);
+
+  /** Further attempts keep their places after their timeout. */
+  private static final int ABANDONED_MAX = 100;
+
+  private static final int FEW_KEYS = 1_000;
   private static final Duration SCAN = Duration.ofSeconds(1);
 
-  /**
-   * While it knows enough jobs, a scan can only find older ones that have come from another node.
-   */
+  /** While it knows enough jobs, a scan can only find those that have come from another node. */
   private static final Duration RARE_SCAN = Duration.ofSeconds(10);
 
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration REPORT_DELAY = Duration.ofSeconds(1);
+  /** A scan reads the rows of all jobs that the queue has no room for. */
+  private static final Duration FULL_SCAN = Duration.ofSeconds(60);
 
-  /** A full store refuses a failure. The job then stays ready, and may yet succeed. */
-  private static final int FAILURE_REPORTS_MAX = 30;
+  private final JobPorts ports;
+  private final JobPolicy policy;
+  private final JobCalls calls;
+  private final JobSearch search;
+  private final JobMeters meters;
+  private final JobRun.Shared shared;
+  private final BooleanSupplier isLeaving;
 
-  /** What the queues of a node share. {@code canStore} tells whether workers can store changes. */
-  public record Ports(
-      ProcessSystem system,
-      ShardNode node,
-      ShardLoop loop,
-      StoreLanes lanes,
-      Envelopes envelopes,
-      ShardAddresses addresses,
-      NodeWorkerContext.Services services,
-      BooleanSupplier canStore) {}
+  private final JobTurns waiting = new JobTurns(KEYS_MAX);
+  private final Map<String, JobRun> runs = new HashMap<>();
 
-  private final Ports ports;
-  private final JobCode<?, ?> code;
-  private final WorkerType<?, ?, ?> workers;
+  /** They wait until the node runs nothing else. No other job is taken meanwhile. */
+  private final SequencedSet<String> suspects = new LinkedHashSet<>();
 
-  private final NavigableSet<String> waiting = new TreeSet<>();
+  /** The code of a node never changes, so it tries each of these once. */
+  private final Set<String> unreadable = new HashSet<>();
 
-  /** From the question whether a job is ready, until its outcome is stored. */
-  private final Set<String> running = new HashSet<>();
+  /** How many of those belong here. */
+  private int ownUnreadable;
 
-  private long scanNanos;
+  /** How many attempts go on after their timeout. */
+  private int overdue;
+
+  /** The nodes that share the type's jobs. */
+  private List<NodeId> ring = List.of();
+
+  private boolean isRingNew;
   private boolean isScanning;
+  private long scanNanos;
+  private long foreignScanNanos;
 
-  /** Throws {@link IllegalArgumentException} if the type's input cannot be encoded. */
-  public JobQueue(JobType<?, ?> type, Ports ports) {
+  JobQueue(JobType<?, ?> type, JobPorts ports, BooleanSupplier isLeaving) {
     this.ports = ports;
-    code = new JobCode<>(type, ports.services.types());
-    code.types().codec().requireEncodable(type.input(), type + ": its input cannot be stored. ");
-    workers = JobWorker.typeOf(code, key -> ports.loop.execute(() -> add(key)));
-    scanNanos = ports.loop.nowNanos();
+    this.isLeaving = isLeaving;
+    policy = type.policy();
+    var code = new JobCode<>(type, ports.services().types());
+    var host = new Host();
+    calls = new JobCalls(ports, JobWorker.typeOf(code, host));
+    search = new JobSearch(calls);
+    meters = new JobMeters(NodeMeters.of(ports.system()).registry, type.name());
+    shared = new JobRun.Shared(code, calls, meters, host);
+    scanNanos = ports.loop().nowNanos();
+    foreignScanNanos = scanNanos;
   }
 
   /** The type of the workers that keep its jobs. */
-  public WorkerType<?, ?, ?> workers() {
-    return workers;
+  WorkerType<?, ?, ?> keepers() {
+    return calls.keepers();
   }
 
-  public void tick() {
-    if (!ports.canStore.getAsBoolean()) {
-      return;
-    }
-    while (!waiting.isEmpty() && running.size() < code.type().policy().runningMax()) {
-      String key = waiting.removeFirst();
-      if (belongsHere(key) && running.add(key)) {
-        this.<Optional<JobMessage.Attempt>>call(
-            key, JobMessage.Take::new, reply -> onTaken(key, reply.flatMap(it -> it)));
+  /** As of the last tick. Thread-safe. */
+  JobCounts counts() {
+    return meters.counts;
+  }
+
+  // Places
+
+  /** Attempts after their timeout do not count. */
+  boolean isIdle() {
+    return runs.isEmpty();
+  }
+
+  boolean runsIn(ShardId shard) {
+    return shard.name().equals(keepers().alias())
+        && runs.keySet().stream().map(calls::shardOf).anyMatch(shard::equals);
+  }
+
+  boolean runsAlone() {
+    return runs.size() == 1 && runs.values().iterator().next().isAlone;
+  }
+
+  /** Whether a suspect job could start if the node ran nothing else. */
+  boolean hasSuspect() {
+    return !suspects.isEmpty() && places() > 0;
+  }
+
+  private int places() {
+    int abandoned = policy.abandonsAtTimeout() ? Math.min(overdue, ABANDONED_MAX) : 0;
+    return policy.runningMax() - (overdue - abandoned);
+  }
+
+  void startSuspect() {
+    start(suspects.removeFirst(), true);
+  }
+
+  void startWaiting() {
+    while (runs.size() < places() && waiting.size() > 0) {
+      JobTurns.Entry next = waiting.poll().orElseThrow();
+      if (!next.isUnreadable() || unreadable.size() < KEYS_MAX) {
+        start(next.key(), false);
       }
     }
-    Duration interval = waiting.size() < WAITING_MAX / 2 ? SCAN : RARE_SCAN;
-    if (!isScanning && ports.loop.nowNanos() - scanNanos >= interval.toNanos()) {
-      scanNanos = ports.loop.nowNanos();
-      if (code.types().runnable().contains(workers.alias())) {
-        scan("");
-      }
+  }
+
+  private void start(String key, boolean isAlone) {
+    var run = new JobRun(shared, key, isAlone);
+    runs.put(key, run);
+    run.take();
+  }
+
+  void onLeaving() {
+    runs.values().forEach(JobRun::onLeaving);
+  }
+
+  /** Ends the jobs of an owner early. Each of them would also find out before its next attempt. */
+  void onDeleting(Addressee owner, long life) {
+    if (policy.cancelsOnDelete()) {
+      calls.probe(
+          owner,
+          life,
+          found -> {
+            if (found == JobCalls.Owner.DELETED) {
+              var _ = search.forEachPage(JobTags.ofLife(life), this::cancelAll);
+            }
+          });
     }
   }
 
-  private void add(String key) {
-    if (!running.contains(key) && waiting.add(key) && waiting.size() > WAITING_MAX) {
-      waiting.removeLast();
-    }
+  private CompletableFuture<?> cancelAll(List<String> keys) {
+    return CompletableFuture.allOf(
+        keys.stream().map(this::cancel).toArray(CompletableFuture<?>[]::new));
   }
 
-  private void scan(String after) {
+  private CompletableFuture<?> cancel(String key) {
+    var done = new CompletableFuture<Boolean>();
+    calls.report(key, 1, JobMessage.Cancel::new, done::complete);
+    return done;
+  }
+
+  // Finding jobs
+
+  void tick() {
+    List<NodeId> nodes = ports.node().placement.nodesOf(keepers().alias());
+    if (!nodes.equals(ring)) {
+      ring = nodes;
+      isRingNew = true;
+      waiting.retain(calls::belongsHere);
+      suspects.removeIf(key -> !calls.belongsHere(key));
+    }
+    long now = ports.loop().nowNanos();
+    if (!isScanning
+        && now - scanNanos >= scanInterval().toNanos()
+        && ring.contains(ports.node().self)
+        && ports.canStore().getAsBoolean()) {
+      scan(now);
+    }
+    meters.counts =
+        new JobCounts(
+            keepers().alias(),
+            waiting.size() + suspects.size(),
+            (int) runs.values().stream().filter(JobRun::isRunning).count(),
+            overdue,
+            ownUnreadable,
+            places() <= 0);
+  }
+
+  private Duration scanInterval() {
+    if (isRingNew || waiting.size() + unreadable.size() < FEW_KEYS) {
+      return SCAN;
+    }
+    return waiting.size() < KEYS_MAX / 2 ? RARE_SCAN : FULL_SCAN;
+  }
+
+  private void scan(long now) {
     isScanning = true;
-    String label = Labels.tag(workers.alias(), JobWorker.READY);
+    isRingNew = false;
+    scanNanos = now;
+    // This node may have the code that another one lacks.
+    boolean helpsOthers = ring.size() > 1 && now - foreignScanNanos >= RARE_SCAN.toNanos();
+    foreignScanNanos = helpsOthers ? now : foreignScanNanos;
+    var ended = new HashSet<>(unreadable);
     var _ =
+        search
+            .forEachPage(
+                JobTags.READY,
+                keys -> {
+                  keys.forEach(ended::remove);
+                  return offer(keys, true);
+                })
+            .thenRun(
+                () -> {
+                  unreadable.removeAll(ended);
+                  ownUnreadable = (int) unreadable.stream().filter(calls::belongsHere).count();
+                })
+            .thenCompose(
+                _ ->
+                    helpsOthers
+                        ? search.forEachPage(JobTags.UNREADABLE, keys -> offer(keys, false))
+                        : CompletableFuture.completedFuture(true))
+            .whenComplete((_, _) -> isScanning = false);
+  }
+
+  private CompletableFuture<?> offer(List<String> keys, boolean areOwn) {
+    return search
+        .waitingOf(
+            keys.stream().filter(it -> isNew(it) && calls.belongsHere(it) == areOwn).toList())
+        .thenAccept(
+            found ->
+                found.stream()
+                    .filter(it -> isNew(it.key()) && calls.belongsHere(it.key()) == areOwn)
+                    .forEach(waiting::add));
+  }
+
+  private boolean isNew(String key) {
+    return !waiting.contains(key)
+        && !runs.containsKey(key)
+        && !suspects.contains(key)
+        && !unreadable.contains(key);
+  }
+
+  private final class Host implements JobWorker.Host, JobRun.Host {
+
+    @Override
+    public boolean isUp(NodeId node) {
+      return ports.node().side.contains(node);
+    }
+
+    @Override
+    public void onReady(JobTurns.Entry job) {
+      if (calls.belongsHere(job.key())) {
         ports
-            .lanes
-            .search(store -> store.labelled(label, after, PAGE))
-            .exceptionally(_ -> List.of())
-            .thenAccept(this::onPage);
-  }
-
-  private void onPage(List<ProcessName> page) {
-    isScanning = false;
-    List<String> keys = page.stream().flatMap(name -> workers.idOf(name).stream()).toList();
-    keys.stream().filter(this::belongsHere).forEach(this::add);
-    if (page.size() == PAGE
-        && (waiting.size() < WAITING_MAX || keys.getLast().compareTo(waiting.last()) < 0)) {
-      scan(page.getLast().value());
-    }
-  }
-
-  private void onTaken(String key, Optional<JobMessage.Attempt> taken) {
-    if (taken.isEmpty() || !belongsHere(key) || !ports.canStore.getAsBoolean()) {
-      running.remove(key);
-      return;
-    }
-    var attempt = new JobAttempt(ports.system, ports.services, code, key, taken.get());
-    try {
-      ThreadContext.runOutsideProcess(
-          () -> attempt.start(outcome -> ports.loop.execute(() -> onEnded(attempt, outcome))));
-    } catch (RuntimeException e) {
-      running.remove(key);
-      warn(key, "cannot start, and stays ready", e);
-    }
-  }
-
-  private void onEnded(JobAttempt attempt, JobAttempt.Outcome outcome) {
-    String key = attempt.key();
-    switch (outcome) {
-      case JobAttempt.Outcome.Returned(Packed result) ->
-          report(key, Integer.MAX_VALUE, reply -> new JobMessage.Succeeded(result, reply));
-      // Its new node runs it again. The cause may be that this one stops.
-      case JobAttempt.Outcome.Threw _ when !belongsHere(key) -> running.remove(key);
-      case JobAttempt.Outcome.Threw(Throwable thrown) -> {
-        int attemptsMax = code.type().policy().retries().attemptsMax();
-        warn(key, "attempt %d of %d failed".formatted(attempt.attempt(), attemptsMax), thrown);
-        String reason = DeadLetter.storable(thrown.toString());
-        report(
-            key,
-            FAILURE_REPORTS_MAX,
-            reply -> new JobMessage.Failed(attempt.attempt(), reason, reply));
+            .loop()
+            .execute(
+                () -> {
+                  unreadable.remove(job.key()); // another node has tried it since
+                  if (isNew(job.key())) {
+                    waiting.add(job);
+                  }
+                });
       }
     }
-  }
 
-  private void warn(String key, String what, Throwable thrown) {
-    String text = "%s: %s: %s".formatted(workers.nameOf(key), what, thrown);
-    FailureLog.of(ports.system).warn(LOG, workers.alias(), text, thrown);
-  }
+    @Override
+    public void onCancelled(String key) {
+      ports
+          .loop()
+          .execute(
+              () -> {
+                waiting.remove(key);
+                JobRun run = runs.get(key);
+                if (run != null) {
+                  run.cancel();
+                }
+              });
+    }
 
-  private void report(String key, int triesMax, Function<ReplyTo<Boolean>, JobMessage> outcome) {
-    call(
-        key,
-        outcome,
-        reply -> {
-          if (reply.isPresent() || triesMax == 1) {
-            running.remove(key);
-          } else {
-            var _ = ports.loop.part().after(REPORT_DELAY, () -> report(key, triesMax - 1, outcome));
-          }
-        });
-  }
+    @Override
+    public void onGivenUp(String key, String reason) {
+      meters.givenUp.increment();
+      String text = "%s is given up: %s".formatted(calls.keepers().nameOf(key), reason);
+      FailureLog.of(ports.system()).warn(LOG, keepers().alias() + " given up", text, null);
+    }
 
-  /** {@code done} runs on the part, without a reply if the call has failed. */
-  private <R> void call(
-      String key, Function<ReplyTo<R>, JobMessage> message, Consumer<Optional<R>> done) {
-    Request request = Request.of(ports.system).expiringAfter(CALL_TIMEOUT);
-    request.whenDone(
-        outcome -> {
-          Optional<R> reply =
-              CallResult.<R>of(outcome) instanceof CallResult.Replied<R>(R value)
-                  ? Optional.of(value)
-                  : Optional.empty();
-          ports.loop.execute(() -> done.accept(reply));
-        });
-    ports.envelopes.call(
-        addressOf(key),
-        ShardEnvelope.Kind.MESSAGE,
-        request,
-        message.apply(ReplyTo.of(ports.system, request)));
-  }
+    @Override
+    public boolean isLeaving() {
+      return isLeaving.getAsBoolean();
+    }
 
-  private boolean belongsHere(String key) {
-    return ports.node.belongsHere(addressOf(key).shard());
-  }
+    @Override
+    public void onReported(JobRun run) {
+      runs.remove(run.key, run);
+    }
 
-  private Envelopes.Address addressOf(String key) {
-    ProcessName name = workers.nameOf(key);
-    return new Envelopes.Address(ports.addresses.shardOf(workers.alias(), name), name, "");
+    @Override
+    public void onOverdue(boolean isOverdue) {
+      overdue += isOverdue ? 1 : -1;
+    }
+
+    @Override
+    public void onSuspect(String key) {
+      suspects.add(key);
+    }
+
+    @Override
+    public void onUnreadable(String key) {
+      if (unreadable.size() < KEYS_MAX && unreadable.add(key) && calls.belongsHere(key)) {
+        ownUnreadable++;
+      }
+    }
   }
 }

@@ -1,4 +1,8 @@
-/** Runs jobs. A {@code JobWorker} keeps each job in the store, and a {@code JobQueue} runs it. */
+/**
+ * Runs jobs. A {@code JobWorker} keeps each job in the store. {@link
+ * io.roster.node.fleet.internal.host.job.Jobs} has a {@code JobQueue} for each type, which starts a
+ * {@code JobRun} for each attempt.
+ */
 @NullMarked
 package io.roster.node.fleet.internal.host.job;
 

@@ -157,7 +157,8 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
         new Addressee(name().value(), loop.activation().isDeclared() ? loop.type().alias() : "");
     try {
       byte[] encoded = services.types.codec().encodeValue(type.input(), input).toByteArray();
-      var job = new StoredJob(owner, encoded, self.system().tracing().current());
+      long life = type.policy().cancelsOnDelete() ? mailbox.life() : 0;
+      var job = new StoredJob(owner, encoded, self.system().tracing().current(), life);
       String key = mailbox.nextJobKey().toString();
       mailbox.enqueue(
           new Addressee(keepers.nameOf(key).value(), ""), pack(keepers, new JobMessage.Begin(job)));

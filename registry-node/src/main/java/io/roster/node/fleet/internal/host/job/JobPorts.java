@@ -1,0 +1,29 @@
+package io.roster.node.fleet.internal.host.job;
+
+import io.roster.core.process.ProcessSystem;
+import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.process.NodeWorkerContext;
+import io.roster.node.fleet.internal.host.routing.Envelopes;
+import io.roster.node.fleet.internal.host.routing.ShardAddresses;
+import io.roster.node.fleet.internal.host.storage.StoreLanes;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import java.util.function.BooleanSupplier;
+
+/**
+ * What the jobs of a node need of it.
+ *
+ * @param canStore whether workers can store changes
+ * @param isFull whether the store refuses changes that make a row larger
+ * @param seesAllWorkers whether a declared worker that is not in the store exists on no side
+ */
+public record JobPorts(
+    ProcessSystem system,
+    ShardNode node,
+    ShardLoop loop,
+    StoreLanes lanes,
+    Envelopes envelopes,
+    ShardAddresses addresses,
+    NodeWorkerContext.Services services,
+    BooleanSupplier canStore,
+    BooleanSupplier isFull,
+    BooleanSupplier seesAllWorkers) {}
