@@ -177,11 +177,13 @@ public interface WorkerContext extends Workers {
    * timer that is overdue, it begins at the due time of that one.
    *
    * <p>Times that daylight saving skips make one tick at the end of the gap. A time that it repeats
-   * makes a tick only the first time. With {@code *} as the hour, the timer ticks in every hour
-   * that really passes.
+   * makes a tick only the first time. If the expression matches all 24 hours, the timer ticks in
+   * every hour that really passes.
    *
    * @param expression minute, hour, day of the month, month and day of the week, such as {@code "0
-   *     9 1 * *"}. The second may come before them. One of the two days must be {@code *}
+   *     9 1 * *"}. The second may come before them. One of the two days must be {@code *}. Or a
+   *     macro: {@code @hourly}, {@code @daily}, {@code @midnight}, {@code @weekly},
+   *     {@code @monthly}, {@code @yearly} or {@code @annually}
    * @throws IllegalArgumentException if the expression is malformed, or matches no time
    */
   default void scheduleCron(

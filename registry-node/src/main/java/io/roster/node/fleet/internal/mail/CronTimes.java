@@ -12,19 +12,23 @@ import com.cronutils.model.field.expression.Every;
 import com.cronutils.model.field.expression.FieldExpression;
 import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
+import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import com.google.common.cache.CacheBuilder;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
 import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * The times that match a cron expression. The library sees only local times, so the rules for
@@ -59,7 +63,25 @@ final class CronTimes {
                     name == CronFieldName.DAY_OF_WEEK || ascends(field.getExpression()),
                     "a range must begin with its lower end"));
     times = ExecutionTime.forCron(cron);
-    isEveryHour = fields.get(HOUR).equals("*");
+    isEveryHour = hasEveryHour(fields.get(HOUR));
+  }
+
+  private static boolean hasEveryHour(String field) {
+    var hours = ExecutionTime.forCron(PARSER.parse("0 0 " + field + " * * *"));
+    ZonedDateTime midnight = LocalDate.of(2000, 1, 1).atStartOfDay(ZoneOffset.UTC);
+    return IntStream.range(0, 24).mapToObj(midnight::withHour).allMatch(hours::isMatch);
+  }
+
+  /** The fields of a macro such as {@code @daily}. Any other expression stays as it is. */
+  static String expand(String expression) {
+    return switch (Ascii.toLowerCase(expression.strip())) {
+      case "@hourly" -> "0 * * * *";
+      case "@daily", "@midnight" -> "0 0 * * *";
+      case "@weekly" -> "0 0 * * 0";
+      case "@monthly" -> "0 0 1 * *";
+      case "@yearly", "@annually" -> "0 0 1 1 *";
+      default -> expression;
+    };
   }
 
   /** Throws {@link IllegalArgumentException} unless the expression matches some time. */
@@ -82,7 +104,9 @@ final class CronTimes {
       fields.addFirst("0");
     }
     try {
-      checkArgument(fields.size() == FIELDS, "it needs five fields, or six with the second");
+      checkArgument(
+          fields.size() == FIELDS,
+          "it needs five fields, six with the second, or a macro from @hourly to @yearly");
       // Unix would take the days that match either field, and Spring those that match both.
       checkArgument(
           fields.get(DAY_OF_MONTH).equals("*") || fields.get(DAY_OF_WEEK).equals("*"),

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * How a timer repeats, unless it simply has a tick for each period. A stored format: append only.
  *
- * @param cron empty if the timer has a period
+ * @param cron empty if the timer has a period. Never a macro, which the third release cannot read
  */
 public record TickRule(String cron, ZoneId zone, boolean skipsMissed) {
 
@@ -18,8 +18,9 @@ public record TickRule(String cron, ZoneId zone, boolean skipsMissed) {
 
   /** Throws {@link IllegalArgumentException} for a bad expression. */
   public static TickRule ofCron(String expression, ZoneId zone, MissedTicks missed) {
-    var _ = CronTimes.of(expression);
-    return new TickRule(expression, zone, skips(missed));
+    String fields = CronTimes.expand(expression);
+    var _ = CronTimes.of(fields);
+    return new TickRule(fields, zone, skips(missed));
   }
 
   private static boolean skips(MissedTicks missed) {

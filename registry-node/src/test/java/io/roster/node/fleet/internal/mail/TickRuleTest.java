@@ -51,6 +51,7 @@ class TickRuleTest {
       # the repeated hour
       30 2 * * *     | Europe/Berlin | 2027-10-30T02:30+02 2027-10-31T02:30+02 2027-11-01T02:30+01
       30 2 * * *     | Europe/Berlin | 2027-10-31T02:10+01 2027-11-01T02:30+01
+      0 0-22 * * *   | Europe/Berlin | 2027-10-31T02:00+02 2027-10-31T03:00+01
       0 3 * * *      | Europe/Berlin | 2027-10-31T02:00+01 2027-10-31T03:00+01
       0 * * * *      | Europe/Berlin | 2027-10-31T02:00+02 2027-10-31T02:00+01 2027-10-31T03:00+01
       """)
@@ -62,6 +63,33 @@ class TickRuleTest {
                 .limit(expected.size())
                 .map(Instant::ofEpochMilli))
         .isEqualTo(expected.stream().map(Instant::ofEpochMilli).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0-23", "*/1", "0/1", "0-23/1", "12-23,0-11", "*/2,1-23/2", "?"})
+  void all_hours_tick_alike_however_they_are_written(String hours) {
+    for (String night : List.of("2027-03-28T00:00Z", "2027-10-31T00:00Z")) {
+      TickRule star = rule("*/15 * * * *", "Europe/Berlin");
+      TickRule other = rule("*/15 " + hours + " * * *", "Europe/Berlin");
+
+      assertThat(Stream.iterate(millis(night), other::tickAfter).limit(16))
+          .isEqualTo(Stream.iterate(millis(night), star::tickAfter).limit(16).toList());
+    }
+  }
+
+  /** A node of the third release reads only fields. */
+  @ParameterizedTest
+  @CsvSource({
+    "@hourly, 0 * * * *",
+    "@daily, 0 0 * * *",
+    "' @Midnight ', 0 0 * * *",
+    "@weekly, 0 0 * * 0",
+    "@monthly, 0 0 1 * *",
+    "@yearly, 0 0 1 1 *",
+    "@ANNUALLY, 0 0 1 1 *"
+  })
+  void a_macro_is_stored_as_its_fields(String macro, String fields) {
+    assertThat(rule(macro, "UTC")).isEqualTo(rule(fields, "UTC"));
   }
 
   @Test
@@ -90,6 +118,9 @@ class TickRuleTest {
       strings = {
         "",
         "monthly",
+        "@reboot",
+        "@every 5m",
+        "@daily 9",
         "0 9 1 *",
         "0 0 9 1 * * 2030",
         "60 9 1 * *",
