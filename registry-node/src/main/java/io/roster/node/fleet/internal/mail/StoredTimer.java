@@ -12,7 +12,7 @@ import java.util.UUID;
 /**
  * A durable timer.
  *
- * @param id random
+ * @param id random, or derived from the {@link Cause} of the handler that has set it
  * @param periodMillis zero unless it repeats with a period
  * @param failures of the current tick
  * @param retryMillis the time of the next attempt after a failure, or after it has yielded

@@ -246,7 +246,7 @@ class TicksTest extends MailboxFixture {
   private List<UUID> startThreeJobs() {
     var keys = new ArrayList<UUID>();
     for (int job = 0; job < 3; job++) {
-      keys.add(mailbox.nextJobKey());
+      keys.add(mailbox.nextJobKey("job.a"));
       mailbox.enqueue(OTHER, TEXT);
     }
     commit();

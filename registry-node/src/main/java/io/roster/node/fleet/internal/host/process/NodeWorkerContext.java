@@ -159,7 +159,7 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
       byte[] encoded = services.types.codec().encodeValue(type.input(), input).toByteArray();
       long life = type.policy().cancelsOnDelete() ? mailbox.life() : 0;
       var job = new StoredJob(owner, encoded, self.system().tracing().current(), life);
-      String key = mailbox.nextJobKey().toString();
+      String key = mailbox.nextJobKey(type.name()).toString();
       mailbox.enqueue(
           new Addressee(keepers.nameOf(key).value(), ""), pack(keepers, new JobMessage.Begin(job)));
       return key;
