@@ -1,6 +1,7 @@
 package io.roster.sql.internal;
 
 import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -72,7 +73,12 @@ interface Backend extends AutoCloseable {
     /** See {@link Schemas#requireUsable}. */
     int schema() throws SQLException;
 
-    /** Gives the tables {@link Schemas#VERSION}, unless they have it. */
+    /** See {@link Database#hasOldView}. */
+    default boolean hasOldView() throws SQLException {
+      return false;
+    }
+
+    /** Gives the tables {@link Schemas#VERSION} and its latest view, unless they have them. */
     void finishUpgrade() throws SQLException;
 
     /** Those of the shards for whose locks a request would probably wait in vain. */

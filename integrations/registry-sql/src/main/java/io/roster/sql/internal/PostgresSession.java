@@ -114,6 +114,11 @@ record PostgresSession(
   }
 
   @Override
+  public boolean hasOldView() throws SQLException {
+    return run("SELECT " + Schemas.POSTGRES_OLD_VIEW, row -> row.getBoolean(1)).getFirst();
+  }
+
+  @Override
   public void finishUpgrade() throws SQLException {
     watch.addMillis(UPGRADE_MILLIS);
     PostgresSetup.upgrade(connection, true);

@@ -26,6 +26,10 @@ final class Schemas {
   static final String SQLITE_VERSIONS =
       "roster_schema LEFT JOIN roster_schema_oldest USING (version)";
 
+  /** Whether PostgreSQL has the view of the third release, which has the same schema version. */
+  static final String POSTGRES_OLD_VIEW =
+      "coalesce(pg_get_viewdef(to_regclass('roster_states')) NOT LIKE '%CASE%', false)";
+
   private static final String ADMIT =
       """
       IF EXISTS (SELECT FROM roster_schema v
@@ -54,6 +58,7 @@ final class Schemas {
         script("postgresql.sql")
             .replace(" {settings}", FUNCTION_SETTINGS)
             .replace("{admit}", ADMIT)
+            .replace("{old view}", POSTGRES_OLD_VIEW)
             .replace("{finish}", Boolean.toString(finishesUpgrade)),
         user);
   }

@@ -124,6 +124,11 @@ final class SqlDatabase implements Database {
   }
 
   @Override
+  public boolean hasOldView() throws StoreException {
+    return backend.call(Backend.Access.READ, Session::hasOldView);
+  }
+
+  @Override
   public void finishUpgrade() throws StoreException {
     backend.call(
         WRITE,

@@ -128,15 +128,6 @@ EXECUTE (SELECT concat_ws(',', 'GRANT SELECT, INSERT, DELETE ON roster_patches T
 -- It is text, so that no value can fail a write. The wait outlasts the second after which an autovacuum gives way.
 PERFORM set_config('lock_timeout', '1500ms', true);
 ALTER TABLE roster_workers ADD IF NOT EXISTS derived text;
-IF _target >= 3 THEN
-CREATE OR REPLACE VIEW roster_states AS
-  SELECT c.name AS cluster, t.type, substr(w.name, length(t.type) + 2) AS id,
-    timestamptz 'epoch' + split_part(w.derived, ' ', 1)::int8 * interval '1 ms' AS changed_at,
-    nullif(substr(w.derived, strpos(w.derived, ' ') + 1), '')::jsonb AS state
-  FROM (SELECT DISTINCT cluster, type, type_key FROM roster_shards WHERE part >= 0) t
-  JOIN roster_clusters c ON c.id = t.cluster JOIN roster_workers w USING (type_key)
-  WHERE w.derived IS NOT NULL;
-END IF;
 
 -- Each request is one call of a function, sent with its commit, so a paused node holds no lock. The functions' settings
 -- bound lock waits and keep the plans on the primary keys, whatever the statistics say, without any session state.
@@ -455,4 +446,24 @@ LANGUAGE sql {settings} AS $$
 $$;
 
 INSERT INTO roster_schema VALUES (2, 2), (_target, _target) ON CONFLICT DO NOTHING;
+END IF;
+
+-- Replacing the view keeps its grants and the views that use it, but not its options. No node waits for its lock.
+IF (SELECT max(version) FROM roster_schema) = 3 AND (to_regclass('roster_states') IS NULL OR {old view}) THEN
+PERFORM set_config('lock_timeout', '10s', true);
+DECLARE _options text := (SELECT array_to_string(reloptions, ',') FROM pg_class WHERE oid = to_regclass('roster_states'));
+BEGIN
+-- The CASE lets a report's casts run only after the joins, and so only on the rows of its type and cluster.
+CREATE OR REPLACE VIEW roster_states AS
+  SELECT c.name AS cluster, t.type, substr(w.name, length(t.type) + 2) AS id,
+    timestamptz 'epoch' + split_part(w.derived, ' ', 1)::int8 * interval '1 ms' AS changed_at,
+    CASE WHEN w.type_key = t.type_key AND c.id = t.cluster
+      THEN nullif(substr(w.derived, strpos(w.derived, ' ') + 1), '')::jsonb END AS state
+  FROM (SELECT DISTINCT cluster, type, type_key FROM roster_shards WHERE part >= 0) t
+  JOIN roster_clusters c ON c.id = t.cluster JOIN roster_workers w USING (type_key)
+  WHERE w.derived IS NOT NULL;
+IF _options <> '' THEN
+  EXECUTE 'ALTER VIEW roster_states SET (' || _options || ')';
+END IF;
+END;
 END IF;

@@ -39,7 +39,12 @@ public interface Database extends WorkerStore, AutoCloseable {
     return false;
   }
 
-  /** Gives it the current schema, which locks out the nodes of earlier versions in all clusters. */
+  /** Whether a query of its view can fail on the rows of another type. */
+  default boolean hasOldView() throws StoreException {
+    return false;
+  }
+
+  /** Gives it the current view and schema. The schema locks out earlier nodes in all clusters. */
   default void finishUpgrade() throws StoreException {}
 
   /** The nodes that use it. */
