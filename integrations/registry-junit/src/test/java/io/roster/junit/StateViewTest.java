@@ -1,5 +1,6 @@
 package io.roster.junit;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** The rules of {@code withView}, and the examples of {@code docs/guides/sql.md}. */
@@ -101,6 +103,25 @@ class StateViewTest {
       cluster.restartAll();
       pay(cluster, type, "throws", 4);
       assertThat(select(cluster, "state ->> 'paid'")).containsExactly("3", null);
+    }
+  }
+
+  @Test
+  void a_node_logs_records_that_its_code_would_not_derive_but_ignores_their_order() {
+    record Plans(List<String> names) {}
+    var names = new AtomicReference<>(List.of("basic", "pro"));
+    var type = CUSTOMER.withView(Plans.class, _ -> new Plans(requireNonNull(names.get())));
+    try (var warnings = new Warnings();
+        var cluster = TestCluster.start(1, RosterCluster.SQLITE, type)) {
+      pay(cluster, type, "ada", 1);
+      names.set(List.of("pro", "basic"));
+      cluster.advance(Duration.ofMinutes(2));
+      assertThat(warnings.containing("fill-view")).isEmpty();
+
+      names.set(List.of("pro"));
+      cluster.restartAll();
+      cluster.advance(Duration.ofMinutes(2));
+      assertThat(warnings.containing("'roster workers fill-view customer'")).hasSize(1);
     }
   }
 

@@ -11,9 +11,11 @@ import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.codec.TypeWarnings;
+import io.roster.node.fleet.internal.host.job.JobCounts;
 import io.roster.node.fleet.internal.host.limit.ImportHolds;
 import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.http.HttpFailure;
 import io.roster.node.internal.http.JsonCall;
@@ -82,6 +84,12 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
       scans.states().map(Doctor::examineMemory).ifPresent(checks::addAll);
     }
     parts.fleet().inspector().countDeadLetters().map(Doctor::examineLetters).ifPresent(checks::add);
+    List<JobCounts> jobs = parts.fleet().jobCounts();
+    checks.addAll(StoredWorkChecks.examineAttempts(jobs));
+    parts
+        .fleet()
+        .auditStore()
+        .ifPresent(it -> checks.addAll(StoredWorkChecks.examineStore(it, jobs)));
     for (String hold : parts.fleet().exportAccess().map(ExportAccess::holds).orElse(List.of())) {
       checks.add(new NodeView.Check(hold, false, ImportHolds.describe(hold)));
     }
@@ -111,10 +119,14 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
         new SchemaUpgrade(database.get(), parts.membership().members()).finish();
         return Map.of("finishing", true, "migrated", true);
       }
-
+      Optional<Database> current = parts.fleet().database();
+      if (current.isPresent() && current.get().hasOldView()) {
+        current.get().finishUpgrade();
+        return Map.of("finishing", true, "viewReplaced", true);
+      }
       parts.fleet().standIn().finish();
       return Map.of("finishing", true);
-    } catch (IllegalStateException e) {
+    } catch (IllegalStateException | StoreException e) {
       return Answer.conflict(String.valueOf(e.getMessage()));
     }
   }

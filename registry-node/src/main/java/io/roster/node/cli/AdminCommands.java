@@ -172,7 +172,7 @@ final class AdminCommands {
   @Command(
       name = "finish-upgrade",
       description = {
-        "Migrates the database, which locks out the nodes of earlier versions for good.",
+        "Migrates the database, which locks out the nodes of earlier versions for good, and updates its view.",
         "Without one, lets the new nodes take over the workers, after an old node has failed instead of leaving.",
         "The failed nodes must be stopped for good. Exits with 1 if an old node is up."
       })
@@ -183,7 +183,9 @@ final class AdminCommands {
         reply ->
             reply.getAsJsonObject().has("migrated")
                 ? "the database is migrated; nodes of earlier versions cannot use it"
-                : "the new nodes take over; 'doctor' shows the progress");
+                : reply.getAsJsonObject().has("viewReplaced")
+                    ? "the view roster_states is replaced"
+                    : "the new nodes take over; 'doctor' shows the progress");
   }
 
   @Command(

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "doctor",
     description = {
-      "Checks names, workers, membership, versions, copies, certificate, quorum and store.",
+      "Checks names, workers, jobs, membership, versions, copies, certificate, quorum and store.",
       "Exits with 1 if a check fails or a node is dead, but not for a warning.",
       "--with also compares the names of several nodes."
     })

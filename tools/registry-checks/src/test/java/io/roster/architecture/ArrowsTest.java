@@ -184,7 +184,7 @@ class ArrowsTest {
           Map.entry("host.process", hostAnd("host.routing")),
           Map.entry("host.job", hostAnd("host.routing", "host.process")),
           Map.entry("host.cluster", hostAnd("host.routing", "host.job", "wire")),
-          Map.entry("query", hostAnd("host.routing", "host.delivery")),
+          Map.entry("query", hostAnd("host.routing", "host.delivery", "host.job")),
           Map.entry("upgrade.format", Set.of("store")),
           Map.entry("upgrade.wire", Set.of("store", "upgrade.format")),
           Map.entry("record", Set.of("upgrade.format")),

@@ -77,6 +77,7 @@ import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.memory.WorkersFile;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
+import io.roster.node.fleet.internal.query.StoreAudit;
 import io.roster.node.fleet.internal.shard.Ring;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.Shard;
@@ -149,6 +150,7 @@ final class FleetAssembly {
   final RoutedCalls calls;
   final RoutedCasts casts;
   final Jobs jobs;
+  final StoreAudit audit;
   final MailTransport mailTransport;
   final StoredTopics topics;
   final Declarations starts;
@@ -225,6 +227,7 @@ final class FleetAssembly {
     var services =
         new NodeWorkerContext.Services(api, ports.names(), types, ports.provided(), ports.clock());
     jobs = new Jobs(newJobPorts(services));
+    audit = new StoreAudit(lanes, node, types, setup.database());
     mailTransport = new MailTransport(system, envelopes, addresses, loop, store, jobs::onDeleting);
     topics = new StoredTopics(loop, lanes, mailTransport, ByteBudget.of(system));
     alarms =
@@ -348,6 +351,7 @@ final class FleetAssembly {
     standing.tick();
     if (canStore()) {
       alarms.tick(types);
+      audit.tick(loop.nowNanos());
     }
     jobs.tick();
     heap.relieve(

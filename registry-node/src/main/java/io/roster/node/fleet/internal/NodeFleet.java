@@ -12,6 +12,7 @@ import io.roster.node.fleet.internal.host.job.JobCounts;
 import io.roster.node.fleet.internal.host.storage.MemoryStatus;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.query.ExportAccess;
+import io.roster.node.fleet.internal.query.StoreAudit;
 import io.roster.node.fleet.internal.query.WorkerInspector;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.standin.StandIn;
@@ -37,6 +38,9 @@ public interface NodeFleet extends Fleet {
 
   /** The jobs of this node, for each job type that it has registered. */
   List<JobCounts> jobCounts();
+
+  /** Empty unless this node runs workers and the store answers soon. Blocks. */
+  Optional<StoreAudit.Report> auditStore();
 
   /** A reference to any owner of a global name. It waits if the name is a worker's. */
   <M> WorkerRef<M> ref(ProcessName name);

@@ -33,6 +33,7 @@ import io.roster.node.fleet.internal.host.storage.MemoryStatus;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.query.DeadLetterSweep;
 import io.roster.node.fleet.internal.query.ExportAccess;
+import io.roster.node.fleet.internal.query.StoreAudit;
 import io.roster.node.fleet.internal.query.StoreReader;
 import io.roster.node.fleet.internal.query.StoredKeptStates;
 import io.roster.node.fleet.internal.query.StoredWorkers;
@@ -140,6 +141,13 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public List<JobCounts> jobCounts() {
     return parts.jobs.counts();
+  }
+
+  @Override
+  public Optional<StoreAudit.Report> auditStore() {
+    return standing() == Standing.WORKING && !parts.standIn.isActive() && parts.store.isUp()
+        ? parts.audit.read()
+        : Optional.empty();
   }
 
   @Override

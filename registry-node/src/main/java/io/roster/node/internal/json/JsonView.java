@@ -1,10 +1,16 @@
 package io.roster.node.internal.json;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.stream.Collectors.joining;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonIOException;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
 import com.google.gson.stream.JsonWriter;
 import io.roster.net.internal.codec.LocalCodec;
 import java.io.IOException;
@@ -53,6 +59,28 @@ public final class JsonView {
     var text = new LimitedText();
     gson.toJson(view, view.getClass(), new SqlWriter(text));
     return text.toString();
+  }
+
+  /**
+   * Whether two views are equal but for the order of their arrays and objects, because that of a
+   * set or map can differ between two JVMs. A view that has failed is empty.
+   */
+  public static boolean isSame(String one, String other) {
+    return one.equals(other)
+        || sorted(JsonParser.parseString(one)).equals(sorted(JsonParser.parseString(other)));
+  }
+
+  private static String sorted(JsonElement value) {
+    return switch (value) {
+      case JsonArray array ->
+          array.asList().stream().map(JsonView::sorted).sorted().collect(joining(",", "[", "]"));
+      case JsonObject object ->
+          object.entrySet().stream()
+              .map(it -> new JsonPrimitive(it.getKey()) + ":" + sorted(it.getValue()))
+              .sorted()
+              .collect(joining(",", "{", "}"));
+      default -> value.toString();
+    };
   }
 
   private static final class LimitedText extends StringWriter {

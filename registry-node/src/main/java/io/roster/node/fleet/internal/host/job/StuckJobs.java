@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs the job types whose jobs cannot proceed. Confined to the part. */
-final class StuckJobs {
+public final class StuckJobs {
 
   private static final Logger LOG = LoggerFactory.getLogger(StuckJobs.class);
 
@@ -73,7 +73,8 @@ final class StuckJobs {
     LOG.warn("{}: stored jobs wait for a node that has this job type and its role", type);
   }
 
-  private static List<String> typesWithoutNode(WorkerStore store, Set<String> runnable)
+  /** The types that have stored jobs, and are not {@code runnable}. Thread-safe. */
+  public static List<String> typesWithoutNode(WorkerStore store, Set<String> runnable)
       throws StoreException {
     var types = new ArrayList<String>();
     for (var count : store.counts().entrySet()) {

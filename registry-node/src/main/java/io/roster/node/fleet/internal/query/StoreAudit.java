@@ -1,0 +1,112 @@
+package io.roster.node.fleet.internal.query;
+
+import io.roster.node.fleet.internal.codec.WorkerTypes;
+import io.roster.node.fleet.internal.host.Waits;
+import io.roster.node.fleet.internal.host.job.JobTags;
+import io.roster.node.fleet.internal.host.job.Jobs;
+import io.roster.node.fleet.internal.host.job.StuckJobs;
+import io.roster.node.fleet.internal.host.storage.StoreLanes;
+import io.roster.node.fleet.internal.mail.Labels;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Searches the store for jobs that cannot proceed, and for outdated views. */
+public final class StoreAudit {
+
+  /**
+   * What it has found in the whole cluster.
+   *
+   * @param runnable the types that some node can run
+   * @param withoutNode the other types that have stored jobs
+   * @param unreadable for each type that has any, a job whose input the last node could not read
+   * @param outdatedViews one line for each type
+   * @param hasOldView see {@link Database#hasOldView}
+   */
+  public record Report(
+      Set<String> runnable,
+      List<String> withoutNode,
+      List<String> unreadable,
+      List<String> outdatedViews,
+      boolean hasOldView) {}
+
+  private static final Duration WAIT = Duration.ofSeconds(3);
+  private static final long VIEWS_NANOS = Duration.ofMinutes(1).toNanos();
+
+  private final StoreLanes lanes;
+  private final ShardNode node;
+  private final WorkerTypes types;
+  private final Optional<Database> database;
+  private final OutdatedViews views;
+
+  /** Guarded by this. Callers share a search, so that a slow store does not collect them. */
+  private CompletableFuture<Optional<Report>> search =
+      CompletableFuture.completedFuture(Optional.empty());
+
+  // Confined to the part: the last check of the views, and how many types it has seen.
+  private CompletableFuture<?> viewCheck = CompletableFuture.completedFuture(true);
+  private long viewCheckNanos;
+  private int typeCount;
+
+  public StoreAudit(
+      StoreLanes lanes, ShardNode node, WorkerTypes types, Optional<Database> database) {
+    this.lanes = lanes;
+    this.node = node;
+    this.types = types;
+    this.database = database;
+    views = new OutdatedViews(types);
+  }
+
+  /** Logs outdated views, soon after a type is registered and then regularly. Runs on the part. */
+  public void tick(long nowNanos) {
+    int count = types.aliases().size();
+    if (database.isPresent()
+        && viewCheck.isDone()
+        && (count != typeCount || nowNanos - viewCheckNanos >= VIEWS_NANOS)) {
+      typeCount = count;
+      viewCheckNanos = nowNanos;
+      viewCheck = lanes.search(this::checkViews);
+    }
+  }
+
+  /** Empty if the store has not answered within three seconds. Thread-safe. */
+  public Optional<Report> read() {
+    return Waits.await(startSearch(), WAIT, Optional.empty());
+  }
+
+  private synchronized CompletableFuture<Optional<Report>> startSearch() {
+    if (search.isDone()) {
+      search = lanes.search(this::report).handle((report, _) -> Optional.ofNullable(report));
+    }
+    return search;
+  }
+
+  private Report report(WorkerStore store) throws StoreException {
+    Set<String> runnable = Set.copyOf(node.placement.types());
+    var unreadable = new ArrayList<String>();
+    for (String type :
+        runnable.stream().filter(it -> it.startsWith(Jobs.PREFIX)).sorted().toList()) {
+      store
+          .labelled(Labels.tag(type, JobTags.UNREADABLE), "", 1)
+          .forEach(job -> unreadable.add(job.value()));
+    }
+    return new Report(
+        runnable,
+        StuckJobs.typesWithoutNode(store, runnable),
+        unreadable,
+        checkViews(store),
+        database.isPresent() && database.get().hasOldView());
+  }
+
+  /** Only a database with the current schema has the view. */
+  private List<String> checkViews(WorkerStore store) throws StoreException {
+    return database.filter(it -> !it.awaitsUpgrade()).isPresent() ? views.check(store) : List.of();
+  }
+}
