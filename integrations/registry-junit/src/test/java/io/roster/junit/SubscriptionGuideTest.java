@@ -66,7 +66,8 @@ class SubscriptionGuideTest {
               },
               (invoice, reason) -> new Unpaid(invoice.cents(), reason))
           .withRunningMax(4)
-          .withRetries(15, Duration.ofMinutes(1));
+          .withRetries(15, Duration.ofMinutes(1))
+          .withCancelOnDelete();
 
   // @end
 

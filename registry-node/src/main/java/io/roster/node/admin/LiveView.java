@@ -27,6 +27,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -105,7 +106,9 @@ record LiveView(
 
   @Override
   public List<WorkerRow> workers(String after, int limit) {
-    return parts.fleet().workers(after, limit).stream().map(LiveView::row).toList();
+    List<WorkerView> page = parts.fleet().workers(after, limit);
+    Map<ProcessName, String> jobs = JobStatus.of(parts.fleet(), page, after);
+    return page.stream().map(it -> row(it, jobs.getOrDefault(it.name(), status(it)))).toList();
   }
 
   @Override
@@ -216,13 +219,17 @@ record LiveView(
   }
 
   private static WorkerRow row(WorkerView worker) {
+    return row(worker, status(worker));
+  }
+
+  private static WorkerRow row(WorkerView worker, String status) {
     return new WorkerRow(
         worker.name().value(),
         worker.workerType(),
         worker.belongsOn().map(NodeName::value).orElse(""),
         worker.pid().map(pid -> pid.nodeName().value()).orElse(""),
         worker.pid().map(Pid::toString).orElse(""),
-        status(worker));
+        status);
   }
 
   private static String status(WorkerView worker) {

@@ -180,6 +180,17 @@ final class IndexedList<T> extends AbstractList<T> {
     return change(null, new Cell<>(cells == null ? 0 : cells.get(size() - 1).serial + 1, item));
   }
 
+  IndexedList<T> plusAll(List<T> items) {
+    if (isEmpty() && items.size() > 1) {
+      return kind.of(items); // sorts once
+    }
+    IndexedList<T> all = this;
+    for (T item : items) {
+      all = all.plus(item);
+    }
+    return all;
+  }
+
   IndexedList<T> minus(List<T> known) {
     IndexedList<T> rest = this;
     for (T item : known) {

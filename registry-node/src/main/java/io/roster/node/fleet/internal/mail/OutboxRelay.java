@@ -79,9 +79,10 @@ final class OutboxRelay {
 
   private final DurableMailbox.Host host;
   private final Map<Addressee, Line> lines = new HashMap<>();
+  private final JobStarts jobs = new JobStarts();
   private Set<Line> changed = new LinkedHashSet<>();
 
-  /** All messages up to this number have a line. */
+  /** All messages up to this number have a line, or wait for one. */
   private long seen;
 
   private boolean isDue;
@@ -110,9 +111,12 @@ final class OutboxRelay {
       known--;
     }
     for (StoredOutbox.Entry entry : all.subList(known, all.size())) {
-      changed.add(lines.computeIfAbsent(entry.to(), Line::new));
+      if (lines.containsKey(entry.to()) || !jobs.holdsBack(entry.to())) {
+        open(entry.to());
+      }
       seen = entry.number();
     }
+    jobs.admit(this::open);
     if (changed.isEmpty()) {
       return mail;
     }
@@ -125,6 +129,10 @@ final class OutboxRelay {
       }
     }
     return next;
+  }
+
+  private void open(Addressee to) {
+    changed.add(lines.computeIfAbsent(to, Line::new));
   }
 
   private Mail visit(Line line, Mail mail, long nowMillis) {
@@ -150,6 +158,7 @@ final class OutboxRelay {
     long stamp = Math.max(outbox.stampMillis(), nowMillis + line.leadMillis);
     if (outbox.to(line.to, 0).isEmpty()) {
       lines.remove(line.to);
+      isDue |= jobs.onDone(line.to);
     } else if (host.isLeaving()) {
       changed.add(line);
     } else if (offer(line, outbox, stamp)) {
@@ -230,6 +239,7 @@ final class OutboxRelay {
               && line.inFlight <= WINDOW / 2
               && line.failure == null
               && line.turn != Turn.AWAITED;
+      isDue |= jobs.onDone(line.to);
       tidySoon();
     } else if (line.failure == null || line.failure.kind() == Answer.Kind.BUSY) {
       line.failure = answer;

@@ -54,6 +54,25 @@ class OutboxRelayTest extends MailboxFixture {
   }
 
   @Test
+  void only_so_many_jobs_of_a_type_are_created_at_a_time() {
+    int max = JobStarts.OPEN_MAX;
+    IntStream.range(0, 3 * max)
+        .forEach(i -> mailbox.enqueue(new Addressee("job.a/" + i, ""), TEXT));
+    send(new Addressee("job.b/0", ""), 1);
+    assertThat(host.posts).hasSize(max + 1);
+
+    for (int round = 0; round < 2; round++) {
+      answer(host.posts.size(), Answer.DONE);
+      step();
+      assertThat(host.posts).hasSize(max);
+    }
+    answer(max, Answer.DONE);
+    pause();
+
+    assertThat(mailbox.mail().outbox().entries()).isEmpty();
+  }
+
+  @Test
   void each_send_names_its_predecessor_to_the_same_receiver() {
     mailbox.enqueue(OTHER, text("a"));
     mailbox.enqueue(new Addressee("third", ""), text("b"));

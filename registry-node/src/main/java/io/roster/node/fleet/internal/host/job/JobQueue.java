@@ -40,6 +40,9 @@ final class JobQueue {
   /** Further attempts keep their places after their timeout. */
   private static final int ABANDONED_MAX = 100;
 
+  /** The next attempt need not wait for the write of the last one's outcome. */
+  private static final int REPORTS_PER_PLACE = 1;
+
   private static final int FEW_KEYS = 1_000;
   private static final Duration SCAN = Duration.ofSeconds(1);
 
@@ -135,10 +138,15 @@ final class JobQueue {
   }
 
   void startWaiting() {
-    while (runs.size() < places() && waiting.size() > 0) {
+    long room =
+        Math.min(
+            places() - runs.values().stream().filter(JobRun::needsPlace).count(),
+            policy.runningMax() * (1L + REPORTS_PER_PLACE) - runs.size());
+    while (room > 0 && waiting.size() > 0) {
       JobTurns.Entry next = waiting.poll().orElseThrow();
       if (!next.isUnreadable() || unreadable.size() < KEYS_MAX) {
         start(next.key(), false);
+        room--;
       }
     }
   }

@@ -29,7 +29,7 @@ final class JobRun {
   interface Host {
     boolean isLeaving();
 
-    /** It needs its place no longer, unless it is overdue. Called once. */
+    /** Its outcome is stored, or will not be. Called once. */
     void onReported(JobRun run);
 
     /** Its code goes on after the timeout, or has ended after that. */
@@ -87,6 +87,11 @@ final class JobRun {
 
   boolean isRunning() {
     return stage == Stage.RUNNING;
+  }
+
+  /** Otherwise only its outcome remains to be stored, or it is counted as overdue. */
+  boolean needsPlace() {
+    return stage != Stage.ENDED && stage != Stage.OVERDUE;
   }
 
   void take() {

@@ -20,6 +20,8 @@ public final class StuckJobs {
 
   private static final long REPEAT_NANOS = Duration.ofMinutes(5).toNanos();
 
+  private static final int PAGES_MAX = 100;
+
   private final JobPorts ports;
 
   /** What was true at the last tick. A change brings the next check forward. */
@@ -77,16 +79,24 @@ public final class StuckJobs {
   public static List<String> typesWithoutNode(WorkerStore store, Set<String> runnable)
       throws StoreException {
     var types = new ArrayList<String>();
-    for (var count : store.counts().entrySet()) {
-      if (count.getKey().startsWith(Jobs.PREFIX) && !runnable.contains(count.getKey())) {
-        List<WorkerStore.Listed> rows = store.scan(count.getKey(), "", WorkerStore.BATCH_MAX);
-        // The rows of jobs that have just ended come first.
-        if (count.getValue() > WorkerStore.BATCH_MAX
-            || rows.stream().anyMatch(row -> !row.isDeleted())) {
-          types.add(count.getKey());
-        }
+    for (String type : store.counts().keySet()) {
+      if (type.startsWith(Jobs.PREFIX) && !runnable.contains(type) && hasJobs(store, type)) {
+        types.add(type);
       }
     }
     return types;
+  }
+
+  /** The row of a job outlasts it by a few minutes, or until a node has its type again. */
+  private static boolean hasJobs(WorkerStore store, String type) throws StoreException {
+    String after = "";
+    for (int page = 0; page < PAGES_MAX; page++) {
+      List<WorkerStore.Listed> rows = store.scan(type, after, WorkerStore.BATCH_MAX);
+      if (rows.isEmpty() || !rows.stream().allMatch(WorkerStore.Listed::isDeleted)) {
+        return !rows.isEmpty();
+      }
+      after = rows.getLast().name().value();
+    }
+    return true;
   }
 }
