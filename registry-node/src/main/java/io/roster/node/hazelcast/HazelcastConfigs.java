@@ -58,7 +58,6 @@ final class HazelcastConfigs {
           Map.entry("hazelcast.phone.home.enabled", "false"),
           Map.entry("hazelcast.shutdownhook.enabled", "false"),
           Map.entry("hazelcast.socket.bind.any", "false"),
-          // Hazelcast reads these three early, while system properties still apply.
           Map.entry("hazelcast.socket.server.bind.any", "false"),
           Map.entry("hazelcast.logging.details.enabled", "true"),
           Map.entry("hazelcast.logging.shutdown", "false"),

@@ -7,7 +7,6 @@ import com.hazelcast.instance.impl.DefaultNodeContext;
 import com.hazelcast.instance.impl.DefaultNodeExtension;
 import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeExtension;
-import com.hazelcast.internal.cluster.Joiner;
 import com.hazelcast.internal.cluster.impl.JoinMessage;
 import com.hazelcast.internal.cluster.impl.JoinRequest;
 import com.hazelcast.internal.cluster.impl.VersionMismatchException;
@@ -45,14 +44,8 @@ final class MemberContext extends DefaultNodeContext {
 
   @Override
   public AddressPicker createAddressPicker(Node node) {
-    PrivateMember.afterLogging(node);
+    PrivateMember.afterLogging();
     return super.createAddressPicker(node);
-  }
-
-  @Override
-  public Joiner createJoiner(Node node) {
-    PrivateMember.beforeJoin(node);
-    return super.createJoiner(node);
   }
 
   @Override

@@ -10,20 +10,22 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.instance.impl.NodeContext;
 import com.hazelcast.instance.impl.OutOfMemoryErrorDispatcher;
 import com.hazelcast.internal.cluster.impl.ClusterJoinManager;
+import com.hazelcast.internal.util.Clock;
 import com.hazelcast.logging.Logger;
 import com.hazelcast.spi.properties.ClusterProperty;
-import com.hazelcast.spi.properties.HazelcastProperties;
-import com.hazelcast.spi.properties.HazelcastProperty;
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Separates a member from the application's own Hazelcast in the same JVM. Hazelcast 5.7.0 has no
- * API for this, so this class sets private fields.
+ * API for this, so this class uses private fields. It writes no final one, which newer JDKs refuse.
  *
  * <p>Hazelcast would list the member for {@code Hazelcast.shutdownAll}, take unset properties from
  * the system properties, and make the first member's logging type the default of the JVM.
@@ -33,11 +35,14 @@ final class PrivateMember {
   /** Compared by identity, to tell it from a "none" that the application has set. */
   private static final String NO_LOGGING = String.valueOf("none".toCharArray());
 
+  private static final long FORGET_EVERY_MILLIS = 250;
+
   private static final HiddenField ORIGINAL =
       new HiddenField(HazelcastInstanceProxy.class, "original");
-  private static final HiddenField PROPERTIES = new HiddenField(Node.class, "properties");
-  private static final HiddenField REJOIN_DELAY =
-      new HiddenField(ClusterJoinManager.class, "staleJoinPreventionDurationInMillis");
+  private static final HiddenField RECENT_JOINS =
+      new HiddenField(ClusterJoinManager.class, "recentlyJoinedMemberUuids");
+  private static final HiddenField JOIN_LOCK =
+      new HiddenField(ClusterJoinManager.class, "clusterServiceLock");
   private static final HiddenField LOG_LOCK = new HiddenField(Logger.class, "FACTORY_LOCK");
   private static final HiddenField LOG_FACTORY = new HiddenField(Logger.class, "loggerFactory");
   private static final HiddenField LOG_TYPE =
@@ -46,25 +51,24 @@ final class PrivateMember {
   private PrivateMember() {}
 
   static List<String> missingFields() {
-    return Stream.of(ORIGINAL, PROPERTIES, REJOIN_DELAY, LOG_LOCK, LOG_FACTORY, LOG_TYPE)
+    return Stream.of(ORIGINAL, RECENT_JOINS, JOIN_LOCK, LOG_LOCK, LOG_FACTORY, LOG_TYPE)
         .filter(HiddenField::isMissing)
         .map(HiddenField::toString)
         .toList();
   }
 
-  /**
-   * Blocks until the member has joined. The context must call {@link #afterLogging} and {@link
-   * #beforeJoin}.
-   */
+  /** Blocks until the member has joined. The context must call {@link #afterLogging}. */
   static HazelcastInstance start(Config config, NodeContext context) {
     // Off by default: Hazelcast logs dozens of harmless warnings whenever a node leaves.
     String logging = ClusterProperty.LOGGING_TYPE.getName();
     config.setProperty(logging, System.getProperty(logging, NO_LOGGING));
+    PropertyDefaults.addTo(config);
     // The factory warns about missing JVM options when it is loaded. That would be at shutdown.
     var _ = HazelcastInstanceFactory.getHazelcastInstance(config.getInstanceName());
     var member = new HazelcastInstanceImpl(config.getInstanceName(), config, context) {};
     // A full heap concerns the whole JVM. The member then stops, and the arbiter restarts it.
     OutOfMemoryErrorDispatcher.registerServer(member);
+    shortenRejoinDelay(member.node);
     var proxy = proxy(member);
     member
         .getLifecycleService()
@@ -90,10 +94,9 @@ final class PrivateMember {
 
   /** Call it when the node has its logging service, and no other service yet. */
   @SuppressWarnings("ReferenceEquality") // see NO_LOGGING
-  static void afterLogging(Node node) {
-    PROPERTIES.set(node, new OwnProperties(node.getConfig()));
-    synchronized (Objects.requireNonNull(LOG_LOCK.getStatic())) {
-      if (LOG_TYPE.getStatic() == NO_LOGGING) {
+  static void afterLogging() {
+    synchronized (Objects.requireNonNull(LOG_LOCK.get(null))) {
+      if (LOG_TYPE.get(null) == NO_LOGGING) {
         LOG_FACTORY.set(null, null);
         LOG_TYPE.set(null, null);
       }
@@ -102,40 +105,29 @@ final class PrivateMember {
 
   /**
    * A member that is removed while it merges could not join for 30 s. Hazelcast reads this setting
-   * only from a system property, which would also change the application's members.
+   * only from a system property, which would also change the application's members. So a task
+   * removes the entries sooner. It ends with the member.
    */
-  static void beforeJoin(Node node) {
+  private static void shortenRejoinDelay(Node node) {
     int seconds = Integer.getInteger(ClusterJoinManager.STALE_JOIN_PREVENTION_DURATION_PROP, 1);
-    REJOIN_DELAY.set(
-        node.getClusterService().getClusterJoinManager(), TimeUnit.SECONDS.toMillis(seconds));
-  }
-
-  /** Resolves a property as Hazelcast does, but without the system properties. */
-  private static final class OwnProperties extends HazelcastProperties {
-
-    OwnProperties(Config config) {
-      super(config);
-    }
-
-    @Override
-    public @Nullable String getString(HazelcastProperty property) {
-      String value = get(property.getName());
-      if (value != null) {
-        return value;
-      }
-      if (property.getParent() != null) {
-        return getString(property.getParent());
-      }
-      return property.getFunction() == null
-          ? property.getDefaultValue()
-          : String.valueOf(property.getFunction().apply(this));
-    }
-
-    @Override
-    public boolean containsKey(@Nullable HazelcastProperty property) {
-      return property != null
-          && (get(property.getName()) != null || containsKey(property.getParent()));
-    }
+    var joins = node.getClusterService().getClusterJoinManager();
+    var lock = (Lock) Objects.requireNonNull(JOIN_LOCK.get(joins));
+    var joinMillis = (Map<?, ?>) Objects.requireNonNull(RECENT_JOINS.get(joins));
+    Runnable forget =
+        () -> {
+          long oldest = Clock.currentTimeMillis() - TimeUnit.SECONDS.toMillis(seconds);
+          if (lock.tryLock()) {
+            try {
+              joinMillis.values().removeIf(millis -> (Long) millis <= oldest);
+            } finally {
+              lock.unlock();
+            }
+          }
+        };
+    var _ =
+        node.getNodeEngine()
+            .getExecutionService()
+            .scheduleWithRepetition(forget, 0, FORGET_EVERY_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private record HiddenField(Class<?> owner, String name) {
@@ -144,9 +136,9 @@ final class PrivateMember {
       return Stream.of(owner.getDeclaredFields()).map(Field::getName).noneMatch(name::equals);
     }
 
-    @Nullable Object getStatic() {
+    @Nullable Object get(@Nullable Object target) {
       try {
-        return open().get(null);
+        return open().get(target);
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("cannot read " + this, e);
       }
@@ -154,7 +146,11 @@ final class PrivateMember {
 
     void set(@Nullable Object target, @Nullable Object value) {
       try {
-        open().set(target, value);
+        Field field = open();
+        if (Modifier.isFinal(field.getModifiers())) {
+          throw new IllegalAccessException("the field is final");
+        }
+        field.set(target, value);
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("cannot set " + this, e);
       }
