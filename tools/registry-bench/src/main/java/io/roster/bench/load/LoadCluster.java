@@ -82,11 +82,9 @@ public final class LoadCluster implements AutoCloseable {
     if (!nodes.isEmpty()) {
       arguments.add(first().awaitReady());
     }
-    // The memory store keeps the ids of all rounds. A tight heap would passivate the running ones.
-    String heap = rig.store().isMemory() ? "2g" : "1g";
     var launch =
         JvmLaunch.of(name, main.getName(), arguments)
-            .withJvmOptions(List.of("-Xms" + heap, "-Xmx" + heap))
+            .withJvmOptions(List.of("-Xms1g", "-Xmx1g"))
             .withJvmOptions(JVM_OPTIONS)
             .withJvmOptions(rig.jvmOptions().stream().map(o -> o.replace("{node}", name)).toList());
     var node = LoadNode.start(jvms, launch);

@@ -1,16 +1,11 @@
 package io.roster.node.fleet.internal.host.limit;
 
 import com.google.common.util.concurrent.RateLimiter;
+import io.roster.core.internal.budget.HeapGauge;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.activation.Activation;
-import java.lang.management.GarbageCollectorMXBean;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryPoolMXBean;
-import java.lang.management.MemoryType;
-import java.lang.management.MemoryUsage;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -26,10 +21,9 @@ public final class HeapWatch {
 
   private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
 
-  /** Of the heap: what a collection of old objects leaves, all old objects, and the goal. */
+  /** Of the capacity: the most that may be alive, and the goal. */
   private static final double LIVE_MAX = 0.70;
 
-  private static final double USED_MAX = 0.85;
   private static final double GOAL = 0.55;
 
   /** Of the heap: what the estimate may reach alone, with the memory store, and in any case. */
@@ -46,23 +40,19 @@ public final class HeapWatch {
   /** A state is in memory as bytes, and as objects that are usually larger. */
   private static final int STATE_FACTOR = 3;
 
-  private static final double SHARE_MIN = 0.1;
+  /** Live objects may fill {@link #LIVE_MAX} of this many old generations, which is 87.5 %. */
+  private static final double OLD_FACTOR = 1.25;
 
   /** Passivated workers are garbage for a while. */
   private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
 
-  private final List<GarbageCollectorMXBean> collectors =
-      ManagementFactory.getGarbageCollectorMXBeans();
-  private final List<MemoryPoolMXBean> pools =
-      ManagementFactory.getMemoryPoolMXBeans().stream()
-          .filter(pool -> pool.getType() == MemoryType.HEAP)
-          .toList();
+  private final HeapGauge gauge = new HeapGauge();
+  private final double capacity =
+      Math.min((double) Runtime.getRuntime().maxMemory(), OLD_FACTOR * HeapGauge.oldBytesMax());
   private final LongAdder estimate = new LongAdder();
   private final RateLimiter notices = RateLimiter.create(0.1);
   private long estimatedNanos = System.nanoTime();
   private volatile long bytesMax = (long) (ESTIMATE_MAX * Runtime.getRuntime().maxMemory());
-  private long collections;
-  private long lastLive;
   private long reliefNanos = System.nanoTime() - PAUSE_NANOS;
 
   /** The estimated memory of a running worker. */
@@ -146,34 +136,16 @@ public final class HeapWatch {
 
   /** The share of the running workers that should be passivated now; usually zero. */
   private double excess() {
-    long count = collectors.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum();
-    if (count == collections || System.nanoTime() - reliefNanos < PAUSE_NANOS) {
+    double live = gauge.liveBytes() / capacity;
+    if (System.nanoTime() - reliefNanos < PAUSE_NANOS) {
+      gauge.forget();
       return 0;
     }
-    collections = count;
-    double live = 0;
-    long lasting = 0;
-    // Only pools for old objects have a usage threshold.
-    for (MemoryPoolMXBean pool : pools) {
-      MemoryUsage collected = pool.getCollectionUsage();
-      if (pool.isUsageThresholdSupported() && collected != null) {
-        lasting += pool.getUsage().getUsed();
-        if (collected.getUsed() != lastLive && collected.getMax() > 0) {
-          lastLive = collected.getUsed();
-          live = (double) lastLive / collected.getMax();
-        }
-      }
+    if (live <= LIVE_MAX) {
+      return 0;
     }
-    double share = share(live, (double) lasting / Runtime.getRuntime().maxMemory());
-    reliefNanos = share > 0 ? System.nanoTime() : reliefNanos;
-    return share;
-  }
-
-  /** {@code live} is zero unless the old objects have just been collected. */
-  private static double share(double live, double used) {
-    if (live > LIVE_MAX) {
-      return (live - GOAL) / live;
-    }
-    return used > USED_MAX ? SHARE_MIN : 0;
+    gauge.forget();
+    reliefNanos = System.nanoTime();
+    return (live - GOAL) / live;
   }
 }
