@@ -6,6 +6,7 @@ import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.internal.Unloading;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.membership.Membership;
 import io.roster.net.nodes.Nodes;
@@ -209,6 +210,7 @@ public final class RosterNode implements Workers, AutoCloseable {
       RosterNode node = null;
       try {
         NodeLibraries.check();
+        Unloading.beforeStart();
         var routes = new RouteTable();
         nodeModules().forEach(module -> module.addRoutes(routes));
         node = new NodeStarter(options, ModuleSetup.of(modules), routes, stops).start();
@@ -556,6 +558,7 @@ public final class RosterNode implements Workers, AutoCloseable {
       var took = Duration.ofNanos(System.nanoTime() - started);
       var drained = services.fleet().drainProgress();
       stopped.complete(new LeaveReport(drained.moved(), drained.ended(), took));
+      Unloading.afterClose();
     }
     return true;
   }

@@ -20,6 +20,7 @@ import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.Library;
+import io.roster.net.internal.Unloading;
 import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.internal.dns.HostLookups;
@@ -145,6 +146,7 @@ public final class RosterClient implements Workers, AutoCloseable {
   /** Starts building a client with custom limits or timeouts. */
   public static Builder builder(LinkOptions options) {
     Library.require(Library.NETWORK);
+    Unloading.beforeStart();
     return new Builder(options);
   }
 
@@ -428,6 +430,7 @@ public final class RosterClient implements Workers, AutoCloseable {
     connection.close();
     dialer.close();
     handles.close();
+    Unloading.afterClose();
   }
 
   /** Configures a client. Not thread-safe. */

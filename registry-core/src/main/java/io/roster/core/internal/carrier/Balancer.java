@@ -6,7 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A thread that checks the carriers every millisecond while any is active. It moves tasks to idle
- * carriers and adds carriers when all are busy.
+ * carriers and adds carriers when all are busy. It ends with the carriers.
  */
 final class Balancer implements Runnable {
 
@@ -19,6 +19,7 @@ final class Balancer implements Runnable {
 
   private final Carriers carriers;
   private final BalancingRule<Carrier> balancing = new BalancingRule<>();
+  private final BlockedCarriers blocked = new BlockedCarriers();
   private final Thread thread =
       Thread.ofPlatform()
           .daemon()
@@ -28,6 +29,7 @@ final class Balancer implements Runnable {
   private ScalingRule rule;
   private int checks;
   private int quiet;
+  private int lastBlocked;
   private long probedNanos;
   private volatile boolean probed = true;
   private volatile boolean sleeps;
@@ -49,8 +51,10 @@ final class Balancer implements Runnable {
 
   @Override
   public void run() {
+    carriers.resize(rule.current());
+    carriers.setSpreads(false);
     probedNanos = System.nanoTime();
-    while (true) {
+    while (quiet <= QUIET_CHECKS || carriers.isLeased() || !carriers.tryStop()) {
       LockSupport.parkNanos(CHECK_NANOS);
       balance();
       if (++checks % PROBE_EVERY == 0) {
@@ -81,9 +85,15 @@ final class Balancer implements Runnable {
 
   private void probe() {
     long now = System.nanoTime();
-    rule = rule.after(Check.of(now - probedNanos, probed), rule.current());
-    probedNanos = now;
+    Check check = Check.of(now - probedNanos, probed);
+    boolean isCalm = check != Check.WAITING && rule.isAtMinimum();
+    int count = isCalm ? 0 : blocked.count(carriers.carriers(), now);
+    // Otherwise each handler of a burst would wait for two checks behind the previous one.
+    carriers.setSpreads(count > lastBlocked || (count > 0 && check == Check.WAITING));
+    lastBlocked = count;
+    rule = rule.after(check, rule.current(), count);
     carriers.resize(rule.current());
+    probedNanos = System.nanoTime();
     if (probed && carriers.idle() == 0) {
       probed = false;
       carriers.executeAnywhere(() -> probed = true);
@@ -93,11 +103,11 @@ final class Balancer implements Runnable {
   /** A carrier is counted as active before it reads `sleeps`, so no wake-up is lost. */
   private void sleep() {
     sleeps = true;
-    while (carriers.areAllIdle()) {
+    while (carriers.areAllIdle() && carriers.isLeased()) {
       LockSupport.park(this);
     }
     sleeps = false;
-    quiet = 0;
+    quiet = carriers.isLeased() ? 0 : quiet;
     probedNanos = System.nanoTime();
   }
 }

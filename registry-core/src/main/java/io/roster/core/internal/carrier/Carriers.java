@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -26,6 +27,10 @@ public final class Carriers implements Executor {
    * Waking a carrier whenever several threads wait would cut the speed of a server with 100 callers
    * to a third. Lowering the JDK's parallelism instead would affect all virtual threads of the JVM.
    * Virtual threads that a process creates use these carriers too.
+   *
+   * Without a lease, all threads end as soon as they are idle, so that a closed application's class
+   * loader can be collected. A virtual thread may outlive its process system, so any task starts
+   * them again. A producer adds its task and then reads `stopped`; the balancer does the reverse.
    */
 
   private static final int NEGLECTED_CHECKS_MAX = 50;
@@ -40,7 +45,14 @@ public final class Carriers implements Executor {
   /** The number of carriers that are running or being woken. */
   private final AtomicInteger active = new AtomicInteger();
 
-  private final Balancer balancer;
+  private final int min;
+  private final AtomicInteger leases = new AtomicInteger(1);
+  private final AtomicBoolean stopped = new AtomicBoolean();
+
+  private volatile Balancer balancer;
+
+  /** Whether tasks skip the waker's carrier, because it is likely to block or to stop. */
+  private volatile boolean spreads;
 
   private volatile @Nullable CarrierIo io;
 
@@ -55,7 +67,9 @@ public final class Carriers implements Executor {
   /** The first shared task at the last check. Confined to the balancer. */
   private @Nullable Runnable lastShared;
 
+  /** The caller holds the first lease. */
   Carriers(int min) {
+    this.min = min;
     balancer = new Balancer(this, min);
     resize(min);
   }
@@ -75,6 +89,7 @@ public final class Carriers implements Executor {
     }
     var created = new Carriers(Runtime.getRuntime().availableProcessors());
     created.startBalancer();
+    created.release();
     return created;
   }
 
@@ -85,6 +100,59 @@ public final class Carriers implements Executor {
   /** Whether Roster's carriers run the processes of this JVM. */
   public static boolean arePresent() {
     return INSTANCE != null;
+  }
+
+  /** Keeps the threads of Roster's carriers, or the monitor of the JDK's, until it is closed. */
+  public static Lease lease() {
+    if (INSTANCE == null) {
+      return JdkCarrierMonitor.ofJvm().acquire();
+    }
+    INSTANCE.leases.incrementAndGet();
+    INSTANCE.restartIfStopped();
+    return new Lease(INSTANCE::release);
+  }
+
+  void release() {
+    leases.decrementAndGet();
+    balancer.wake();
+  }
+
+  boolean isLeased() {
+    return leases.get() > 0;
+  }
+
+  /** Makes sure that a carrier will see the I/O that the caller has queued. */
+  public static void ensureRunning() {
+    if (INSTANCE != null) {
+      INSTANCE.restartIfStopped();
+    }
+  }
+
+  /** Takes no lock, because the JDK calls {@link #execute} where it must not block. */
+  private void restartIfStopped() {
+    if (stopped.get() && stopped.compareAndSet(true, false)) {
+      balancer = new Balancer(this, min);
+      startBalancer();
+    }
+  }
+
+  /** Ends the carriers unless they are needed. Returns whether the calling balancer must end. */
+  synchronized boolean tryStop() {
+    stopped.set(true);
+    var installed = io;
+    if (isLeased()
+        || !shared.isEmpty()
+        || !areAllIdle()
+        || (installed != null && installed.isDue())) {
+      return !stopped.compareAndSet(true, false);
+    }
+    spreads = true;
+    resize(0);
+    return true;
+  }
+
+  void setSpreads(boolean spreads) {
+    this.spreads = spreads;
   }
 
   /** Installs {@code io} permanently. Call it once, and only if {@link #arePresent}. */
@@ -134,7 +202,8 @@ public final class Carriers implements Executor {
 
   @Override
   public void execute(Runnable task) {
-    if (VirtualThreads.currentCarrier() instanceof Carrier here
+    if (!spreads
+        && VirtualThreads.currentCarrier() instanceof Carrier here
         && here.belongsTo(this)
         && here.offer(task)) {
       return;
@@ -145,6 +214,7 @@ public final class Carriers implements Executor {
   void executeAnywhere(Runnable task) {
     shared.add(task);
     wakeOne();
+    restartIfStopped();
   }
 
   @Nullable Runnable pollShared() {
@@ -200,7 +270,10 @@ public final class Carriers implements Executor {
       var _ = installed.await(() -> false);
       // The I/O may have queued tasks on the stopping carrier.
       for (Runnable task = carrier.poll(); task != null; task = carrier.poll()) {
-        shared.add(task);
+        executeAnywhere(task);
+      }
+      if (installed.isDue()) {
+        restartIfStopped();
       }
       wakeOne();
     }
@@ -221,7 +294,7 @@ public final class Carriers implements Executor {
   void becomeIdle(Carrier carrier) {
     active.decrementAndGet();
     idle.push(carrier);
-    if (!shared.isEmpty() && idle.remove(carrier)) {
+    if ((!shared.isEmpty() || stopped.get()) && idle.remove(carrier)) {
       activate(carrier);
     }
   }
@@ -244,14 +317,25 @@ public final class Carriers implements Executor {
     synchronized (this) {
       targetCount = count;
       while (carriers.size() < targetCount) {
-        var carrier = new Carrier(this, ++created);
-        carriers.add(carrier);
-        active.incrementAndGet();
-        carrier.start();
+        addCarrier();
       }
     }
     while (hasSurplus() && !idle.isEmpty()) {
       wakeOne();
+    }
+  }
+
+  private void addCarrier() {
+    var carrier = new Carrier(this, ++created);
+    carriers.add(carrier);
+    active.incrementAndGet();
+    try {
+      carrier.start();
+    } catch (OutOfMemoryError _) {
+      // The operating system allows no more threads. The next check tries again.
+      carriers.remove(carrier);
+      active.decrementAndGet();
+      targetCount = carriers.size();
     }
   }
 

@@ -5,22 +5,20 @@ import io.roster.core.time.SystemTimers;
 import io.roster.core.time.Ticker;
 import io.roster.core.time.Timers;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds carriers to the JDK's scheduler when CPU-bound handlers occupy all of them; see {@link
- * ScalingRule}. All process systems of a JVM share one monitor. Thread-safe.
+ * Adds carriers to the JDK's scheduler when CPU-bound or blocked handlers occupy all of them; see
+ * {@link ScalingRule}. All process systems of a JVM share one monitor. Thread-safe.
  *
  * <p>An idle monitor checks every 250 ms, so the first delay can reach 0.3 s. Waking it whenever a
  * thread starts would slow every start. It may override a parallelism that the application has set.
- * CPU-bound handlers have starved a process for 30 s despite it; the cause is unknown.
  *
  * @see <a href="https://www.erlang.org/doc/system/system_limits">Erlang's schedulers, which preempt
  *     instead</a>
  */
-public final class JdkCarrierMonitor {
+final class JdkCarrierMonitor {
 
   private static final JdkCarrierMonitor OF_JVM =
       new JdkCarrierMonitor(JdkCarriers.ofJvm(), Ticker.SYSTEM, JdkCarrierMonitor::sharedTimers);
@@ -49,18 +47,18 @@ public final class JdkCarrierMonitor {
     }
   }
 
-  public static JdkCarrierMonitor ofJvm() {
+  static JdkCarrierMonitor ofJvm() {
     return OF_JVM;
   }
 
   /** Runs the monitor until all leases are closed. */
-  public synchronized Lease acquire() {
+  synchronized Lease acquire() {
     leases++;
     if (loop == null) {
       loop = new CheckLoop(timers.get());
       loop.scheduleNext();
     }
-    return new Lease();
+    return new Lease(this::release);
   }
 
   private synchronized void release() {
@@ -71,24 +69,11 @@ public final class JdkCarrierMonitor {
     }
   }
 
-  public final class Lease implements AutoCloseable {
-
-    private final AtomicBoolean closed = new AtomicBoolean();
-
-    private Lease() {}
-
-    @Override
-    public void close() {
-      if (closed.compareAndSet(false, true)) {
-        release();
-      }
-    }
-  }
-
   private final class CheckLoop {
 
     private final Timers timers;
     private final int first = carriers.number();
+    private final BlockedCarriers blocked = new BlockedCarriers();
     private ScalingRule rule = ScalingRule.of(first);
     private int idleChecks;
     private long lastCheckNanos = ticker.nowNanos();
@@ -120,7 +105,8 @@ public final class JdkCarrierMonitor {
       Check seen = Check.of(now - lastCheckNanos, probed);
       lastCheckNanos = now;
       int found = carriers.number();
-      rule = rule.after(seen, found);
+      boolean isCalm = seen != Check.WAITING && rule.isAtMinimum();
+      rule = rule.after(seen, found, isCalm ? 0 : blocked.count(carriers.threads(), now));
       if (rule.current() != found) {
         carriers.setNumber(rule.current());
       }
@@ -128,8 +114,7 @@ public final class JdkCarrierMonitor {
       boolean isIdle = probed && hasFreeCarrier && rule.isAtMinimum();
       idleChecks = isIdle ? Math.min(idleChecks + 1, IDLE_CHECKS) : 0;
       if (!probed) {
-        // The JDK adds a carrier only when a task is submitted.
-        carriers.start(() -> {});
+        carriers.grow();
       } else if (!hasFreeCarrier) {
         probed = false;
         carriers.start(() -> probed = true);

@@ -1,6 +1,8 @@
 package io.roster.core.internal.carrier;
 
 import java.lang.management.ManagementFactory;
+import java.util.Arrays;
+import java.util.List;
 import jdk.management.VirtualThreadSchedulerMXBean;
 
 /** The JDK's virtual-thread scheduler. Tests replace it. */
@@ -16,8 +18,14 @@ interface JdkCarriers {
    */
   boolean hasFreeCarrier();
 
+  /** The carriers that exist now. */
+  List<Thread> threads();
+
   /** Starts a virtual thread. */
   void start(Runnable code);
+
+  /** Makes the scheduler use a raised number. It adds a carrier only when a task is submitted. */
+  void grow();
 
   static JdkCarriers ofJvm() {
     var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
@@ -43,8 +51,30 @@ interface JdkCarriers {
       }
 
       @Override
+      public List<Thread> threads() {
+        ThreadGroup root = Thread.currentThread().getThreadGroup();
+        while (root.getParent() != null) {
+          root = root.getParent();
+        }
+        var all = new Thread[2 * root.activeCount()];
+        return Arrays.stream(all, 0, root.enumerate(all))
+            .filter(it -> it.getClass().getName().equals("jdk.internal.misc.CarrierThread"))
+            .toList();
+      }
+
+      @Override
       public void start(Runnable code) {
         threads.newThread(code).start();
+      }
+
+      /* Only a task in an empty queue has that effect, and each thread picks its own queue. */
+      @Override
+      public void grow() {
+        Thread.ofPlatform()
+            .daemon()
+            .name("roster-carriers-grow")
+            .inheritInheritableThreadLocals(false)
+            .start(() -> start(() -> {}));
       }
     };
   }

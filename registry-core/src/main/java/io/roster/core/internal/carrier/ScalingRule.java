@@ -11,6 +11,8 @@ import java.time.Duration;
  * times the initial number, so more CPU-bound handlers than that still starve other processes. A
  * late check is ignored, because it means that the machine is overloaded.
  *
+ * <p>Blocked carriers need no core, so they come on top of both bounds, up to {@link #BLOCKED_MAX}.
+ *
  * @param quiet the number of consecutive checks in which the probe had run
  */
 record ScalingRule(int min, int max, int current, int quiet) {
@@ -18,6 +20,8 @@ record ScalingRule(int min, int max, int current, int quiet) {
   static final int QUIET_CHECKS = 80;
 
   static final Duration CHECK_INTERVAL = Duration.ofMillis(25);
+
+  static final int BLOCKED_MAX = 4_096;
 
   private static final Duration LATE_AFTER = CHECK_INTERVAL.multipliedBy(4);
 
@@ -45,14 +49,22 @@ record ScalingRule(int min, int max, int current, int quiet) {
     return current == min;
   }
 
-  /** {@code found} is the actual number of carriers, which other code may have changed. */
-  ScalingRule after(Check check, int found) {
+  /**
+   * Returns the rule after a check.
+   *
+   * @param found the actual number of carriers, which other code may have changed
+   * @param blocked how many of them are blocked; while tasks wait, as many more are expected
+   */
+  ScalingRule after(Check check, int found, int blocked) {
     return switch (check) {
-      case WAITING -> new ScalingRule(min, max, Math.min(max, Math.max(found, 1) * 2), 0);
+      case WAITING -> {
+        int limit = max + Math.min(2 * blocked, BLOCKED_MAX);
+        yield new ScalingRule(min, max, Math.min(limit, Math.max(found, 1) * 2), 0);
+      }
       case PROMPT ->
           quiet + 1 < QUIET_CHECKS
               ? new ScalingRule(min, max, found, quiet + 1)
-              : new ScalingRule(min, max, min, 0);
+              : new ScalingRule(min, max, min + Math.min(blocked, BLOCKED_MAX), 0);
       case LATE -> new ScalingRule(min, max, found, quiet);
     };
   }

@@ -2,14 +2,13 @@ package io.roster.core.internal.scheduler;
 
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.carrier.Carriers;
-import io.roster.core.internal.carrier.JdkCarrierMonitor;
+import io.roster.core.internal.carrier.Lease;
 import io.roster.core.internal.carrier.SeparateThreads;
 import io.roster.core.process.RunsOn;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns threads to processes. Thread-safe.
@@ -28,7 +27,7 @@ public final class Dispatcher implements AutoCloseable {
   private final ThreadFactory virtual;
   private final VirtualThreadPool pool;
   private final CallThreads callThreads;
-  private final JdkCarrierMonitor.@Nullable Lease monitor;
+  private final Lease carriers = Carriers.lease();
   private final ExecutorService platform;
   private final ThreadFactory separate;
 
@@ -37,7 +36,6 @@ public final class Dispatcher implements AutoCloseable {
         Carriers.threads().name("process@" + node).inheritInheritableThreadLocals(false).factory();
     pool = new VirtualThreadPool(virtual);
     callThreads = new CallThreads(virtual);
-    monitor = ON_CARRIERS ? null : JdkCarrierMonitor.ofJvm().acquire();
     separate = SeparateThreads.named("job@" + node);
     platform =
         Executors.newCachedThreadPool(
@@ -99,11 +97,9 @@ public final class Dispatcher implements AutoCloseable {
 
   @Override
   public void close() {
-    if (monitor != null) {
-      monitor.close();
-    }
     pool.close();
     callThreads.close();
     platform.shutdown();
+    carriers.close();
   }
 }

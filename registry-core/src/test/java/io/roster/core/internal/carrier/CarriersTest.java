@@ -7,6 +7,7 @@ import io.roster.core.support.Probe;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -190,6 +191,32 @@ class CarriersTest {
     long idle = balancer.waits();
     LocalNode.eventually("it sleeps again", balancer::isAsleep);
     return balancer.waits() - idle;
+  }
+
+  @Test
+  void the_threads_end_without_a_lease_and_return_for_a_virtual_thread_that_is_left() {
+    var carriers = new Carriers(2);
+    var balancer = BalancerThread.start(carriers);
+    var threads = new HashSet<Thread>(carriers.carriers());
+    threads.add(balancer.thread());
+    var turns = new Probe<Thread>();
+    var next = new Semaphore(0);
+    start(
+        carriers,
+        () -> {
+          for (int i = 0; i < 20; i++) {
+            next.acquireUninterruptibly();
+            turns.put(VirtualThreads.currentCarrier());
+          }
+        });
+
+    carriers.release();
+
+    for (int i = 0; i < 20; i++) {
+      LocalNode.eventually("they have ended", () -> threads.stream().noneMatch(Thread::isAlive));
+      next.release();
+      threads.add(turns.next());
+    }
   }
 
   @Test

@@ -43,6 +43,16 @@ class JdkCarrierMonitorTest {
     }
 
     @Override
+    public void grow() {
+      start(() -> {});
+    }
+
+    @Override
+    public List<Thread> threads() {
+      return List.of();
+    }
+
+    @Override
     public boolean hasFreeCarrier() {
       return left;
     }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An event loop without a thread: any idle carrier runs it. There is one per JVM, and it never
- * shuts down.
+ * shuts down. Each of its channels keeps the carriers running.
  */
 final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEventLoop, CarrierIo {
 
@@ -98,6 +98,8 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
       then.run();
       return;
     }
+    var carriers = Carriers.lease();
+    var _ = channel.closeFuture().addListener(_ -> carriers.close());
     var _ = channel.deregister().addListener(_ -> register(channel, loop, then));
   }
 
@@ -209,6 +211,7 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
     // A carrier needs no wake-up: it runs the loop after its current turn.
     if (!inEventLoop() && !Carriers.isHere()) {
       handler.wakeup();
+      Carriers.ensureRunning();
     }
   }
 
