@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -33,6 +34,19 @@ class GeneratedProgramsTest {
     for (int run = 0; run < Integer.getInteger("programs.runs", 1); run++) {
       check(seed);
     }
+  }
+
+  @Test
+  void the_guarantees_hold_when_a_job_crashes_its_nodes() throws IOException {
+    check(
+        LongStream.iterate(0, it -> it + 1)
+            .filter(it -> crashes(Generator.script(it)))
+            .findFirst()
+            .orElseThrow());
+  }
+
+  private static boolean crashes(Script script) {
+    return script.rounds().stream().anyMatch(it -> it.event() == Script.Event.CRASH);
   }
 
   static LongStream furtherSeeds() {

@@ -103,7 +103,7 @@ final class Generator {
                   case 3, 4 -> schedule(key(), worker);
                   case 5 -> oneIn(2) ? new Cancel(key()) : post(Way.TO_OWN_PID, worker, depth - 1);
                   case 6 -> oneIn(3) ? new Spawn() : new Register("name" + random.nextInt(3));
-                  case 7, 8 -> post(Way.JOB, worker, depth - 1);
+                  case 7, 8 -> post(jobWay(), worker, depth - 1);
                   default -> anywhere(worker, depth - 1);
                 });
     Ending ending =
@@ -114,6 +114,10 @@ final class Generator {
           default -> Ending.RETURN;
         };
     return new Job(jobs++, actions, ending);
+  }
+
+  private Way jobWay() {
+    return pick(List.of(Way.JOB, Way.JOB, Way.NEWER_JOB, Way.OWNED_JOB, Way.OWNED_JOB));
   }
 
   /** An action that every callback may take. */
@@ -132,7 +136,7 @@ final class Generator {
   }
 
   private Schedule schedule(String key, int worker) {
-    Post post = oneIn(3) ? post(Way.JOB, worker, 0) : post(Way.SEND, random.nextInt(WORKERS), 0);
+    Post post = oneIn(3) ? post(jobWay(), worker, 0) : post(Way.SEND, random.nextInt(WORKERS), 0);
     Job job = mayThrow(oneIn(3) ? List.of(post) : List.of());
     return new Schedule(key, pick(List.of(Timing.values())), pick(List.of(3, 10)), worker, job);
   }
@@ -168,11 +172,17 @@ final class Generator {
     var callers =
         new ArrayList<>(
             times(random.nextInt(1, 4), () -> caller(times(random.nextInt(1, 5), this::request))));
-    if (oneIn(4)) {
+    if (event == Event.CRASH) {
+      callers.add(caller(List.of(startingJobs(random.nextInt(WORKERS), Way.FATAL_JOB))));
+    } else if (oneIn(4)) {
       int millis = pick(List.of(200, 1_000, 4_000));
       Action trouble =
           setup.hasDatabase() && oneIn(2) ? new Outage(millis, oneIn(2)) : new Freeze(millis);
       callers.addFirst(caller(oneIn(2) ? List.of(trouble) : List.of(work(), trouble)));
+    }
+    int worker = random.nextInt(WORKERS);
+    if (kinds.get(worker) == Kind.EXPIRING) {
+      callers.add(caller(deletionDuringJobs(worker)));
     }
     if (event == Event.JOIN) {
       nodes.add(node);
@@ -180,6 +190,21 @@ final class Generator {
       callers.add(new Caller(node, new Job(jobs++, List.of(lock(PAST_THE_DRAIN)), Ending.RETURN)));
     }
     return new Round(event, node, callers);
+  }
+
+  /** A call that starts this job, and others that may run beside it. */
+  private Post startingJobs(int worker, Way way) {
+    List<Action> starts =
+        Stream.of(way, jobWay(), jobWay(), jobWay())
+            .<Action>map(it -> post(it, worker, 0))
+            .toList();
+    return new Post(Way.CALL, worker, new Job(jobs++, starts, Ending.RETURN));
+  }
+
+  private List<Action> deletionDuringJobs(int worker) {
+    var deletion = new Post(Way.CALL, worker, new Job(jobs++, List.of(), Ending.DELETE));
+    return List.of(
+        startingJobs(worker, Way.OWNED_JOB), work(), deletion, post(Way.CALL, worker, 0));
   }
 
   /** A majority of the voters always stays together. */
@@ -195,6 +220,7 @@ final class Generator {
       events.addAll(List.of(Event.LEAVE, Event.LEAVE, Event.LEAVE));
       if (hasFaults) {
         events.addAll(List.of(Event.KILL, Event.KILL, Event.KILL, Event.SPLIT, Event.SPLIT));
+        events.addAll(List.of(Event.CRASH, Event.CRASH));
       }
     }
     return events;

@@ -1,5 +1,6 @@
 package io.roster.junit.generated;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.naming.Registration;
 import io.roster.core.server.CallFailure;
@@ -54,6 +55,11 @@ final class History {
     boolean is(Way... ways) {
       return delivery instanceof Post post && List.of(ways).contains(post.way());
     }
+
+    /** Not for a timer. */
+    Way way() {
+      return ((Post) delivery).way();
+    }
   }
 
   record Replied(int at, int message, List<Integer> state) implements Entry {}
@@ -65,7 +71,16 @@ final class History {
   /** The key that {@code startJob} has returned. */
   record JobStarted(int at, int message, String key) implements Entry {}
 
-  record JobRan(int at, int message, String key) implements Entry {}
+  /** The start of an attempt. */
+  record JobRan(int at, int message, String key, String type, NodeId node, int attempt)
+      implements Entry {}
+
+  record JobEnded(int at, int ran, boolean hasReturned) implements Entry {}
+
+  /** The attempt was certainly running when its node was killed. */
+  record JobCrashed(int at, int ran) implements Entry {}
+
+  record JobGivenUp(int at, int message, String reason) implements Entry {}
 
   record Cancelled(int at, int run, String key) implements Entry {}
 

@@ -145,8 +145,8 @@ record Interpreter(Program program, Run run, ProcessContext self, Workers place)
       case CAST -> record(tell, to.cast(tell, Program.TIMEOUT));
       case SEND -> worker().send(type, program.idOf(post.to()), tell);
       case TO_OWN_PID -> self.send(self.pid(), tell);
-      case JOB -> {
-        String key = worker().startJob(program.jobs.type, tell);
+      case JOB, FATAL_JOB, NEWER_JOB, OWNED_JOB -> {
+        String key = worker().startJob(program.jobs.typeOf(post.way()), tell);
         history().add(at -> new History.JobStarted(at, tell.id(), key));
       }
     }

@@ -98,7 +98,7 @@ final class Program implements NodeModule {
   public void install(ModuleContext context) {
     context.message("scripted", Message.class);
     types.values().forEach(context::worker);
-    context.job(jobs.type);
+    jobs.install(context);
   }
 
   @Override

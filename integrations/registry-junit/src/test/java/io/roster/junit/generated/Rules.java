@@ -50,6 +50,7 @@ final class Rules {
     history.all(Failed.class).forEach(this::checkFailure);
     history.all(Sent.class).forEach(this::checkMessage);
     history.all(History.JobRan.class).forEach(this::checkJob);
+    new JobRules(script, history, this::isStored).check();
     history.all(Locked.class).forEach(this::checkLock);
     for (LostLock lost : history.all(LostLock.class)) {
       Run run = history.run(lost.run());
@@ -163,7 +164,7 @@ final class Rules {
       history.expect(kept.size() <= 1, "a message takes effect at most once", sent, kept);
     }
     // A merge turns unconfirmed sends into dead letters.
-    if (sent.is(Way.SEND, Way.JOB) && isStored(sender) && !script.forks()) {
+    if (mustArrive(sent) && isStored(sender) && !script.forks()) {
       history.expect(
           !runs.stream().allMatch(this::isUndone), "a reliable send or a job takes effect", sent);
     }
@@ -174,6 +175,12 @@ final class Rules {
     }
   }
 
+  private boolean mustArrive(Sent sent) {
+    return sent.is(Way.SEND, Way.JOB, Way.FATAL_JOB, Way.NEWER_JOB)
+        || (sent.is(Way.OWNED_JOB)
+            && history.has(Result.class, it -> it.state().contains(sent.run())));
+  }
+
   private void checkJob(History.JobRan ran) {
     Sent sent = history.sent(ran.message());
     history.expect(
@@ -181,19 +188,6 @@ final class Rules {
         "a job runs only after the write",
         ran,
         sent);
-    history.expect(
-        history.has(
-            History.JobStarted.class,
-            it -> it.message() == ran.message() && it.key().equals(ran.key())),
-        "a job keeps its key",
-        ran);
-    history.expect(
-        script.forks()
-            || !history.has(
-                History.JobRan.class,
-                it -> it.message() != ran.message() && it.key().equals(ran.key())),
-        "no two jobs have the same key",
-        ran);
   }
 
   private void checkOrder(List<Run> runs) {

@@ -2,6 +2,7 @@ package io.roster.junit.generated;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
@@ -9,14 +10,19 @@ import io.roster.junit.TestCluster;
 import io.roster.junit.generated.History.Began;
 import io.roster.junit.generated.History.Claimed;
 import io.roster.junit.generated.History.Ended;
+import io.roster.junit.generated.History.JobCrashed;
+import io.roster.junit.generated.History.JobEnded;
+import io.roster.junit.generated.History.JobRan;
 import io.roster.junit.generated.History.Phase;
 import io.roster.junit.generated.History.Result;
 import io.roster.junit.generated.History.Run;
+import io.roster.junit.generated.History.Sent;
 import io.roster.junit.generated.Script.Caller;
 import io.roster.junit.generated.Script.Event;
 import io.roster.junit.generated.Script.Kind;
 import io.roster.junit.generated.Script.Role;
 import io.roster.junit.generated.Script.Round;
+import io.roster.junit.generated.Script.Way;
 import io.roster.junit.generated.ScriptedWorker.Read;
 import io.roster.junit.generated.ScriptedWorker.State;
 import io.roster.node.RosterNode;
@@ -34,6 +40,8 @@ final class Runner {
 
   /** The bounds of moves and drains also count real time, so a longer change may exceed them. */
   private static final Duration STALL = Duration.ofSeconds(3);
+
+  private static final int CRASH_STEPS = 5;
 
   private final Program program;
   private final History history;
@@ -57,6 +65,7 @@ final class Runner {
             ? program.database.start(nodes, program)
             : TestCluster.start(nodes, program)) {
       var runner = new Runner(program, cluster);
+      program.jobs.isDeployed = true;
       runner.declareWorkers();
       script.rounds().forEach(runner::play);
       runner.finishWork();
@@ -117,17 +126,19 @@ final class Runner {
   private void play(Round round) {
     Event event = round.event();
     history.add(at -> new Began(at, event, round.node()));
-    if (isSplit || event == Event.SPLIT || event == Event.KILL) {
+    if (isSplit || event == Event.SPLIT || event == Event.KILL || event == Event.CRASH) {
       history.trouble(History.NONE, "a node is out of reach");
     }
     isSplit = event == Event.SPLIT || (isSplit && event != Event.HEAL);
     long startNanos = System.nanoTime();
+    program.jobs.mayCrash |= event == Event.CRASH;
     round.callers().forEach(this::start);
     switch (event) {
       case NONE -> cluster.settle();
       case JOIN -> cluster.addNode(round.node());
       case LEAVE -> cluster.leave(round.node());
       case KILL -> cluster.kill(round.node());
+      case CRASH -> crashDoomedNodes();
       case SPLIT -> cluster.split(round.node());
       case HEAL -> cluster.heal();
       case TICK -> cluster.advance(Program.IDLE.minusSeconds(1));
@@ -137,6 +148,27 @@ final class Runner {
     if (!round.node().isEmpty() && since(startNanos).compareTo(STALL) > 0) {
       history.trouble(History.NONE, "the machine is slow");
     }
+  }
+
+  /** Goes on until the fatal jobs are given up, or have crashed more nodes than they may. */
+  private void crashDoomedNodes() {
+    for (int i = 0; i < CRASH_STEPS; i++) {
+      cluster.settle();
+      program.jobs.doomed.stream().findAny().ifPresent(this::restart);
+    }
+    program.jobs.mayCrash = false;
+    program.jobs.doomed.clear();
+  }
+
+  private void restart(NodeId node) {
+    for (JobRan ran : history.all(JobRan.class, it -> it.node().equals(node))) {
+      if (!history.has(JobEnded.class, it -> it.ran() == ran.at())) {
+        history.add(at -> new JobCrashed(at, ran.at()));
+      }
+    }
+    play(new Round(Event.KILL, node.name().value(), List.of()));
+    program.jobs.doomed.remove(node);
+    play(new Round(Event.JOIN, node.name().value(), List.of()));
   }
 
   private void start(Caller caller) {
@@ -168,6 +200,9 @@ final class Runner {
     }
     program.isOver = true;
     awaitAll(program.calls);
+    if (history.has(Sent.class, it -> it.is(Way.NEWER_JOB))) {
+      play(new Round(Event.JOIN, "deployed", List.of()));
+    }
     for (int round = 0, handled = -1; handled < runs(Phase.HANDLER).size(); round++) {
       assertThat(round).as("rounds until all work has ended").isLessThan(10);
       handled = runs(Phase.HANDLER).size();

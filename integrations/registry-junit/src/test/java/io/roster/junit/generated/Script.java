@@ -45,6 +45,8 @@ record Script(Setup setup, List<Role> roles, List<Round> rounds) {
     JOIN,
     LEAVE,
     KILL,
+    /** Each node that runs a fatal job is killed, and starts again. */
+    CRASH,
     SPLIT,
     HEAL,
     TICK,
@@ -83,7 +85,13 @@ record Script(Setup setup, List<Role> roles, List<Round> rounds) {
     SEND,
     TO_OWN_PID,
     /** As the result or the failure of {@code startJob}. */
-    JOB
+    JOB,
+    /** A job that ends its node in a round with {@link Event#CRASH}. */
+    FATAL_JOB,
+    /** A job whose input the first nodes cannot read. */
+    NEWER_JOB,
+    /** A job that ends when its worker is deleted. */
+    OWNED_JOB
   }
 
   record Post(Way way, int to, Job job) implements Delivery {}
