@@ -40,15 +40,14 @@ public final class HeapWatch {
   /** A state is in memory as bytes, and as objects that are usually larger. */
   private static final int STATE_FACTOR = 3;
 
-  /** Live objects may fill {@link #LIVE_MAX} of this many old generations, which is 87.5 %. */
-  private static final double OLD_FACTOR = 1.25;
-
   /** Passivated workers are garbage for a while. */
   private static final long PAUSE_NANOS = Duration.ofMillis(500).toNanos();
 
   private final HeapGauge gauge = new HeapGauge();
-  private final double capacity =
-      Math.min((double) Runtime.getRuntime().maxMemory(), OLD_FACTOR * HeapGauge.oldBytesMax());
+
+  /** The old generation, which for some collectors is the whole heap. */
+  private final double capacity = (double) HeapGauge.oldBytesMax();
+
   private final LongAdder estimate = new LongAdder();
   private final RateLimiter notices = RateLimiter.create(0.1);
   private long estimatedNanos = System.nanoTime();
