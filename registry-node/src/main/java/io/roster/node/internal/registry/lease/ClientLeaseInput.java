@@ -18,7 +18,7 @@ public sealed interface ClientLeaseInput {
   /** A valid request of a holder. */
   record Request(long ticket, OfLease request) implements ClientLeaseInput {}
 
-  /** Ends the wait of a request. An attempt that is under way can still succeed. */
+  /** Ends the wait of a request. An attempt that was sent to the host can still succeed. */
   record Cancel(long ticket) implements ClientLeaseInput {}
 
   record Received(NodeId from, LeaseBatch batch) implements ClientLeaseInput {}

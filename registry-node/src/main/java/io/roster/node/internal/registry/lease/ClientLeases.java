@@ -27,6 +27,7 @@ import io.roster.node.internal.registry.lease.LeaseMessage.Promised;
 import io.roster.node.internal.registry.lease.LeaseMessage.Query;
 import io.roster.node.internal.registry.lease.LeaseMessage.Seen;
 import io.roster.node.internal.registry.lease.LeaseMessage.Synced;
+import io.roster.node.internal.registry.lease.LeaseMessage.Touch;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     agenda = new LeaseAgenda(nowNanos);
     pulseNanos = nowNanos;
     peers = new LeasePeers(self, voters, agenda);
-    records = new LeaseRecords(peers, effects::add);
+    records = new LeaseRecords(peers, agenda, effects::add);
     rounds = new LeaseRounds(peers, agenda, effects::add);
     hosted = new HostedLeases(peers, agenda, records, rounds, table, resources, effects::add);
     replication =
@@ -137,7 +138,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       case ClientLeaseInput.Request(long ticket, Acquire acquire) when acquire.waitMillis() > 0 ->
           waits.start(ticket, acquire);
       case ClientLeaseInput.Request(long ticket, OfLease request) ->
-          router.route(request, LeaseRouter.ALWAYS, replyTo(ticket));
+          router.route(request, replyTo(ticket));
       case ClientLeaseInput.Cancel(long ticket) -> waits.cancel(ticket);
       case ClientLeaseInput.Received(NodeId from, LeaseBatch batch) ->
           peers.channel(from).ifPresent(channel -> receive(channel, batch));
@@ -151,6 +152,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       }
       case ClientLeaseInput.LinkDown(NodeId peer) -> {
         peers.linkDown(peer);
+        records.linkLost();
         setMerged(peer, false);
         calls.abandonAll(peer);
         orphans.reviewAll();
@@ -222,11 +224,12 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     switch (message) {
       case Names(var names) -> channel.names.addAll(names);
       case Copy copy -> {
-        replication.copied(from, copy, channel.names);
+        replication.copied(from, copy, channel.names, agenda.now());
         channel.names.clear();
       }
       case Grant grant -> replication.granted(grant);
       case Drop drop -> replication.dropped(drop);
+      case Touch touch -> replication.touched(touch);
       case End end -> replication.ended(from, end);
       case Promised(LeaseKey key, LeaseTerm term) -> replication.promised(from, key, term);
       case Query(LeaseKey key) -> replication.queried(from, key);
@@ -276,7 +279,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     } else if (request instanceof Locate) {
       reply.accept(LeaseReplies.DONE);
     } else {
-      router.route(request, LeaseRouter.ALWAYS, reply);
+      router.route(request, reply);
     }
   }
 

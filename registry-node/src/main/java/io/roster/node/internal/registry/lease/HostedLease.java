@@ -112,6 +112,9 @@ final class HostedLease {
       return;
     }
     extend();
+    if (record.isIdle()) {
+      writer.touch();
+    }
     if (peers.isStrict()) {
       // An adopter starts its time after its bid, so it covers each renewal that a majority saw.
       writer.replyWhenConfirmed(LeaseReplies.DONE, reply);

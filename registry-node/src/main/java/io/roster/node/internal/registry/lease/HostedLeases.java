@@ -124,11 +124,11 @@ final class HostedLeases {
             });
   }
 
-  /** Takes over a lease whose host has failed, even without room. It gets a full time to live. */
+  /** Takes over a lease whose host has failed, even without room. */
   void adopt(LeaseRecord record) {
     if (!byKey.containsKey(record.key)) {
       startProcess(OptionalLong.empty(), _ -> {})
-          .ifPresent(process -> bid(record, process, () -> record.ttlNanos, _ -> {}));
+          .ifPresent(process -> bid(record, process, () -> remainingNanos(record), _ -> {}));
     }
   }
 
@@ -144,9 +144,14 @@ final class HostedLeases {
     long bytes = record.names.values().stream().mapToLong(LeasedName::bytes).sum();
     // A host in between may have renewed it.
     LongSupplier remaining =
-        () -> record.term().equals(offer.term()) ? offer.remainingNanos() : record.ttlNanos;
+        () -> record.term().equals(offer.term()) ? offer.remainingNanos() : remainingNanos(record);
     startProcess(OptionalLong.of(bytes), reply)
         .ifPresent(process -> bid(record, process, remaining, reply));
+  }
+
+  /** No node knows the last renewal, unless there has been none since an earlier adoption. */
+  private long remainingNanos(LeaseRecord record) {
+    return record.ttlNanos - Math.max(0, record.idleNanos(agenda.now()));
   }
 
   /** {@code bytes} is what the names need of the budget. If it is empty, no limit applies. */
@@ -181,6 +186,9 @@ final class HostedLeases {
         lease,
         reply,
         () -> {
+          if (peers.isStrict()) {
+            record.beginIdle(agenda.now());
+          }
           lease.begin(remainingNanos.getAsLong());
           afterRound(lease, reply, serve);
         });

@@ -22,6 +22,7 @@ public sealed interface LeaseMessage {
    * @param history the last change of each term, oldest first
    * @param lost the name whose loss ends the lease at its next renewal, or empty
    * @param isHosted whether the sender hosts the lease, and it has not expired there
+   * @param idleNanos see {@link LeaseRecord#idleNanos}
    */
   record Copy(
       LeaseKey key,
@@ -30,7 +31,8 @@ public sealed interface LeaseMessage {
       List<LeaseVersion> history,
       long generation,
       String lost,
-      boolean isHosted)
+      boolean isHosted,
+      long idleNanos)
       implements LeaseMessage {
     public Copy {
       checkArgument(!history.isEmpty(), "expected a record with a term");
@@ -78,4 +80,7 @@ public sealed interface LeaseMessage {
 
   /** The reply to a {@link Call} or an {@link Offer}. */
   record Answer(long id, RegistryReply reply) implements LeaseMessage {}
+
+  /** A change of no name. It records that the holder is alive, and its generation. */
+  record Touch(LeaseKey key, long generation, LeaseVersion version) implements LeaseMessage {}
 }

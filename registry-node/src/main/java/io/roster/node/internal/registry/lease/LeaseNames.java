@@ -173,14 +173,16 @@ final class LeaseNames {
       return;
     }
     abandon(name);
-    reply.accept(
-        switch (result.result()) {
-          case Registration.AlreadyRegistered(_, Pid owner) -> new Taken(owner);
-          case Registration.Refused(_, String why) -> new Failed(Problem.UNAVAILABLE, why);
-          // The node withdraws the claim of a local process.
-          case Registration.Unknown(_, String why) -> new Failed(Problem.UNAVAILABLE, why);
-          case Registration.Registered _, Registration.NotAlive _ -> LeaseReplies.NOT_HERE;
-        });
+    switch (result.result()) {
+      case Registration.AlreadyRegistered(_, Pid owner) -> writer.refuse(new Taken(owner), reply);
+      case Registration.Refused(_, String why) ->
+          reply.accept(new Failed(Problem.UNAVAILABLE, why));
+      // The node withdraws the claim of a local process.
+      case Registration.Unknown(_, String why) ->
+          reply.accept(new Failed(Problem.UNAVAILABLE, why));
+      case Registration.Registered _, Registration.NotAlive _ ->
+          reply.accept(LeaseReplies.NOT_HERE);
+    }
   }
 
   private void abandon(ProcessName name) {

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseRecord {
   private static final int TERMS_MAX = 16;
   private static final int RELEASES_MAX = 64;
+  private static final long NOT_IDLE = Long.MAX_VALUE;
 
   final LeaseKey key;
   final long ttlNanos;
@@ -31,6 +32,12 @@ final class LeaseRecord {
   /** The older node that has taken the lease over from this one, which is leaving. */
   @Nullable NodeId movedTo;
 
+  /** Whether a node that has lost its link to this one may have the record. */
+  boolean hasStrayCopy;
+
+  /** With a quorum, the start of the first term that the holder has not been heard in since. */
+  private long idleSinceNanos = NOT_IDLE;
+
   /** For each recent term, the number of its last known change. */
   private final TreeMap<LeaseTerm, Long> history = new TreeMap<>();
 
@@ -44,12 +51,13 @@ final class LeaseRecord {
     advance(new LeaseVersion(term, 0));
   }
 
-  LeaseRecord(Copy copy, List<LeasedName> copied) {
+  LeaseRecord(Copy copy, List<LeasedName> copied, long nowNanos) {
     key = copy.key();
     ttlNanos = copy.ttlNanos();
     promised = copy.promised();
     generation = copy.generation();
     lost = copy.lost();
+    idleSinceNanos = copy.idleNanos() < 0 ? NOT_IDLE : nowNanos - copy.idleNanos();
     copy.history().forEach(this::advance);
     copied.forEach(this::put);
   }
@@ -82,6 +90,27 @@ final class LeaseRecord {
     if (history.size() > TERMS_MAX) {
       history.pollFirstEntry();
     }
+  }
+
+  /** Counts a change that the holder has caused. */
+  void changed(LeaseVersion version, long ofGeneration) {
+    advance(version);
+    generation = Math.max(generation, ofGeneration);
+    idleSinceNanos = NOT_IDLE;
+  }
+
+  boolean isIdle() {
+    return idleSinceNanos != NOT_IDLE;
+  }
+
+  /** Call it when a majority has deposed the earlier hosts. */
+  void beginIdle(long nowNanos) {
+    idleSinceNanos = Math.min(idleSinceNanos, nowNanos);
+  }
+
+  /** For how long no renewal can have been confirmed, or -1 if that is unknown. */
+  long idleNanos(long nowNanos) {
+    return isIdle() ? nowNanos - idleSinceNanos : -1;
   }
 
   boolean includes(LeaseVersion version) {
@@ -138,6 +167,7 @@ final class LeaseRecord {
     names.putAll(newer.names);
     generation = newer.generation;
     lost = newer.lost;
+    idleSinceNanos = newer.idleSinceNanos;
   }
 
   /**
@@ -169,7 +199,8 @@ final class LeaseRecord {
     history.replace(version.term(), version.number());
   }
 
-  Copy header(boolean isHosted) {
-    return new Copy(key, ttlNanos, promised, history(), generation, lost, isHosted);
+  Copy header(boolean isHosted, long nowNanos) {
+    return new Copy(
+        key, ttlNanos, promised, history(), generation, lost, isHosted, idleNanos(nowNanos));
   }
 }

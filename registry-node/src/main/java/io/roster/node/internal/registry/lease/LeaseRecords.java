@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * of the name table equal to the records. {@link LeaseReplication} applies the changes of others.
  */
 final class LeaseRecords {
-  private static final int ENDS_MAX = 8_192;
   private static final int PART_NAMES = 32;
 
   private final LeasePeers peers;
+  private final LeaseAgenda agenda;
   private final Consumer<ClientLeaseEffect> effects;
   private final Map<LeaseKey, LeaseRecord> live = new LinkedHashMap<>();
-  private final SequencedMap<LeaseKey, End> ends = new LinkedHashMap<>();
+  private final LeaseEnds ends = new LeaseEnds();
   private Listener listener = new Listener() {};
 
   /** Called after a change. */
@@ -41,8 +40,9 @@ final class LeaseRecords {
     default void released(LeaseKey key, ProcessName name) {}
   }
 
-  LeaseRecords(LeasePeers peers, Consumer<ClientLeaseEffect> effects) {
+  LeaseRecords(LeasePeers peers, LeaseAgenda agenda, Consumer<ClientLeaseEffect> effects) {
     this.peers = peers;
+    this.agenda = agenda;
     this.effects = effects;
   }
 
@@ -59,11 +59,16 @@ final class LeaseRecords {
   }
 
   Optional<End> ended(LeaseKey key) {
-    return Optional.ofNullable(ends.get(key));
+    return ends.find(key);
   }
 
-  Collection<End> allEnded() {
-    return ends.values();
+  Iterable<End> allEnded() {
+    return ends.all();
+  }
+
+  void linkLost() {
+    live.values().forEach(record -> record.hasStrayCopy = true);
+    ends.linkLost(live.size());
   }
 
   void add(LeaseRecord record) {
@@ -118,8 +123,7 @@ final class LeaseRecords {
     Pid process = record.term().process();
     LeasedName before = record.names.get(grant.name().name());
     record.put(grant.name());
-    record.advance(grant.name().version());
-    record.generation = Math.max(record.generation, grant.generation());
+    record.changed(grant.name().version(), grant.generation());
     toNames(new NamesInput.Reserve(grant.name().reservation(process)));
     if (before != null) {
       unreserveUnlessKept(before, grant.name(), process);
@@ -128,8 +132,7 @@ final class LeaseRecords {
 
   void apply(LeaseRecord record, Drop drop) {
     LeasedName before = record.names.remove(drop.name());
-    record.advance(drop.version());
-    record.generation = Math.max(record.generation, drop.generation());
+    record.changed(drop.version(), drop.generation());
     record.released(drop.name(), drop.version().number());
     record.lost = drop.isLost() ? drop.name().value() : record.lost;
     if (before != null) {
@@ -140,10 +143,7 @@ final class LeaseRecords {
 
   void apply(End end) {
     LeaseRecord record = live.remove(end.key());
-    ends.put(end.key(), end);
-    if (ends.size() > ENDS_MAX) {
-      ends.pollFirstEntry();
-    }
+    ends.add(end, record != null && record.hasStrayCopy);
     end.history().forEach(it -> retire(it.term().process(), true));
     if (record != null) {
       Pid process = record.term().process();
@@ -164,7 +164,7 @@ final class LeaseRecords {
   void send(LeaseRecord record, boolean isHosted, Consumer<LeaseMessage> to) {
     Iterables.partition(record.names.values(), PART_NAMES)
         .forEach(part -> to.accept(new Names(part)));
-    to.accept(record.header(isHosted));
+    to.accept(record.header(isHosted, agenda.now()));
   }
 
   private void toNames(NamesInput input) {

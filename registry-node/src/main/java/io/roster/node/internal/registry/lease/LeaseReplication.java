@@ -10,6 +10,7 @@ import io.roster.node.internal.registry.lease.LeaseMessage.Grant;
 import io.roster.node.internal.registry.lease.LeaseMessage.Promised;
 import io.roster.node.internal.registry.lease.LeaseMessage.Query;
 import io.roster.node.internal.registry.lease.LeaseMessage.Synced;
+import io.roster.node.internal.registry.lease.LeaseMessage.Touch;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -64,6 +65,11 @@ final class LeaseReplication {
     accepting(drop.key(), drop.version()).ifPresent(record -> records.apply(record, drop));
   }
 
+  void touched(Touch touch) {
+    accepting(touch.key(), touch.version())
+        .ifPresent(record -> record.changed(touch.version(), touch.generation()));
+  }
+
   private Optional<LeaseRecord> accepting(LeaseKey key, LeaseVersion version) {
     return records
         .live(key)
@@ -83,8 +89,8 @@ final class LeaseReplication {
     }
   }
 
-  void copied(NodeId from, Copy copy, List<LeasedName> names) {
-    var theirs = new LeaseRecord(copy, names);
+  void copied(NodeId from, Copy copy, List<LeasedName> names, long nowNanos) {
+    var theirs = new LeaseRecord(copy, names, nowNanos);
     Optional<LeaseRecord> mine = records.live(copy.key());
     Optional<End> end = records.ended(copy.key());
     if (mine.isPresent()) {

@@ -13,6 +13,7 @@ import io.roster.node.internal.registry.lease.LeaseMessage.End;
 import java.util.Iterator;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,8 +64,13 @@ final class LeaseRouter {
   }
 
   /** Never replies {@code Elsewhere}. */
-  void route(OfLease request, long since, Consumer<RegistryReply> reply) {
-    new Route(request, since, reply).attempt();
+  void route(OfLease request, Consumer<RegistryReply> reply) {
+    route(request, ALWAYS, () -> true, reply);
+  }
+
+  /** For an attempt of a wait. It is repeated only while it {@code isWanted}. */
+  void route(OfLease request, long since, BooleanSupplier isWanted, Consumer<RegistryReply> reply) {
+    new Route(request, since, isWanted, reply).attempt();
   }
 
   /** Serves a request only if this node hosts the lease. */
@@ -105,6 +111,7 @@ final class LeaseRouter {
     private final OfLease request;
     private final LeaseKey key;
     private final long since;
+    private final BooleanSupplier isWanted;
     private final Consumer<RegistryReply> reply;
     private final long startNanos = agenda.now();
 
@@ -120,16 +127,19 @@ final class LeaseRouter {
 
     private LeaseAgenda.@Nullable Timer timer;
 
-    Route(OfLease request, long since, Consumer<RegistryReply> reply) {
+    Route(OfLease request, long since, BooleanSupplier isWanted, Consumer<RegistryReply> reply) {
       this.request = request;
       this.since = since;
+      this.isWanted = isWanted;
       this.reply = reply;
       key = LeaseKey.of(request.lease());
     }
 
     void attempt() {
       Optional<LeaseRecord> record = records.live(key);
-      if (record.isPresent()) {
+      if (!isWanted.getAsBoolean()) {
+        fail(LeaseReplies.CANCELLED);
+      } else if (record.isPresent()) {
         toHost(record.get());
       } else if (records.ended(key).filter(End::isFinal).isPresent()) {
         tellEnded();

@@ -5,6 +5,7 @@ import io.roster.net.wire.RegistryReply;
 import io.roster.node.internal.registry.lease.LeaseMessage.Drop;
 import io.roster.node.internal.registry.lease.LeaseMessage.Grant;
 import io.roster.node.internal.registry.lease.LeaseMessage.Promised;
+import io.roster.node.internal.registry.lease.LeaseMessage.Touch;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ final class LeaseWriter {
   private final LeaseRounds rounds;
   private final ArrayDeque<Tentative> tentative = new ArrayDeque<>();
   private long confirmedVersion;
+  private long confirmedGeneration;
   private int pauses;
   private int unconfirmed;
   private boolean isOver;
@@ -91,6 +93,34 @@ final class LeaseWriter {
     var drop = new Drop(record.key, record.generation, name, record.nextVersion(), isLost);
     records.apply(record, drop);
     peers.broadcast(drop);
+  }
+
+  void touch() {
+    var touch = new Touch(record.key, record.generation, record.nextVersion());
+    record.changed(touch.version(), touch.generation());
+    peers.broadcast(touch);
+  }
+
+  /**
+   * Replies that a name is taken. The holder then forgets the earlier copies of its request, so the
+   * next host must refuse them too.
+   */
+  void refuse(RegistryReply taken, Consumer<RegistryReply> reply) {
+    long generation = record.generation;
+    if (generation <= confirmedGeneration) {
+      reply.accept(taken);
+      return;
+    }
+    touch();
+    confirm(
+        outcome -> {
+          if (outcome == LeaseRounds.Outcome.FAILED) {
+            reply.accept(LeaseReplies.NOT_HERE);
+          } else {
+            confirmedGeneration = Math.max(confirmedGeneration, generation);
+            reply.accept(taken);
+          }
+        });
   }
 
   void end(String reason, boolean isFinal) {

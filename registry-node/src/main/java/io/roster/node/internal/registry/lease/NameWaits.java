@@ -129,7 +129,7 @@ final class NameWaits {
       if (since == LeaseRouter.ALWAYS) {
         since = records.live(key).map(LeaseRecord::version).orElse(since);
       }
-      router.route(request, since, this::onReply);
+      router.route(request, since, () -> byTicket.containsKey(ticket), this::onReply);
     }
 
     private void onReply(RegistryReply reply) {

@@ -96,7 +96,7 @@ class OlderNodesTest {
   void the_lease_of_a_failed_node_ends_at_once_because_older_nodes_have_freed_its_names() {
     NodeId host = node("d");
     var term = new LeaseTerm(0, new Pid(host, 1));
-    var copy = new LeaseRecord(LeaseKey.of("id"), TTL_NANOS, term).header(true);
+    var copy = new LeaseRecord(LeaseKey.of("id"), TTL_NANOS, term).header(true, 0);
     handle(new ClientLeaseInput.LinkUp(host, 5));
     handle(
         new ClientLeaseInput.Received(

@@ -30,6 +30,7 @@ import io.roster.node.internal.registry.lease.LeaseMessage.Promised;
 import io.roster.node.internal.registry.lease.LeaseMessage.Query;
 import io.roster.node.internal.registry.lease.LeaseMessage.Seen;
 import io.roster.node.internal.registry.lease.LeaseMessage.Synced;
+import io.roster.node.internal.registry.lease.LeaseMessage.Touch;
 import io.roster.node.internal.registry.lease.LeaseTerm;
 import io.roster.node.internal.registry.lease.LeaseVersion;
 import io.roster.node.internal.registry.lease.LeasedName;
@@ -48,9 +49,10 @@ class LeaseFuzzTest {
   private static final List<LeaseBatch> SAMPLES =
       Stream.<LeaseMessage>of(
               new Names(List.of(NAME)),
-              new Copy(KEY, 10, TERM, List.of(VERSION), 1, "lost", true),
+              new Copy(KEY, 10, TERM, List.of(VERSION), 1, "lost", true, 3),
               new Grant(KEY, 1, NAME),
               new Drop(KEY, 1, NAME.name(), VERSION, true),
+              new Touch(KEY, 1, VERSION),
               new End(KEY, "why", true, List.of(VERSION)),
               new Promised(KEY, TERM),
               new Query(KEY),

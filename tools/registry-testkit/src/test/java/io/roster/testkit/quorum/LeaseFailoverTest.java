@@ -1,0 +1,177 @@
+package io.roster.testkit.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Done;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Granted;
+import io.roster.net.wire.RegistryReply.Opened;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryReply.Taken;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryRequest.Release;
+import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.net.wire.RegistryRequest.Revoke;
+import io.roster.node.internal.registry.lease.ClientLeaseInput;
+import io.roster.testkit.sim.Simulation;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Sequences of faults that random schedules are too short or too small for. */
+class LeaseFailoverTest {
+  private static final Duration TTL = Duration.ofSeconds(100);
+  private static final String NAME = "leader";
+
+  private final Simulation simulation = new Simulation(1);
+
+  @SuppressWarnings("NullAway.Init") // each test starts it
+  private QuorumSim cluster;
+
+  @Test
+  void repeated_failovers_give_a_dead_holder_only_one_more_time_to_live() {
+    start(3);
+    openWithName(0, "dead");
+
+    for (int i = 0; i < 4; i++) {
+      restartHost();
+    }
+    simulation.runFor(Duration.ofSeconds(30));
+
+    assertThat(cluster.nodes).noneMatch(LeaseFailoverTest::showsName);
+  }
+
+  @Test
+  void a_renewal_between_two_failovers_counts() {
+    start(3);
+    openWithName(0, "slow");
+    restartHost();
+    simulation.runFor(Duration.ofSeconds(60));
+    assertThat(ask(0, new Renew("slow"))).isEqualTo(new Done());
+
+    restartHost();
+    restartHost();
+    simulation.runFor(Duration.ofSeconds(55));
+
+    assertThat(cluster.nodes).allMatch(LeaseFailoverTest::showsName);
+    assertThat(ask(0, new Renew("slow"))).isEqualTo(new Done());
+  }
+
+  @ParameterizedTest(name = "{0} voters")
+  @ValueSource(ints = {0, 3})
+  void a_closed_lease_stays_closed_however_many_others_end_before_the_heal(int voters) {
+    start(voters);
+    openWithName(0, "closed");
+    Runnable heal = cluster.isolate(0);
+    simulation.runFor(Duration.ofSeconds(10));
+    assertThat(ask(1, new Revoke("closed"))).isEqualTo(new Done());
+    for (int i = 0; i < 9_000; i++) {
+      var _ = submit(1, new Revoke("brief" + i));
+    }
+    simulation.runFor(Duration.ofSeconds(2));
+
+    heal.run();
+    simulation.runFor(Duration.ofSeconds(15));
+
+    assertThat(cluster.nodes).noneMatch(LeaseFailoverTest::showsName);
+    assertThat(ask(0, new Renew("closed")))
+        .isInstanceOfSatisfying(
+            Failed.class, failed -> assertThat(failed.problem()).isEqualTo(Problem.ENDED));
+  }
+
+  @ParameterizedTest(name = "{0} voters")
+  @ValueSource(ints = {0, 3})
+  void a_delayed_request_gets_no_name_after_its_repeat_was_refused_by_a_former_host(int voters) {
+    start(voters);
+    openWithName(1, "owner");
+    open(0, "standby");
+    assertThat(ask(0, acquire("standby", 0, 1))).isInstanceOf(Taken.class);
+    cluster.crash(0);
+    simulation.runFor(Duration.ofSeconds(10));
+    assertThat(ask(1, new Release("owner", NAME, false, 0))).isEqualTo(new Done());
+
+    assertThat(ask(2, acquire("standby", 0, 0))).isInstanceOf(Failed.class);
+  }
+
+  @ParameterizedTest(name = "{0} voters")
+  @ValueSource(ints = {0, 3})
+  void a_wait_that_is_cancelled_during_a_failover_gets_no_name(int voters) {
+    start(voters);
+    open(0, "standby");
+    cluster.crash(0);
+    var ticket = new AtomicLong();
+    var _ =
+        send(
+            1,
+            it -> {
+              ticket.set(it);
+              return new ClientLeaseInput.Request(it, acquire("standby", 60_000, 0));
+            });
+    cluster.nodes.get(1).clients.send(new ClientLeaseInput.Cancel(ticket.get()));
+
+    simulation.runFor(Duration.ofSeconds(20));
+
+    assertThat(cluster.nodes).noneMatch(LeaseFailoverTest::showsName);
+  }
+
+  private void start(int voters) {
+    cluster = new QuorumSim(simulation, 3, _ -> voters);
+    cluster.isStoreShared = true;
+    simulation.runFor(Duration.ofSeconds(11));
+  }
+
+  /** Takes 20 s. */
+  private void restartHost() {
+    int host =
+        QuorumSim.index(
+            cluster.nodes.getFirst().table.table().claim(NAME).orElseThrow().owner().node());
+    cluster.crash(host);
+    simulation.runFor(Duration.ofSeconds(10));
+    cluster.restart(host);
+    simulation.runFor(Duration.ofSeconds(10));
+  }
+
+  private static boolean showsName(SimQuorumNode node) {
+    return node.table.table().claim(NAME).isPresent();
+  }
+
+  private void open(int node, String id) {
+    assertThat(await(send(node, ticket -> new ClientLeaseInput.Open(ticket, id, TTL.toNanos()))))
+        .isInstanceOf(Opened.class);
+  }
+
+  private void openWithName(int node, String id) {
+    open(node, id);
+    assertThat(ask(node, acquire(id, 0, 0))).isInstanceOf(Granted.class);
+  }
+
+  private static Acquire acquire(String id, long waitMillis, long generation) {
+    return new Acquire(id, NAME, false, Map.of(), waitMillis, generation);
+  }
+
+  private RegistryReply ask(int node, OfLease request) {
+    return await(submit(node, request));
+  }
+
+  private CompletableFuture<RegistryReply> submit(int node, OfLease request) {
+    return send(node, ticket -> new ClientLeaseInput.Request(ticket, request));
+  }
+
+  private CompletableFuture<RegistryReply> send(int node, LongFunction<ClientLeaseInput> input) {
+    var reply = new CompletableFuture<RegistryReply>();
+    cluster.nodes.get(node).clients.ask(input, reply::complete);
+    return reply;
+  }
+
+  private RegistryReply await(CompletableFuture<RegistryReply> reply) {
+    simulation.runUntil("a reply", Duration.ofSeconds(60), reply::isDone);
+    return reply.join();
+  }
+}
