@@ -101,6 +101,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   @Override
   public List<ClientLeaseEffect> tick(long nowNanos) {
     advance(nowNanos);
+    router.repeat();
     rounds.flush();
     for (LeaseChannel channel : List.copyOf(peers.channels())) {
       if (channel.needsRestart()) {
@@ -115,6 +116,9 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
 
   @Override
   public long wakeNanos() {
+    if (router.hasRepeats()) {
+      return agenda.now();
+    }
     long wake = Math.min(agenda.nextNanos(), rounds.wakeNanos());
     for (LeaseChannel channel : peers.channels()) {
       wake = Math.min(wake, channel.wakeNanos(agenda.now()));

@@ -9,6 +9,8 @@ import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.net.wire.RegistryRequest.Settle;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +35,10 @@ final class HostedLease {
   private final LeaseRecord record;
   private final LeasePeers peers;
   private final LeaseAgenda agenda;
+
+  /** The renewals that wait for the term to start. Repeating them would slow a large failover. */
+  private final List<Consumer<RegistryReply>> earlyRenewals = new ArrayList<>(0);
+
   private Phase phase = Phase.STARTING;
   private LeaseAgenda.@Nullable Timer expiry;
   private long deadlineNanos = Long.MIN_VALUE;
@@ -63,6 +69,13 @@ final class HostedLease {
   void activate() {
     phase = Phase.ACTIVE;
     names.reconcile();
+    takeEarlyRenewals().forEach(this::renew);
+  }
+
+  private List<Consumer<RegistryReply>> takeEarlyRenewals() {
+    var taken = List.copyOf(earlyRenewals);
+    earlyRenewals.clear();
+    return taken;
   }
 
   /** Call it after the record has changed. The other side of a split may have renewed the lease. */
@@ -89,6 +102,10 @@ final class HostedLease {
 
   void serve(OfLease request, long since, Consumer<RegistryReply> reply) {
     id = request.lease();
+    if (phase == Phase.STARTING && request instanceof Renew) {
+      earlyRenewals.add(reply);
+      return;
+    }
     if (phase == Phase.STARTING
         || checks > 0
         || (phase == Phase.DRAINING && request instanceof Change)) {
@@ -106,6 +123,10 @@ final class HostedLease {
   }
 
   private void renew(Consumer<RegistryReply> reply) {
+    if (checks > 0 || writer.isOver()) {
+      reply.accept(LeaseReplies.NOT_HERE);
+      return;
+    }
     if (!record.lost.isEmpty()) {
       writer.end("it lost " + record.lost, true);
       reply.accept(LeaseReplies.NOT_HERE);
@@ -172,5 +193,6 @@ final class HostedLease {
     if (expiry != null) {
       expiry.cancel();
     }
+    takeEarlyRenewals().forEach(reply -> reply.accept(LeaseReplies.NOT_HERE));
   }
 }

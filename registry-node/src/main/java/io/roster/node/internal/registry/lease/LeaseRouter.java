@@ -10,7 +10,9 @@ import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.node.internal.registry.lease.LeaseMessage.End;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -43,6 +45,8 @@ final class LeaseRouter {
   private final HostedLeases hosted;
   private final LeaseCalls calls;
 
+  private final List<Route> due = new ArrayList<>();
+
   /** The pauses of this node after which it has not heard from the others yet. */
   private int pauses;
 
@@ -71,6 +75,20 @@ final class LeaseRouter {
   /** For an attempt of a wait. It is repeated only while it {@code isWanted}. */
   void route(OfLease request, long since, BooleanSupplier isWanted, Consumer<RegistryReply> reply) {
     new Route(request, since, isWanted, reply).attempt();
+  }
+
+  boolean hasRepeats() {
+    return !due.isEmpty();
+  }
+
+  /**
+   * Call it at a tick. If inputs caused repeats too, many requests could starve the replies that
+   * they wait for.
+   */
+  void repeat() {
+    var routes = List.copyOf(due);
+    due.clear();
+    routes.forEach(Route::attempt);
   }
 
   /** Serves a request only if this node hosts the lease. */
@@ -235,7 +253,7 @@ final class LeaseRouter {
         term = null;
         termNanos = agenda.now();
       }
-      var _ = agenda.after(retryNanos, this::attempt);
+      var _ = agenda.after(retryNanos, () -> due.add(this));
       retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
     }
 

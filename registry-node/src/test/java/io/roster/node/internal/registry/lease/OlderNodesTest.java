@@ -17,7 +17,6 @@ import io.roster.net.wire.RegistryWire.Forwarded;
 import io.roster.net.wire.RegistryWire.Returned;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +29,8 @@ class OlderNodesTest {
   private static final long TTL_NANOS = 60_000_000_000L;
 
   private final List<ClientLeaseEffect> effects = new ArrayList<>();
-  private final ClientLeases machine = new ClientLeases(SELF, Set.of(), new Unlimited(), 0);
+  private final ClientLeases machine =
+      new ClientLeases(SELF, Set.of(), new UnlimitedResources(SELF), 0);
   private long nowNanos;
 
   @BeforeEach
@@ -138,22 +138,5 @@ class OlderNodesTest {
 
   private static NodeId node(String name) {
     return new NodeId(new NodeName(name), 1);
-  }
-
-  private static final class Unlimited implements LeaseResources {
-    private long serial;
-
-    @Override
-    public Optional<Pid> startProcess() {
-      return Optional.of(new Pid(SELF, ++serial));
-    }
-
-    @Override
-    public boolean hasRoom(long bytes) {
-      return true;
-    }
-
-    @Override
-    public void charge(long bytes) {}
   }
 }
