@@ -298,8 +298,8 @@ class ClientLeasesTest {
 
     cluster.split("a");
 
-    assertFailed(ask("a", new Renew(outside)), Problem.UNAVAILABLE, "quorum");
-    assertFailed(ask("a", new Renew(inside)), Problem.UNAVAILABLE, "quorum");
+    assertFailed(askOnce("a", new Renew(outside)), Problem.UNAVAILABLE, "quorum");
+    assertFailed(askOnce("a", new Renew(inside)), Problem.UNAVAILABLE, "quorum");
     assertFailed(result(on("a").open(TTL)), Problem.UNAVAILABLE, "quorum");
     assertThat(ask("c", lock(inside, 0))).isInstanceOf(Taken.class);
     assertThat(token(ask("c", lock(outside, 0)))).isEqualTo(token);
@@ -324,7 +324,7 @@ class ClientLeasesTest {
     token(ask("a", new Acquire(lease, "svc", false, ADDRESS, 0, 1)));
     cluster.leave("a");
 
-    assertFailed(ask("b", new Release(lease, "svc", false, 0)), Problem.UNAVAILABLE, "later");
+    assertFailed(askOnce("b", new Release(lease, "svc", false, 0)), Problem.UNAVAILABLE, "later");
     assertThat(on("b").directory().name("svc")).isPresent();
   }
 
@@ -472,7 +472,21 @@ class ClientLeasesTest {
     return ((Opened) result(on(node).open(TTL))).lease();
   }
 
+  /** Repeats the request as a holder does, because a node gives up on it in real time. */
   private RegistryReply ask(String node, OfLease request) {
+    RegistryReply reply = askOnce(node, request);
+    for (int i = 0; i < 20 && isTemporary(reply); i++) {
+      reply = askOnce(node, request);
+    }
+    return reply;
+  }
+
+  private static boolean isTemporary(RegistryReply reply) {
+    return reply instanceof Failed(Problem problem, _)
+        && (problem == Problem.UNAVAILABLE || problem == Problem.UNKNOWN);
+  }
+
+  private RegistryReply askOnce(String node, OfLease request) {
     return result(on(node).submit(request));
   }
 
