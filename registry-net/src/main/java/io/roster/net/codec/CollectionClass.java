@@ -21,6 +21,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -39,6 +40,9 @@ record CollectionClass(Role role, CollectionTraits traits) {
   }
 
   private static final ClassValue<CollectionClass> CACHE = Classes.cached(CollectionClass::find);
+
+  /** For the classes of outer loaders, in which a cached value would keep Roster's loader. */
+  private static final Map<Class<?>, CollectionClass> OF_OUTER = new ConcurrentHashMap<>();
 
   private static final Pattern WRAPPER =
       Pattern.compile(
@@ -59,7 +63,24 @@ record CollectionClass(Role role, CollectionTraits traits) {
       Set.of("add", "set", "put", "remove", "clear", "contains", "containsKey");
 
   static CollectionClass of(Class<?> type) {
-    return CACHE.get(type);
+    CollectionClass known = OF_OUTER.get(type);
+    if (known != null) {
+      return known;
+    }
+    if (!isOuter(type)) {
+      return CACHE.get(type);
+    }
+    CollectionClass found = find(type);
+    OF_OUTER.put(type, found);
+    return found;
+  }
+
+  private static boolean isOuter(Class<?> type) {
+    ClassLoader loader = CollectionClass.class.getClassLoader();
+    while (loader != null && !loader.equals(type.getClassLoader())) {
+      loader = loader.getParent();
+    }
+    return loader != null || type.getClassLoader() == null;
   }
 
   /** Whether a program can name the class, so that it may cast a value to it. */
