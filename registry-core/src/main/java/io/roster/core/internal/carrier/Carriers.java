@@ -103,13 +103,13 @@ public final class Carriers implements Executor {
   }
 
   /** Keeps the threads of Roster's carriers, or the monitor of the JDK's, until it is closed. */
-  public static Lease lease() {
+  public static CarrierHold lease() {
     if (INSTANCE == null) {
       return JdkCarrierMonitor.ofJvm().acquire();
     }
     INSTANCE.leases.incrementAndGet();
     INSTANCE.restartIfStopped();
-    return new Lease(INSTANCE::release);
+    return new CarrierHold(INSTANCE::release);
   }
 
   void release() {

@@ -52,13 +52,13 @@ final class JdkCarrierMonitor {
   }
 
   /** Runs the monitor until all leases are closed. */
-  synchronized Lease acquire() {
+  synchronized CarrierHold acquire() {
     leases++;
     if (loop == null) {
       loop = new CheckLoop(timers.get());
       loop.scheduleNext();
     }
-    return new Lease(this::release);
+    return new CarrierHold(this::release);
   }
 
   private synchronized void release() {

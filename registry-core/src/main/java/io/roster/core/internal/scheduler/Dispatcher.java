@@ -1,8 +1,8 @@
 package io.roster.core.internal.scheduler;
 
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.carrier.CarrierHold;
 import io.roster.core.internal.carrier.Carriers;
-import io.roster.core.internal.carrier.Lease;
 import io.roster.core.internal.carrier.SeparateThreads;
 import io.roster.core.process.RunsOn;
 import java.util.concurrent.ExecutorService;
@@ -27,7 +27,7 @@ public final class Dispatcher implements AutoCloseable {
   private final ThreadFactory virtual;
   private final VirtualThreadPool pool;
   private final CallThreads callThreads;
-  private final Lease carriers = Carriers.lease();
+  private final CarrierHold carriers = Carriers.lease();
   private final ExecutorService platform;
   private final ThreadFactory separate;
 

@@ -3,12 +3,12 @@ package io.roster.core.internal.carrier;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Keeps threads alive that all process systems of a JVM share. Thread-safe. */
-public final class Lease implements AutoCloseable {
+public final class CarrierHold implements AutoCloseable {
 
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Runnable release;
 
-  Lease(Runnable release) {
+  CarrierHold(Runnable release) {
     this.release = release;
   }
 
