@@ -17,6 +17,7 @@ import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.node.internal.registry.lease.ClientLeaseInput;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -119,6 +120,34 @@ class LeaseFailoverTest {
     simulation.runFor(Duration.ofSeconds(20));
 
     assertThat(cluster.nodes).noneMatch(LeaseFailoverTest::showsName);
+  }
+
+  @Test
+  void a_token_grows_across_a_stop_of_all_nodes() {
+    start(3);
+    open(0, "before");
+    var before = (Granted) ask(0, acquire("before", 0, 0));
+
+    List.of(0, 1, 2).forEach(cluster::crash);
+    cluster.loseRecords();
+    List.of(0, 1, 2).forEach(cluster::restart);
+    simulation.runFor(Duration.ofSeconds(20));
+
+    open(1, "after");
+    assertThat(((Granted) ask(1, acquire("after", 0, 0))).token()).isGreaterThan(before.token());
+  }
+
+  @Test
+  void a_node_without_the_quorum_does_not_say_that_a_lease_has_ended() {
+    start(3);
+    var _ = cluster.isolate(0);
+    simulation.runFor(Duration.ofSeconds(10));
+    openWithName(1, "unknown");
+
+    assertThat(ask(0, new Renew("unknown")))
+        .isInstanceOfSatisfying(
+            RegistryReply.Failed.class,
+            it -> assertThat(it.problem()).isEqualTo(RegistryReply.Problem.UNAVAILABLE));
   }
 
   private void start(int voters) {
