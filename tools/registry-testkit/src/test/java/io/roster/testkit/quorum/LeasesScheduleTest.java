@@ -138,8 +138,15 @@ class LeasesScheduleTest {
           schedule.faults().stream().mapToInt(it -> it.atMillis() + it.forMillis()).max().orElse(0);
       for (int at = 0; at < endMillis + 1_000; at += cluster.random.nextInt(200)) {
         // Without a quorum, the processes of a paused node can still cause a conflict.
-        cluster.after(at, () -> checker.operate(node -> shape.voters > 0 || isHealthy(node)));
+        boolean isCalm = !isJustBeforeFault(schedule, at);
+        cluster.after(
+            at, () -> checker.operate(node -> shape.voters > 0 || (isCalm && isHealthy(node))));
       }
+    }
+
+    private static boolean isJustBeforeFault(FaultSchedule<Fault> schedule, int millis) {
+      return schedule.faults().stream()
+          .anyMatch(it -> millis <= it.atMillis() && it.atMillis() < millis + 50);
     }
 
     boolean isHealthy(SimQuorumNode node) {

@@ -152,6 +152,9 @@ final class HostedLease {
     if (isRunning()) {
       expiry = agenda.after(remainingNanos(), this::expireWhenDue);
     } else {
+      if (writer.pauses() > 0) {
+        names.withdraw(); // the others may have ended the lease, and given its names away
+      }
       ifStillHost(
           LeaseRounds.Outcome.CONFIRMED,
           () -> writer.end("it was not renewed in time", peers.isStrict()));

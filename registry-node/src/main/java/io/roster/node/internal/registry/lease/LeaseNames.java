@@ -155,8 +155,7 @@ final class LeaseNames {
               "the lease has " + held.name() + " with other metadata; release it first"));
       return;
     }
-    if (!held.version().term().equals(writer.term)) {
-      // A release that the former host could not confirm must not undo this grant.
+    if (writer.mayMeetRelease(held)) {
       writer.grant(held.name(), held.token(), held.since(), metadata);
     }
     writer.replyWhenConfirmed(new Granted(held.token()), reply);
@@ -338,6 +337,12 @@ final class LeaseNames {
     if (charged.putIfAbsent(name, bytes) == null) {
       resources.charge(bytes);
     }
+  }
+
+  /** Drops the claims of a lease that is about to end. Its record still reserves the names. */
+  void withdraw() {
+    claimed.forEach(name -> table.unregister(name, process));
+    claimed.clear();
   }
 
   private void forget(ProcessName name) {

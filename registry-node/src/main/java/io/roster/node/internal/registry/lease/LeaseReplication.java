@@ -146,17 +146,28 @@ final class LeaseReplication {
         records.apply(end);
       }
     } else if (end.isFinal()) {
-      if (!record.get().promised.node().equals(from)) {
-        peers.send(record.get().promised.node(), end);
+      NodeId host = record.get().promised.node();
+      if (host.equals(peers.self)) {
+        peers.broadcast(end); // its sender may not reach all nodes that have the record
+      } else if (!host.equals(from)) {
+        peers.send(host, end);
       }
       records.apply(end);
     } else if (isHosted.test(end.key())) {
       if (!record.get().includesChanges(end.history())) {
         records.end(end.key(), "it has expired on the other side of a split", true);
       }
-    } else if (from.equals(record.get().term().node()) || isBidding(record.get())) {
+    } else if (isHost(from, record.get(), end) || isBidding(record.get())) {
       records.apply(end);
     }
+  }
+
+  /** Whether the node is the host that the record knows, or a later one. */
+  private static boolean isHost(NodeId node, LeaseRecord record, End end) {
+    return node.equals(record.term().node())
+        || node.equals(record.promised.node())
+        || end.history().stream()
+            .anyMatch(it -> it.term().node().equals(node) && it.term().isAfter(record.promised));
   }
 
   private boolean isBidding(LeaseRecord record) {

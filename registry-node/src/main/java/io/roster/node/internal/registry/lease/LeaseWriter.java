@@ -70,6 +70,14 @@ final class LeaseWriter {
     put(granted);
   }
 
+  /**
+   * Whether a release may exist that this term does not know of: one that the former host could not
+   * confirm, or one on the other side of a split. Only a new grant outlasts it.
+   */
+  boolean mayMeetRelease(LeasedName held) {
+    return !peers.hasVoters() || !held.version().term().equals(term);
+  }
+
   void put(LeasedName name) {
     var grant = new Grant(record.key, record.generation, name);
     records.apply(record, grant);
