@@ -24,6 +24,7 @@ import io.roster.net.wire.RegistryRequest.Settle;
 import io.roster.net.wire.RegistryWire;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.internal.registry.ClientRegistrySession;
+import io.roster.node.internal.registry.NameDirectory;
 import io.roster.node.internal.registry.RegistryService;
 import io.roster.node.locks.LockResult;
 import io.roster.node.names.NameEvent;
@@ -164,7 +165,7 @@ class ClientLeasesTest {
 
     cluster.leave("a");
 
-    assertThat(on("c").directory().names("n", _ -> true, "", 10_000))
+    assertThat(on("c").directory().names("n", NameDirectory.ALL, "", 10_000))
         .hasSize(10_000)
         .allMatch(it -> it.owner().nodeName().value().equals("c"));
     cluster.advance(Duration.ofMinutes(5));
@@ -404,7 +405,7 @@ class ClientLeasesTest {
     String lease = open("a");
     Stream.of("s/1", "s/2", "s/hidden", "other").forEach(it -> ask("a", name(lease, it)));
     cluster.settle();
-    try (var feed = on("a").directory().watch("s/", name -> !name.contains("hidden"))) {
+    try (var feed = on("a").directory().watch("s/", List.of("s/1", "s/2", "s/3", "other"))) {
       var snapshot = (Changes) feed.next(TIMEOUT);
       assertThat(snapshot.isSynced()).isTrue();
       assertThat(snapshot.registered())
@@ -417,7 +418,7 @@ class ClientLeasesTest {
 
       var third = List.of(on("a").directory().name("s/3").orElseThrow());
       assertThat(feed.next(TIMEOUT)).isEqualTo(new Changes(third, List.of("s/1"), true));
-      assertThat(on("a").directory().names("s/", _ -> true, "s/2", 1)).isEqualTo(third);
+      assertThat(on("a").directory().names("s/", NameDirectory.ALL, "s/2", 1)).isEqualTo(third);
     }
   }
 
@@ -425,7 +426,7 @@ class ClientLeasesTest {
   void a_watch_that_is_not_read_ends_and_frees_its_memory() throws Exception {
     budget("b").setLimit(30_000);
     String lease = open("a");
-    try (var feed = on("b").directory().watch("", _ -> true)) {
+    try (var feed = on("b").directory().watch("", NameDirectory.ALL)) {
       IntStream.range(0, 100).forEach(i -> ask("a", name(lease, "n".repeat(200) + i)));
 
       await().atMost(TIMEOUT).until(() -> budget("b").usedBytes() == 0);
@@ -455,7 +456,8 @@ class ClientLeasesTest {
       throws Exception {
     var reply = new CompletableFuture<ByteString>();
     session.serve(
-        RegistryWire.REQUESTS.encode(new RegistryRequest.Poll(watch, "", isFirst)),
+        RegistryWire.REQUESTS.encode(
+            new RegistryRequest.Poll(watch, "", isFirst, RegistryRequest.AfterSnapshot.POLL)),
         reply::complete);
     return RegistryWire.REPLIES.decode(reply.get());
   }

@@ -13,10 +13,10 @@ import io.roster.net.wire.RegistryReply.Opened;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.internal.registry.NameDirectory;
 import io.roster.node.internal.registry.RegistryService;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -71,30 +71,9 @@ class LeavingRegistryTest {
   }
 
   @Test
-  void a_watch_does_not_report_what_it_has_read_while_its_node_stopped() throws Exception {
-    register("s/1");
-    register("s/2");
-    var isFirst = new AtomicBoolean(true);
-
-    try (var feed =
-        registry
-            .directory()
-            .watch(
-                "s/",
-                _ -> {
-                  if (isFirst.getAndSet(false)) {
-                    cluster.leave("a");
-                  }
-                  return true;
-                })) {
-      assertUnavailable(feed.next(TIMEOUT));
-    }
-  }
-
-  @Test
   void a_watch_reports_no_name_as_gone_because_its_node_has_left() throws Exception {
     register("s/1");
-    try (var feed = registry.directory().watch("s/", _ -> true)) {
+    try (var feed = registry.directory().watch("s/", NameDirectory.ALL)) {
       assertThat(feed.next(TIMEOUT)).isInstanceOf(Changes.class);
       register("s/2");
 
@@ -108,7 +87,7 @@ class LeavingRegistryTest {
   void a_leaving_node_begins_no_watch() throws Exception {
     registry.leave(TIMEOUT);
 
-    try (var feed = registry.directory().watch("", _ -> true)) {
+    try (var feed = registry.directory().watch("", NameDirectory.ALL)) {
       assertUnavailable(feed.next(TIMEOUT));
     }
   }

@@ -52,11 +52,14 @@ class OutsideLookupsTest {
     }
     NameDirectory a = on("a");
     List<Runnable> questions =
-        List.of(() -> a.name("svc"), () -> a.names("", _ -> true, "", 1), () -> a.members("group"));
+        List.of(
+            () -> a.name("svc"),
+            () -> a.names("", NameDirectory.ALL, "", 1),
+            () -> a.members("group"));
     questions.forEach(
         it -> assertThatExceptionOfType(CannotKnowException.class).isThrownBy(it::run));
     assertThat(a.whereis(new ProcessName("svc"))).isCompletedExceptionally();
-    try (NameFeed feed = a.watch("", _ -> true)) {
+    try (NameFeed feed = a.watch("", NameDirectory.ALL)) {
       assertUnavailable(feed.next(TIMEOUT));
     }
 
@@ -106,7 +109,7 @@ class OutsideLookupsTest {
   }
 
   private NameFeed watch(String node) throws InterruptedException {
-    NameFeed feed = on(node).watch("", _ -> true);
+    NameFeed feed = on(node).watch("", NameDirectory.ALL);
     assertThat(((Changes) feed.next(TIMEOUT)).registered()).hasSize(1);
     return feed;
   }

@@ -3,24 +3,34 @@ package io.roster.net.client;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Changes;
 import io.roster.net.wire.RegistryRequest;
+import io.roster.net.wire.RegistryRequest.AfterSnapshot;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the names with a prefix from the entry node. Only {@link #close} is thread-safe. */
 final class NameReader implements AutoCloseable {
   final String prefix;
   private final RegistryCalls calls;
-  private final Map<String, NameEntry> known = new TreeMap<>();
+  private final Map<String, NameEntry> known = new LinkedHashMap<>();
 
   /** Zero while the node has no watch. */
   private final AtomicLong watch = new AtomicLong();
 
-  NameReader(RegistryCalls calls, String prefix) {
+  private final AfterSnapshot then;
+
+  /** Null if the node is of an older version, which has a poll for each watch. */
+  private @Nullable WatchInbox inbox;
+
+  NameReader(RegistryCalls calls, String prefix, AfterSnapshot then) {
     this.calls = calls;
     this.prefix = prefix;
+    this.then = then;
   }
 
   /** Starts anew, and returns the names in order. Throws if that fails. */
@@ -31,34 +41,50 @@ final class NameReader implements AutoCloseable {
   }
 
   List<NameEntry> entries() {
-    return List.copyOf(known.values());
+    return known.values().stream().sorted(Comparator.comparing(NameEntry::name)).toList();
   }
 
   private RegistryReply readSnapshot() {
     close();
     known.clear();
     long id = calls.nextWatch();
+    inbox = then == AfterSnapshot.FOLLOW ? calls.polls.open(id) : null;
     watch.set(id);
     for (boolean isFirst = true; ; isFirst = false) {
-      RegistryReply reply = calls.call(new RegistryRequest.Poll(id, prefix, isFirst));
+      RegistryReply reply = calls.call(new RegistryRequest.Poll(id, prefix, isFirst, then));
       if (!(reply instanceof Changes part)) {
         close();
         return reply;
       }
       apply(part, _ -> {}, _ -> {});
       if (part.isSynced()) {
+        onSynced(id, part.session());
         return part;
       }
     }
   }
 
+  private void onSynced(long id, long session) {
+    if (session == 0) {
+      calls.polls.close(id);
+      inbox = null;
+    } else if (then == AfterSnapshot.FOLLOW) {
+      calls.polls.follow(id, session);
+    } else {
+      watch.set(0);
+    }
+  }
+
   /** Waits for changes and reports them. Returns false if a new snapshot is necessary. */
   boolean readChanges(Consumer<NameEntry> onRegistered, Consumer<String> onUnregistered) {
-    if (calls.call(new RegistryRequest.Poll(watch.get(), prefix, false)) instanceof Changes part) {
-      apply(part, onRegistered, onUnregistered);
-      return true;
-    }
-    return false;
+    Optional<Changes> part = inbox == null ? poll() : inbox.take();
+    part.ifPresent(changes -> apply(changes, onRegistered, onUnregistered));
+    return part.isPresent();
+  }
+
+  private Optional<Changes> poll() {
+    var request = new RegistryRequest.Poll(watch.get(), prefix, false, AfterSnapshot.POLL);
+    return calls.call(request) instanceof Changes part ? Optional.of(part) : Optional.empty();
   }
 
   private void apply(
@@ -80,6 +106,7 @@ final class NameReader implements AutoCloseable {
   public void close() {
     long id = watch.getAndSet(0);
     if (id != 0) {
+      calls.polls.close(id);
       var _ = calls.send(new RegistryRequest.Unwatch(id), RegistryCalls.TIMEOUT);
     }
   }

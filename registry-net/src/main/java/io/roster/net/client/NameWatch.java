@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.net.wire.RegistryRequest.AfterSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -37,7 +38,7 @@ public final class NameWatch implements AutoCloseable {
   NameWatch(RegistryCalls calls, String prefix, Listener listener) {
     this.calls = calls;
     this.listener = requireNonNull(listener, "listener");
-    reader = new NameReader(calls, prefix);
+    reader = new NameReader(calls, prefix, AfterSnapshot.FOLLOW);
     var _ = reader.snapshot();
     calls.track(
         this,
@@ -64,7 +65,7 @@ public final class NameWatch implements AutoCloseable {
   private void restart() {
     for (int failures = 0; !isClosed; failures++) {
       try {
-        deliver(listener::onSnapshot, reader.snapshot());
+        deliver(listener::onSnapshot, snapshotInTurn());
         return;
       } catch (IllegalStateException | IllegalArgumentException e) {
         if (failures == 0 && !isClosed) {
@@ -73,6 +74,15 @@ public final class NameWatch implements AutoCloseable {
         Uninterruptibles.sleepUninterruptibly(RETRY);
         var _ = Thread.interrupted();
       }
+    }
+  }
+
+  private List<NameEntry> snapshotInTurn() {
+    calls.restarts.acquireUninterruptibly();
+    try {
+      return isClosed ? List.of() : reader.snapshot();
+    } finally {
+      calls.restarts.release();
     }
   }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -32,6 +33,10 @@ final class RegistryCalls {
   static final Duration RETRY = Duration.ofMillis(100);
 
   final Timers timers;
+  final WatchPolls polls = new WatchPolls(request -> send(request, TIMEOUT));
+
+  /** Limits the snapshots that watches read at once after a reconnect, so that renewals pass. */
+  final Semaphore restarts = new Semaphore(4, true);
 
   /** What to run when the client closes. Each result completes when the nodes have confirmed. */
   private final Map<Object, Supplier<CompletableFuture<?>>> closers = new ConcurrentHashMap<>();
@@ -76,7 +81,8 @@ final class RegistryCalls {
   private static boolean blamesNode(RegistryRequest request) {
     return request instanceof RegistryRequest.Poll poll
         ? poll.isFirst()
-        : !(request instanceof RegistryRequest.Change);
+        : !(request instanceof RegistryRequest.Change
+            || request instanceof RegistryRequest.PollAll);
   }
 
   /** Looks for another node, because this one does not reply. */

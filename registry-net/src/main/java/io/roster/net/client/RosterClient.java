@@ -348,7 +348,7 @@ public final class RosterClient implements Workers, AutoCloseable {
    * @throws IllegalStateException if the node refuses, or none replies for about 30 s
    */
   public List<NameEntry> names(String prefix) {
-    try (var reader = new NameReader(registry, prefix)) {
+    try (var reader = new NameReader(registry, prefix, RegistryRequest.AfterSnapshot.END)) {
       return reader.snapshot();
     }
   }

@@ -24,9 +24,23 @@ public sealed interface RegistryReply {
    * The current state of some names of a watch.
    *
    * @param isSynced false until the last part of the snapshot
+   * @param session identifies the connection in a reply to {@code Poll}; zero from an older node
    */
-  record Changes(List<Entry> registered, List<String> unregistered, boolean isSynced)
-      implements RegistryReply {}
+  record Changes(List<Entry> registered, List<String> unregistered, boolean isSynced, long session)
+      implements RegistryReply {
+    public Changes(List<Entry> registered, List<String> unregistered, boolean isSynced) {
+      this(registered, unregistered, isSynced, 0);
+    }
+
+    public boolean isEmpty() {
+      return registered.isEmpty() && unregistered.isEmpty();
+    }
+  }
+
+  record OfWatches(List<OfWatch> parts) implements RegistryReply {}
+
+  /** The reply is {@code Changes}, or {@code Failed} if the watch has ended. */
+  record OfWatch(long watch, RegistryReply reply) {}
 
   /** Between nodes: the receiver does not have the lease, and may know where it went. */
   record Elsewhere(Optional<String> node) implements RegistryReply {}

@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a program outside the cluster asks of the registry. All but Open and Poll can be repeated.
+ * What a program outside the cluster asks of the registry. All but Open and the polls can be
+ * repeated.
  */
 public sealed interface RegistryRequest {
 
@@ -16,7 +17,19 @@ public sealed interface RegistryRequest {
   record Group(String name) implements RegistryRequest {}
 
   /** Reads the next {@code Changes} of a watch, which has this number on its connection. */
-  record Poll(long watch, String prefix, boolean isFirst) implements RegistryRequest {}
+  record Poll(long watch, String prefix, boolean isFirst, AfterSnapshot then)
+      implements RegistryRequest {}
+
+  /** What becomes of a watch after its snapshot. A node that gives no session knows only POLL. */
+  enum AfterSnapshot {
+    POLL,
+    END,
+    /** Its changes go to {@link PollAll}. */
+    FOLLOW
+  }
+
+  /** Waits for changes of the followed watches of a connection. Replies {@code OfWatches}. */
+  record PollAll(long session) implements RegistryRequest {}
 
   record Unwatch(long watch) implements RegistryRequest {}
 

@@ -216,7 +216,7 @@ class LeaseTest {
         .isThrownBy(() -> new Lease(old, () -> 0, Duration.ofSeconds(10)))
         .withMessageContaining("older version");
     assertThatIllegalStateException()
-        .isThrownBy(new NameReader(old, "")::snapshot)
+        .isThrownBy(new NameReader(old, "", RegistryRequest.AfterSnapshot.END)::snapshot)
         .withMessageContaining("older version");
   }
 

@@ -127,7 +127,10 @@ class WireFuzzTest {
   void requests_and_replies_of_the_registry() {
     var acquire = new RegistryRequest.Acquire("id", "x", true, Map.of("k", "v"), 5, 1);
     var entry = new RegistryReply.Entry("x", PID, Map.of("k", "v"));
-    fuzz(RegistryWire.REQUESTS, Stream.of(acquire, new RegistryRequest.Poll(1, "x", true)));
+    fuzz(
+        RegistryWire.REQUESTS,
+        Stream.of(
+            acquire, new RegistryRequest.Poll(1, "x", true, RegistryRequest.AfterSnapshot.FOLLOW)));
     fuzz(
         RegistryWire.NODES,
         Stream.of(

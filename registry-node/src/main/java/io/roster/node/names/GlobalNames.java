@@ -1,5 +1,6 @@
 package io.roster.node.names;
 
+import com.google.common.collect.Streams;
 import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
@@ -18,6 +19,7 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.LeasedNames;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.Replica;
 import io.roster.node.names.internal.start.StartGate;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -72,6 +74,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
       NamesOptions options) {
     var part = new NamesPart(system, transport, membership, store, options);
     part.start();
+    var _ = system.extension(Replica.class, () -> part.replica);
     var _ = system.extension(LeasedNames.class, () -> part.new ForLeases());
     return new GlobalNames(part);
   }
@@ -234,7 +237,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     return names;
   }
 
-  /** The current claims, unordered and without locks. */
+  /** The current claims, sorted by name and without locks. */
   public List<Claim> claims() {
     return streamClaims().toList();
   }
@@ -245,12 +248,14 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   }
 
   /**
-   * The claims whose name starts with {@code prefix}, unordered. The stream reads the live table:
-   * it copies nothing, delays no registration, and takes time in proportion to all names. It has
-   * each name that stays registered meanwhile exactly once.
+   * The claims whose name starts with {@code prefix}, sorted by name. The stream reads the live
+   * table: it copies nothing, delays no registration, and takes time in proportion to what it
+   * returns. It has each name that stays registered meanwhile exactly once.
    */
   public Stream<Claim> streamClaims(String prefix) {
-    return part.replica.claims(prefix).filter(claim -> !Claim.isLock(claim.name()));
+    return prefix.startsWith(Claim.LOCK_PREFIX)
+        ? Stream.empty()
+        : Streams.stream(part.replica.claims(prefix, ""));
   }
 
   /** Counts {@link #streamClaims(String)}. The empty prefix counts all names. */
@@ -303,15 +308,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   /** Subscribes to future changes of the names that start with {@code prefix}, except locks. */
   public NameEvent.Subscription watchPrefix(String prefix, NameEvent.Listener listener) {
     Objects.requireNonNull(prefix, "prefix");
-    return subscribe(
-        listener,
-        queued ->
-            part.watches.addToAll(
-                event -> {
-                  if (event.name().value().startsWith(prefix) && !Claim.isLock(event.name())) {
-                    queued.on(event);
-                  }
-                }));
+    return subscribe(listener, queued -> part.watches.addToPrefix(prefix, queued));
   }
 
   private NameEvent.Subscription subscribe(

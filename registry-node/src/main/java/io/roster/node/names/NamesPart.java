@@ -34,6 +34,7 @@ import io.roster.node.names.internal.NamesMessage.TransferAnswer;
 import io.roster.node.names.internal.NamesMessage.TransferRequest;
 import io.roster.node.names.internal.NamesMessage.UnregisterAnswer;
 import io.roster.node.names.internal.NamesMessage.UnregisterRequest;
+import io.roster.node.names.internal.Replica;
 import io.roster.node.names.internal.WorkerNames;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.names.wire.MalformedNamesException;

@@ -2,6 +2,8 @@ package io.roster.node.names;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.PrefixIndex;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,6 +19,7 @@ final class Watches {
   private final ConcurrentHashMap<ProcessName, List<NameEvent.Listener>> byName =
       new ConcurrentHashMap<>();
   private final List<NameEvent.Listener> all = new CopyOnWriteArrayList<>();
+  private final PrefixIndex<NameEvent.Listener> byPrefix = new PrefixIndex<>();
 
   NameEvent.Subscription add(ProcessName name, NameEvent.Listener listener) {
     byName.compute(
@@ -41,6 +44,11 @@ final class Watches {
     return () -> all.remove(listener);
   }
 
+  /** The listener hears of no locks. */
+  NameEvent.Subscription addToPrefix(String prefix, NameEvent.Listener listener) {
+    return byPrefix.add(prefix, listener)::run;
+  }
+
   void changed(ProcessName name, Optional<Pid> before, Optional<Pid> now) {
     if (before.isEmpty()) {
       now.ifPresent(owner -> deliver(new NameEvent.Registered(name, owner)));
@@ -54,6 +62,9 @@ final class Watches {
   private void deliver(NameEvent event) {
     byName.getOrDefault(event.name(), List.of()).forEach(listener -> deliver(listener, event));
     all.forEach(listener -> deliver(listener, event));
+    if (!Claim.isLock(event.name())) {
+      byPrefix.forEach(event.name().value(), listener -> deliver(listener, event));
+    }
   }
 
   private static void deliver(NameEvent.Listener listener, NameEvent event) {

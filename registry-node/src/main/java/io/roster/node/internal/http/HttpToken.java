@@ -68,6 +68,11 @@ public record HttpToken(
     return allowsName(prefix) || prefixes.stream().anyMatch(it -> stem(it).startsWith(prefix));
   }
 
+  /** The prefixes without their final {@code *}. */
+  List<String> stems() {
+    return prefixes.stream().map(HttpToken::stem).toList();
+  }
+
   boolean allowsMessage(String type) {
     return messages.stream()
         .anyMatch(it -> it.endsWith("*") ? type.startsWith(stem(it)) : type.equals(it));

@@ -61,7 +61,7 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
             () ->
                 directory.names(
                     prefix(request),
-                    request.token()::allowsName,
+                    request.token().stems(),
                     request.query("after", ""),
                     limit + 1));
     List<Name> names = found.stream().limit(limit).map(Name::of).toList();
@@ -101,8 +101,7 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
 
   private void watch(PortRequest request) throws IOException, InterruptedException {
     HttpToken token = request.token();
-    try (NameFeed feed =
-        PortRequest.valid(() -> directory.watch(prefix(request), token::allowsName))) {
+    try (NameFeed feed = PortRequest.valid(() -> directory.watch(prefix(request), token.stems()))) {
       RegistryReply.Changes changes = next(feed, token);
       beginEvents(request.context());
       request.write(event("snapshot", Map.of()));

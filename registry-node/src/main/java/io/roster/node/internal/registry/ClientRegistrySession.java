@@ -1,7 +1,5 @@
 package io.roster.node.internal.registry;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import io.roster.core.time.Timers;
@@ -16,33 +14,21 @@ import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Open;
 import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** The registry for one connection of a Java client. Thread-safe and non-blocking. */
 public final class ClientRegistrySession implements RegistrySession {
-  private static final Duration POLL_WAIT = Duration.ofSeconds(10);
-  private static final Duration IDLE_MAX = Duration.ofMinutes(1);
-  private static final int WATCHES_MAX = 256;
-
   private final RegistryService registry;
   private final List<String> ownable;
-  private final Timers timers;
-  private final Map<Long, NameFeed> feeds = new ConcurrentHashMap<>();
-
-  /** The watches between two polls. A client that polls too late starts with a new snapshot. */
-  private final Map<NameFeed, Timers.Scheduled> idle = new ConcurrentHashMap<>();
-
+  private final ClientWatches watches;
   private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
 
   /** {@code ownable} has the prefixes of the names and locks that clients may own, or "*". */
   public ClientRegistrySession(RegistryService registry, List<String> ownable, Timers timers) {
-    this.timers = timers;
+    watches = new ClientWatches(registry.directory(), timers);
     this.registry = registry;
     this.ownable = ownable;
   }
@@ -68,9 +54,10 @@ public final class ClientRegistrySession implements RegistrySession {
                 .exceptionally(ClientRegistrySession::failureOf)
                 .thenAccept(reply);
       }
-      case RegistryRequest.Poll poll -> poll(poll, reply);
+      case RegistryRequest.Poll poll -> watches.poll(poll, reply);
+      case RegistryRequest.PollAll poll -> watches.pollAll(poll, reply);
       case RegistryRequest.Unwatch(long watch) -> {
-        unwatch(watch);
+        watches.unwatch(watch);
         reply.accept(new Done());
       }
       case Open _ when ownable.isEmpty() -> reply.accept(forbidden("anything"));
@@ -109,62 +96,9 @@ public final class ClientRegistrySession implements RegistrySession {
             + "; set the prefixes that they may own with roster.cluster.client-owns on the nodes");
   }
 
-  private void poll(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
-
-    if (poll.isFirst() && feeds.size() >= WATCHES_MAX) {
-      reply.accept(new Failed(Problem.FULL, "the client already has " + feeds.size() + " watches"));
-      return;
-    }
-    checkArgument(!poll.isFirst() || !feeds.containsKey(poll.watch()), "expected a new watch");
-    NameFeed feed =
-        poll.isFirst()
-            ? feeds.computeIfAbsent(
-                poll.watch(), _ -> registry.directory().watch(poll.prefix(), _ -> true))
-            : feeds.get(poll.watch());
-    if (feed == null || !(poll.isFirst() || endIdle(feed))) {
-      reply.accept(new Failed(Problem.UNAVAILABLE, "no such watch waits for a poll"));
-      return;
-    }
-
-    Thread.startVirtualThread(
-        () -> {
-          RegistryReply result;
-          try {
-            result = feed.next(POLL_WAIT);
-          } catch (InterruptedException e) {
-            result = NameDirectory.LEAVING;
-          }
-          if (result instanceof Failed) {
-            unwatch(poll.watch());
-          } else {
-            beginIdle(poll.watch(), feed);
-          }
-          reply.accept(result);
-        });
-  }
-
-  private void beginIdle(long watch, NameFeed feed) {
-    idle.put(feed, timers.after(IDLE_MAX, () -> unwatch(watch)));
-    if (!feed.equals(feeds.get(watch))) {
-      endIdle(feed);
-    }
-  }
-
-  private boolean endIdle(NameFeed feed) {
-    return Optional.ofNullable(idle.remove(feed)).map(Timers.Scheduled::cancel).isPresent();
-  }
-
-  private void unwatch(long watch) {
-    NameFeed feed = feeds.remove(watch);
-    if (feed != null) {
-      feed.close();
-      endIdle(feed);
-    }
-  }
-
   @Override
   public void close() {
-    feeds.keySet().forEach(this::unwatch);
+    watches.close();
     cancellations.forEach(Runnable::run);
   }
 }

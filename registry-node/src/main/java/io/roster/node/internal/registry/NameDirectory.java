@@ -4,7 +4,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.base.Stopwatch;
-import com.google.common.collect.Comparators;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Ordering;
+import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -18,17 +20,18 @@ import io.roster.node.internal.listeners.Inline;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.Replica;
 import io.roster.node.toolbox.Toolbox;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Lookups, lists and watches for programs outside the cluster. Thread-safe.
@@ -38,11 +41,17 @@ import java.util.stream.Stream;
  * CannotKnowException} without it.
  */
 public final class NameDirectory {
+  /** The prefixes of a program that may see all names. */
+  public static final List<String> ALL = List.of("");
+
   static final Failed LEAVING = new Failed(Problem.UNAVAILABLE, "the node is leaving");
 
   private static final int PAGE_MAX = 10_000;
-  private static final int WATCHES_MAX = 4096;
+  private static final int WATCHES_MAX = 131_072;
+
+  /** With the thread and the connection of its reader. */
   private static final int WATCH_BYTES = 8 << 10;
+
   private static final int WAITING_MAX = 1024;
   private static final Duration SYNC_WAIT = Duration.ofSeconds(5);
 
@@ -52,7 +61,13 @@ public final class NameDirectory {
   private final Allowance watches;
   private final Allowance waiting;
   private final Certainty certainty;
-  private final Map<NameFeed, NameEvent.Subscription> feeds = new ConcurrentHashMap<>();
+  private final Replica replica;
+  private final Map<NameFeed, Runnable> feeds = new ConcurrentHashMap<>();
+
+  /** Large snapshots get half of the cores, so that a crowd of them delays no renewal. */
+  private final Semaphore snapshotTurns =
+      new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
+
   private volatile boolean isLeaving;
   private volatile boolean hasSynced;
 
@@ -60,6 +75,7 @@ public final class NameDirectory {
     this.system = system;
     this.membership = membership;
     this.names = names;
+    replica = Replica.of(system);
     watches = new Allowance(system, WATCHES_MAX, "watches of a node");
     waiting = new Allowance(system, WAITING_MAX, "waiting lookups");
     certainty = new Certainty(system, membership, names, () -> endWatches(Certainty.NO_QUORUM));
@@ -77,18 +93,16 @@ public final class NameDirectory {
     return owner.isPresent() ? completedFuture(owner) : readAsync(() -> names.whereis(name));
   }
 
-  /** The first names that sort behind {@code after}. Blocks while it reads all names. */
+  /**
+   * The first names that sort behind {@code after}, within the {@code allowed} prefixes. May block.
+   */
   public List<RegistryReply.Entry> names(
-      String prefix, Predicate<String> visible, String after, int limit) {
+      String prefix, List<String> allowed, String after, int limit) {
     checkArgument(
         limit >= 1 && limit <= PAGE_MAX, "expected a limit from 1 to %s, got: %s", PAGE_MAX, limit);
-    String checked = RegistryInput.prefix(prefix);
+    List<String> prefixes = within(prefix, allowed);
     return read(
-        () ->
-            claims(checked, visible.and(name -> name.compareTo(after) > 0))
-                .map(NameFeed::entry)
-                .collect(
-                    Comparators.least(limit, Comparator.comparing(RegistryReply.Entry::name))));
+        () -> Streams.stream(claims(prefixes, after)).limit(limit).map(NameFeed::entry).toList());
   }
 
   /** The members of a group of the default scope, sorted. May block. */
@@ -132,24 +146,18 @@ public final class NameDirectory {
         .whenComplete((_, _) -> waiting.giveBack(0));
   }
 
-  /** Starts a watch, which the caller must close. {@code visible} must not block. */
-  public NameFeed watch(String prefix, Predicate<String> visible) {
-    String checked = RegistryInput.prefix(prefix);
+  /** Starts a watch within the {@code allowed} prefixes, which the caller must close. */
+  public NameFeed watch(String prefix, List<String> allowed) {
+    return watch(prefix, allowed, WATCH_BYTES);
+  }
+
+  NameFeed watch(String prefix, List<String> allowed, int bytes) {
+    List<String> prefixes = within(prefix, allowed);
     var feed =
         new NameFeed(
-            system, names, certainty, () -> claims(checked, visible).iterator(), this::unsubscribe);
-    NameEvent.Listener listener =
-        (NameEvent.Listener & Inline)
-            event -> {
-              String name = event.name().value();
-              if (!RegistryInput.isReserved(name) && visible.test(name)) {
-                feed.onChange(name);
-              }
-            };
+            system, names, certainty, () -> claims(prefixes, ""), snapshotTurns, this::unsubscribe);
     synchronized (feed) { // an event can end the feed, which must find its subscription
-      watches
-          .take(WATCH_BYTES)
-          .ifPresentOrElse(feed::end, () -> feeds.put(feed, names.watchPrefix(checked, listener)));
+      watches.take(bytes).ifPresentOrElse(feed::end, () -> subscribe(feed, prefixes, bytes));
     }
     if (isLeaving) {
       feed.end(LEAVING);
@@ -157,22 +165,46 @@ public final class NameDirectory {
     return feed;
   }
 
-  private void unsubscribe(NameFeed feed) {
-    NameEvent.Subscription events = feeds.remove(feed);
-    if (events != null) {
-      events.close();
-      watches.giveBack(WATCH_BYTES);
-    }
+  private void subscribe(NameFeed feed, List<String> prefixes, int bytes) {
+    NameEvent.Listener listener =
+        (NameEvent.Listener & Inline)
+            event -> {
+              if (!RegistryInput.isReserved(event.name().value())) {
+                feed.onChange(event.name().value());
+              }
+            };
+    var subscriptions = prefixes.stream().map(it -> names.watchPrefix(it, listener)).toList();
+    feeds.put(
+        feed,
+        () -> {
+          subscriptions.forEach(NameEvent.Subscription::close);
+          watches.giveBack(bytes);
+        });
   }
 
-  private Stream<Claim> claims(String prefix, Predicate<String> visible) {
+  private void unsubscribe(NameFeed feed) {
+    Optional.ofNullable(feeds.remove(feed)).ifPresent(Runnable::run);
+  }
+
+  /** Sorted prefixes that do not overlap, for the allowed names that begin with {@code prefix}. */
+  private static List<String> within(String prefix, List<String> allowed) {
+    String checked = RegistryInput.prefix(prefix);
+    var prefixes = new ArrayList<String>();
+    for (String next : Ordering.natural().sortedCopy(allowed)) {
+      String both = checked.startsWith(next) ? checked : next;
+      if (both.startsWith(checked)
+          && (prefixes.isEmpty() || !both.startsWith(prefixes.getLast()))) {
+        prefixes.add(both);
+      }
+    }
+    return prefixes;
+  }
+
+  private Iterator<Claim> claims(List<String> prefixes, String after) {
     awaitFirstSync();
-    return names
-        .streamClaims(prefix)
-        .filter(
-            claim ->
-                !RegistryInput.isReserved(claim.name().value())
-                    && visible.test(claim.name().value()));
+    return Iterators.filter(
+        Iterators.concat(Iterators.transform(prefixes.iterator(), it -> replica.claims(it, after))),
+        claim -> !RegistryInput.isReserved(claim.name().value()));
   }
 
   /** A node that has just started would report that the names of the others do not exist. */

@@ -4,6 +4,7 @@ import com.google.common.collect.Streams;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.node.names.claim.Claim;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class ClaimTable {
 
   private final RowMap rows;
+
+  // The names of the rows. Locks are apart, so that a list of names need not skip them.
+  private final SortedNames sortedNames = new SortedNames();
+  private final SortedNames sortedLocks = new SortedNames();
 
   /** For each pid or node, the calls of hide that unhide has not matched. Usually empty. */
   private final Map<Object, Integer> hidden = new ConcurrentHashMap<>();
@@ -92,22 +97,23 @@ public final class ClaimTable {
     return row == null ? Optional.empty() : row.claimOf(node);
   }
 
-  /** The winning claims. Locks count only if the prefix is theirs. */
+  /** The winning claims, in order. Locks count only if the prefix is theirs. */
   public Stream<Claim> claims(String prefix) {
-    return visible(prefix).map(row -> row.winner().orElseThrow());
+    return Streams.stream(claims(prefix, ""));
   }
 
-  /** The size of {@link #claims}. */
+  /** Those that sort behind {@code after}. */
+  Iterator<Claim> claims(String prefix, String after) {
+    return new PrefixScan(prefix, after, sorted(prefix)::from, this::claim);
+  }
+
+  /** The number of {@link #claims}. */
   public long count(String prefix) {
-    return prefix.isEmpty() && hiddenSize.get() == 0 ? names : visible(prefix).count();
+    return prefix.isEmpty() && hiddenSize.get() == 0 ? names : claims(prefix).count();
   }
 
-  private Stream<ClaimRow> visible(String prefix) {
-    boolean locks = prefix.startsWith(Claim.LOCK_PREFIX);
-    return Streams.stream(rows)
-        .filter(row -> row.name().startsWith(prefix) && (locks || !isLock(row)))
-        .flatMap(row -> Stream.ofNullable(visibleRow(row.name())))
-        .filter(row -> row.owner() != null);
+  private SortedNames sorted(String name) {
+    return name.startsWith(Claim.LOCK_PREFIX) ? sortedLocks : sortedNames;
   }
 
   private boolean isHidden(ClaimRow row) {
@@ -167,6 +173,11 @@ public final class ClaimTable {
       rows.remove(name);
     } else {
       rows.put(row);
+    }
+    if (before == null && row != null) {
+      sorted(name).add(name);
+    } else if (before != null && row == null) {
+      sorted(name).remove(name);
     }
     names += weight(row) - weight(before);
   }

@@ -8,12 +8,15 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.HybridClock;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -58,6 +61,10 @@ public final class WorkerNames {
 
   private final Source own;
   private final Map<ProcessName, Entry> entries = new ConcurrentHashMap<>();
+
+  /** The keys of {@link #entries}. A name changes here only while its entry is locked. */
+  private final NavigableSet<String> sorted = new ConcurrentSkipListSet<>();
+
   private final Map<NodeId, List<Source>> sources = new ConcurrentHashMap<>();
   private final Queue<Event> events = new ConcurrentLinkedQueue<>();
   private volatile Runnable onEvents = () -> {};
@@ -89,6 +96,12 @@ public final class WorkerNames {
 
   public Stream<ProcessName> names() {
     return entries.keySet().stream();
+  }
+
+  /** The claims that begin with {@code prefix} and sort behind {@code after}, in order. */
+  Iterator<Claim> claims(String prefix, String after) {
+    return new PrefixScan(
+        prefix, after, first -> sorted.tailSet(first).iterator(), it -> claim(new ProcessName(it)));
   }
 
   /** Whether a claim is from such a table, and not from a registration. */
@@ -183,6 +196,9 @@ public final class WorkerNames {
           if (before != null && before.source.isUp && before.isLaterThan(next)) {
             return before;
           }
+          if (before == null) {
+            sorted.add(name.value());
+          }
           events.add(new Event(name, before == null ? null : before.pid(), next.pid()));
           return next;
         });
@@ -195,6 +211,7 @@ public final class WorkerNames {
           if (!isOver.test(before)) {
             return before;
           }
+          sorted.remove(name.value());
           events.add(new Event(name, before.pid(), null));
           return null;
         });

@@ -1,0 +1,61 @@
+package io.roster.net.client;
+
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Changes;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The changes that wait for the listener of one watch. It keeps only the last of each name, so a
+ * slow listener catches up, and delays no other. Thread-safe.
+ */
+final class WatchInbox {
+  private static final int NAMES_MAX = 65_536;
+
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition hasNews = lock.newCondition();
+
+  // Guarded by the lock.
+  private Map<String, Optional<RegistryReply.Entry>> unread = new LinkedHashMap<>();
+  private boolean isOver;
+
+  /** Anything but changes ends the watch. */
+  void add(RegistryReply reply) {
+    lock.lock();
+    try {
+      if (reply instanceof Changes changes && !isOver && unread.size() < NAMES_MAX) {
+        changes.unregistered().forEach(name -> unread.put(name, Optional.empty()));
+        changes.registered().forEach(entry -> unread.put(entry.name(), Optional.of(entry)));
+      } else {
+        isOver = true;
+      }
+      hasNews.signal();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Waits for changes. Returns empty when the watch has ended. */
+  Optional<Changes> take() {
+    Map<String, Optional<RegistryReply.Entry>> taken;
+    lock.lock();
+    try {
+      while (unread.isEmpty() && !isOver) {
+        hasNews.awaitUninterruptibly();
+      }
+      taken = unread;
+      unread = new LinkedHashMap<>();
+    } finally {
+      lock.unlock();
+    }
+    var registered = new ArrayList<RegistryReply.Entry>();
+    var unregistered = new ArrayList<String>();
+    taken.forEach(
+        (name, entry) -> entry.ifPresentOrElse(registered::add, () -> unregistered.add(name)));
+    return Optional.of(new Changes(registered, unregistered, true)).filter(it -> !it.isEmpty());
+  }
+}

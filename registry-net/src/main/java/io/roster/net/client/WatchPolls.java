@@ -1,0 +1,96 @@
+package io.roster.net.client;
+
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryRequest;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/**
+ * Keeps one poll pending for all watches of a connection, and hands out the changes. Thread-safe.
+ *
+ * <p>The node numbers each connection as a session. A poll that reaches another one fails, and with
+ * it the watches of its session, which then start again.
+ */
+final class WatchPolls {
+  private static final RegistryReply END = new RegistryReply.Done();
+
+  private final Function<RegistryRequest, CompletableFuture<RegistryReply>> node;
+  private final Map<Long, WatchInbox> inboxes = new ConcurrentHashMap<>();
+
+  /** The watches of each session that has a pending poll. Guarded by this. */
+  private final Map<Long, Set<Long>> sessions = new HashMap<>();
+
+  WatchPolls(Function<RegistryRequest, CompletableFuture<RegistryReply>> node) {
+    this.node = node;
+  }
+
+  /** Call it before the snapshot, because changes can overtake the reading of its last part. */
+  WatchInbox open(long watch) {
+    var inbox = new WatchInbox();
+    inboxes.put(watch, inbox);
+    return inbox;
+  }
+
+  void follow(long watch, long session) {
+    boolean isFirst;
+    synchronized (this) {
+      if (!inboxes.containsKey(watch)) {
+        return;
+      }
+      isFirst = !sessions.containsKey(session);
+      sessions.computeIfAbsent(session, _ -> new HashSet<>()).add(watch);
+    }
+    if (isFirst) {
+      poll(session);
+    }
+  }
+
+  synchronized void close(long watch) {
+    sessions.values().forEach(watches -> watches.remove(watch));
+    deliver(watch, END);
+    inboxes.remove(watch);
+  }
+
+  private void poll(long session) {
+    var _ =
+        node.apply(new RegistryRequest.PollAll(session))
+            .thenAccept(reply -> onReply(session, reply));
+  }
+
+  private void onReply(long session, RegistryReply reply) {
+    if (reply instanceof RegistryReply.OfWatches(var parts)) {
+      for (RegistryReply.OfWatch part : parts) {
+        if (part.reply() instanceof RegistryReply.Changes) {
+          deliver(part.watch(), part.reply());
+        } else {
+          close(part.watch());
+        }
+      }
+    }
+    if (goesOn(session, reply)) {
+      poll(session);
+    }
+  }
+
+  private synchronized boolean goesOn(long session, RegistryReply reply) {
+    Set<Long> watches = sessions.getOrDefault(session, Set.of());
+    if (reply instanceof RegistryReply.OfWatches && !watches.isEmpty()) {
+      return true;
+    }
+    watches.forEach(watch -> deliver(watch, END));
+    sessions.remove(session);
+    return false;
+  }
+
+  private void deliver(long watch, RegistryReply reply) {
+    WatchInbox inbox = inboxes.get(watch);
+    if (inbox != null) {
+      inbox.add(reply);
+    }
+  }
+}

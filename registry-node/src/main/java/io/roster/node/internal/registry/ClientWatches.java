@@ -1,0 +1,183 @@
+package io.roster.node.internal.registry;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.roster.core.time.Timers;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Changes;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.OfWatch;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lists and watches of one connection of a Java client. Thread-safe and non-blocking.
+ *
+ * <p>A client polls for the parts of each snapshot. It then polls for the changes of all its
+ * watches together, or, if it is of an older version, for those of each.
+ */
+final class ClientWatches {
+  private static final Duration POLL_WAIT = Duration.ofSeconds(10);
+  private static final Duration IDLE_MAX = Duration.ofMinutes(1);
+  private static final int WATCHES_MAX = 65_536;
+  private static final int WATCH_BYTES = 1 << 10;
+
+  /** The watches that have a poll of their own, and so a thread. */
+  private static final int SINGLE_MAX = 256;
+
+  private static final Failed NO_SUCH_WATCH =
+      new Failed(Problem.UNAVAILABLE, "no such watch waits for a poll");
+
+  private final NameDirectory directory;
+  private final Timers timers;
+  private final long session = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+  private final Map<Long, NameFeed> feeds = new ConcurrentHashMap<>();
+  private final FollowedWatches followed = new FollowedWatches();
+
+  /** The watches between two polls. A client that polls too late starts with a new snapshot. */
+  private final Map<NameFeed, Timers.Scheduled> idle = new ConcurrentHashMap<>();
+
+  // The same for the followed watches together. Guarded by this.
+  private Timers.@Nullable Scheduled allIdle;
+  private boolean isPollingAll;
+
+  ClientWatches(NameDirectory directory, Timers timers) {
+    this.directory = directory;
+    this.timers = timers;
+  }
+
+  void poll(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
+    int count = feeds.size();
+    if (poll.isFirst() && (count >= WATCHES_MAX || count - followed.size() >= SINGLE_MAX)) {
+      reply.accept(new Failed(Problem.FULL, "the client already has " + count + " watches"));
+      return;
+    }
+    checkArgument(!poll.isFirst() || !feeds.containsKey(poll.watch()), "expected a new watch");
+    NameFeed feed =
+        poll.isFirst()
+            ? feeds.computeIfAbsent(
+                poll.watch(), _ -> directory.watch(poll.prefix(), NameDirectory.ALL, WATCH_BYTES))
+            : feeds.get(poll.watch());
+    if (feed == null || !(poll.isFirst() || endIdle(feed))) {
+      reply.accept(NO_SUCH_WATCH);
+    } else {
+      Thread.startVirtualThread(() -> reply.accept(read(poll, feed)));
+    }
+  }
+
+  private RegistryReply read(RegistryRequest.Poll poll, NameFeed feed) {
+    RegistryReply result;
+    try {
+      result = feed.next(POLL_WAIT);
+    } catch (InterruptedException e) {
+      result = NameDirectory.LEAVING;
+    }
+    if (!(result instanceof Changes part)) {
+      unwatch(poll.watch());
+      return result;
+    }
+    if (part.isSynced() && poll.then() == RegistryRequest.AfterSnapshot.END) {
+      unwatch(poll.watch());
+    } else if (part.isSynced() && poll.then() == RegistryRequest.AfterSnapshot.FOLLOW) {
+      follow(poll.watch(), feed);
+    } else {
+      beginIdle(poll.watch(), feed);
+    }
+    return new Changes(part.registered(), part.unregistered(), part.isSynced(), session);
+  }
+
+  private void follow(long watch, NameFeed feed) {
+    followed.add(watch, feed);
+    beginAllIdle();
+    if (!feed.equals(feeds.get(watch))) {
+      followed.remove(watch);
+    }
+  }
+
+  void pollAll(RegistryRequest.PollAll poll, Consumer<RegistryReply> reply) {
+    if (poll.session() != session || !endAllIdle()) {
+      reply.accept(NO_SUCH_WATCH);
+      return;
+    }
+    Thread.startVirtualThread(
+        () -> {
+          RegistryReply result = readAll();
+          synchronized (this) {
+            isPollingAll = false;
+            beginAllIdle();
+          }
+          reply.accept(result);
+        });
+  }
+
+  private RegistryReply readAll() {
+    try {
+      List<OfWatch> parts = followed.read(POLL_WAIT);
+      for (OfWatch part : parts) {
+        if (part.reply() instanceof Failed) {
+          unwatch(part.watch());
+        }
+      }
+      return new RegistryReply.OfWatches(parts);
+    } catch (InterruptedException e) {
+      return NameDirectory.LEAVING;
+    }
+  }
+
+  private synchronized void beginAllIdle() {
+    if (!isPollingAll && allIdle == null) {
+      allIdle = timers.after(IDLE_MAX, this::onAllIdle);
+    }
+  }
+
+  /** Returns false if a poll is already pending. */
+  private synchronized boolean endAllIdle() {
+    if (allIdle != null) {
+      var _ = allIdle.cancel();
+      allIdle = null;
+    }
+    boolean wasIdle = !isPollingAll;
+    isPollingAll = true;
+    return wasIdle;
+  }
+
+  private void onAllIdle() {
+    synchronized (this) {
+      allIdle = null;
+    }
+    followed.endAll();
+  }
+
+  private void beginIdle(long watch, NameFeed feed) {
+    idle.put(feed, timers.after(IDLE_MAX, () -> unwatch(watch)));
+    if (!feed.equals(feeds.get(watch))) {
+      endIdle(feed);
+    }
+  }
+
+  private boolean endIdle(NameFeed feed) {
+    return Optional.ofNullable(idle.remove(feed)).map(Timers.Scheduled::cancel).isPresent();
+  }
+
+  void unwatch(long watch) {
+    NameFeed feed = feeds.remove(watch);
+    if (feed != null) {
+      followed.remove(watch);
+      feed.close();
+      endIdle(feed);
+    }
+  }
+
+  void close() {
+    var _ = endAllIdle();
+    feeds.keySet().forEach(this::unwatch);
+  }
+}
