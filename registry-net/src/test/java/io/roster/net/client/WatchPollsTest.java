@@ -1,5 +1,6 @@
 package io.roster.net.client;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.wire.RegistryReply;
@@ -49,7 +50,7 @@ class WatchPollsTest {
     WatchInbox old = follow(1, 7);
     WatchInbox moved = follow(2, 8);
 
-    pending.remove(7L).complete(LOST);
+    requireNonNull(pending.remove(7L)).complete(LOST);
     reply(8, new OfWatch(2, gone("a")));
 
     assertThat(old.take()).isEmpty();
@@ -82,7 +83,7 @@ class WatchPollsTest {
   }
 
   private void reply(long session, OfWatch... parts) {
-    pending.remove(session).complete(new OfWatches(List.of(parts)));
+    requireNonNull(pending.remove(session)).complete(new OfWatches(List.of(parts)));
   }
 
   private static Changes gone(String... names) {
