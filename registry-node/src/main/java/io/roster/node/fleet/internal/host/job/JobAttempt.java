@@ -22,12 +22,12 @@ final class JobAttempt implements JobContext {
     record Returned(Packed result) implements Outcome {}
 
     /** It has returned something that cannot be stored. */
-    record ResultLost(Throwable cause) implements Outcome {}
+    record ResultLost(JobFailure cause) implements Outcome {}
 
-    record Threw(Throwable thrown) implements Outcome {}
+    record Threw(JobFailure failure) implements Outcome {}
 
     /** It has not begun, because its input does not fit. */
-    record Unreadable(Exception cause) implements Outcome {}
+    record Unreadable(JobFailure cause) implements Outcome {}
   }
 
   private final ProcessSystem system;
@@ -69,8 +69,8 @@ final class JobAttempt implements JobContext {
         pid,
         reason -> {
           if (!isClaimed.getAndSet(true)) {
-            done.accept(
-                new Outcome.Threw(new IllegalStateException("its process has exited: " + reason)));
+            var exited = new IllegalStateException("its process has exited: " + reason);
+            done.accept(new Outcome.Threw(JobFailure.of(exited)));
           }
         });
     return pid;
@@ -83,13 +83,13 @@ final class JobAttempt implements JobContext {
       Outcome outcome = run(code, span.traceparent());
       switch (outcome) {
         case Outcome.Returned _ -> {}
-        case Outcome.ResultLost(Throwable cause) -> span.fail(cause.toString());
-        case Outcome.Threw(Throwable thrown) -> span.fail(thrown.toString());
-        case Outcome.Unreadable(Exception cause) -> span.fail(cause.toString());
+        case Outcome.ResultLost(JobFailure cause) -> span.fail(cause.reason());
+        case Outcome.Threw(JobFailure failure) -> span.fail(failure.reason());
+        case Outcome.Unreadable(JobFailure cause) -> span.fail(cause.reason());
       }
       return outcome;
     } catch (Throwable thrown) {
-      return new Outcome.Threw(thrown);
+      return new Outcome.Threw(JobFailure.of(thrown));
     }
   }
 
@@ -98,18 +98,18 @@ final class JobAttempt implements JobContext {
     try {
       input = typed.inputOf(attempt.job());
     } catch (CodecException | RuntimeException e) {
-      return new Outcome.Unreadable(e);
+      return new Outcome.Unreadable(JobFailure.of(e));
     }
     M result;
     try {
       result = typed.type().body().run(this, input);
     } catch (Throwable thrown) {
-      return new Outcome.Threw(thrown);
+      return new Outcome.Threw(JobFailure.of(thrown));
     }
     try {
       return new Outcome.Returned(typed.pack(result).withTrace(traceparent));
     } catch (Throwable thrown) {
-      return new Outcome.ResultLost(thrown);
+      return new Outcome.ResultLost(JobFailure.of(thrown));
     }
   }
 

@@ -188,7 +188,7 @@ final class JobRun {
     stage = Stage.OVERDUE;
     host.onOverdue(true);
     meters.timedOut.increment();
-    fail(new TimeoutException("no result within " + code.type().policy().timeout()));
+    fail(JobFailure.of(new TimeoutException("no result within " + code.type().policy().timeout())));
     kill();
   }
 
@@ -212,12 +212,12 @@ final class JobRun {
       }
       // The cause may be that this node stops.
       case Outcome.Threw _ when before == Stage.CANCELLED || host.isLeaving() -> release();
-      case Outcome.Threw(Throwable thrown) -> {
+      case Outcome.Threw(JobFailure failure) -> {
         meters.threw.increment();
-        fail(thrown);
+        fail(failure);
       }
-      case Outcome.Unreadable(Exception cause) -> {
-        warn("waits for code that can read its input: " + cause.getMessage(), null);
+      case Outcome.Unreadable(JobFailure cause) -> {
+        warn("waits for code that can read its input: " + cause.reason(), null);
         host.onUnreadable(key);
         report(TRIES_MAX, reply -> new JobMessage.Unreadable(self, reply));
       }
@@ -229,17 +229,18 @@ final class JobRun {
     if (outcome instanceof Outcome.Returned(Packed result)) {
       return Optional.of(reply -> new JobMessage.Succeeded(result, reply));
     }
-    if (outcome instanceof Outcome.ResultLost(Throwable cause)) {
-      String reason = DeadLetter.storable("the job ran, but its result cannot be stored: " + cause);
+    if (outcome instanceof Outcome.ResultLost(JobFailure cause)) {
+      String reason =
+          DeadLetter.storable("the job ran, but its result cannot be stored: " + cause.reason());
       TypeWarnings.of(ports.system()).warnOnce(code.type().name(), "result", () -> reason);
       return Optional.of(reply -> new JobMessage.ResultLost(reason, reply));
     }
     return Optional.empty();
   }
 
-  private void fail(Throwable thrown) {
-    warn("attempt %d failed: %s".formatted(number, thrown), thrown);
-    String reason = DeadLetter.storable(thrown.toString());
+  private void fail(JobFailure failure) {
+    String reason = failure.reason();
+    warn("attempt %d failed: %s".formatted(number, reason), failure.forLog());
     calls.report(
         key,
         TRIES_MAX,
