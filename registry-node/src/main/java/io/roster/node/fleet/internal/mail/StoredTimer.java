@@ -101,6 +101,11 @@ public record StoredTimer(
         key, id, dueMillis, periodMillis, message, failures, nowMillis, handledMillis, rule);
   }
 
+  StoredTimer withId(long next) {
+    return new StoredTimer(
+        key, next, dueMillis, periodMillis, message, failures, retryMillis, handledMillis, rule);
+  }
+
   StoredTimer with(Packed next, Optional<TickRule> nextRule) {
     return new StoredTimer(
         key, id, dueMillis, periodMillis, next, failures, retryMillis, handledMillis, nextRule);
