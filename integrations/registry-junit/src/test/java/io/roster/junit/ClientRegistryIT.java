@@ -175,6 +175,28 @@ class ClientRegistryIT {
     await().atMost(TIMEOUT).until(() -> a.locks().list().isEmpty());
   }
 
+  @Test
+  void a_client_that_is_closed_on_its_io_thread_releases_its_locks() throws Exception {
+    var a = start("a", "*");
+    var client = connect(a);
+    Lease lease = client.lease(Duration.ofHours(1));
+    assertThat(lease.lock("leader", TIMEOUT)).isPresent();
+    Thread caller = Thread.currentThread();
+    Runnable closeOnIoThread =
+        () -> {
+          if (!Thread.currentThread().equals(caller)) {
+            client.close();
+          }
+        };
+
+    // A stage runs on the caller's thread if the reply has already arrived.
+    while (lease.isAlive()) {
+      lease.registerAsync("service", Map.of()).thenRun(closeOnIoThread).get();
+    }
+
+    await().atMost(TIMEOUT).until(() -> a.locks().list().isEmpty() && client.node().isEmpty());
+  }
+
   private static void lead(RosterClient client, BiConsumer<Long, BooleanSupplier> leadWhile) {
     // @start region=lease
     try (Lease lease = client.lease(Duration.ofSeconds(30))) {

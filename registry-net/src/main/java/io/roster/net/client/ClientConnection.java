@@ -84,6 +84,9 @@ final class ClientConnection implements AutoCloseable {
   /** The refusal of the last complete round. While it is set, requests fail immediately. */
   private volatile @Nullable String refusal;
 
+  /** The dialer has one thread for all connections. Null until the first has opened. */
+  private volatile @Nullable Thread ioThread;
+
   private boolean closed;
   private boolean hasJustMoved;
   private long nextId = 1;
@@ -157,6 +160,10 @@ final class ClientConnection implements AutoCloseable {
 
   Optional<NodeId> node() {
     return Optional.ofNullable(current).map(dial -> dial.connection().node());
+  }
+
+  boolean isOnIoThread() {
+    return Thread.currentThread().equals(ioThread);
   }
 
   Optional<String> refusal() {
@@ -476,6 +483,7 @@ final class ClientConnection implements AutoCloseable {
 
     @Override
     public void onOpen(NodeConnection opened) {
+      ioThread = Thread.currentThread();
       locked(() -> opened(this, opened));
     }
 

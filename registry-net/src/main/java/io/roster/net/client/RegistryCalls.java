@@ -170,12 +170,12 @@ final class RegistryCalls {
     var _ = Uninterruptibles.awaitUninterruptibly(done, Duration.ofSeconds(2));
   }
 
-  void close() {
+  /** Ends the watches and leases. The result completes when no release is pending. */
+  CompletableFuture<?> startClose() {
     isClosed = true;
-    awaitClose(
-        CompletableFuture.allOf(
-            List.copyOf(closers.values()).stream()
-                .map(Supplier::get)
-                .toArray(CompletableFuture<?>[]::new)));
+    return CompletableFuture.allOf(
+        List.copyOf(closers.values()).stream()
+            .map(Supplier::get)
+            .toArray(CompletableFuture<?>[]::new));
   }
 }

@@ -421,10 +421,23 @@ public final class RosterClient implements Workers, AutoCloseable {
   /**
    * Closes the leases, watches, subscriptions and the connection. Pending requests fail with {@code
    * Unknown} or {@code NotSent}.
+   *
+   * <p>Waits up to two seconds until the names of the leases are released. On the client's I/O
+   * thread, it returns at once, and another thread waits and closes the connection.
    */
   @Override
   public void close() {
-    registry.close();
+    CompletableFuture<?> released = registry.startClose();
+    if (!released.isDone() && connection.isOnIoThread()) {
+      // This thread has yet to send the releases. The JVM must not exit before it has.
+      Thread.ofPlatform().daemon(false).name("roster-close").start(() -> finishClose(released));
+    } else {
+      finishClose(released);
+    }
+  }
+
+  private void finishClose(CompletableFuture<?> released) {
+    RegistryCalls.awaitClose(released);
     TopicListeners.of(handles).close();
     once.close();
     connection.close();

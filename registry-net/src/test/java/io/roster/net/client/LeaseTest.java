@@ -161,7 +161,8 @@ class LeaseTest {
     Thread.currentThread().interrupt();
     assertThatIllegalStateException().isThrownBy(() -> lease.lock("x", Duration.ofDays(1)));
 
-    for (Runnable close : List.<Runnable>of(lease::close, calls::close)) {
+    for (Runnable close :
+        List.<Runnable>of(lease::close, () -> RegistryCalls.awaitClose(calls.startClose()))) {
       var spent = Stopwatch.createStarted();
       close.run();
       assertThat(spent.elapsed()).isGreaterThan(Duration.ofSeconds(1));
