@@ -240,6 +240,26 @@ class JobsTest {
     }
   }
 
+  @Test
+  void a_late_report_of_a_failure_does_not_give_up_the_last_attempt() throws Exception {
+    var job =
+        job((context, input) ->
+                context.attempt() == 1 ? refuse(context, input) : slow(context, "paid"))
+            .withRetries(2, Duration.ofSeconds(10));
+    try (var cluster = TestCluster.start(1, type, job)) {
+      start(cluster, job, 1);
+      cluster.settle();
+      cluster.advance(Duration.ofSeconds(10));
+      gate.awaitEntered();
+
+      reportFailure(cluster, 1);
+      gate.open();
+
+      await().atMost(Scripted.TIMEOUT).until(() -> !results(cluster).isEmpty());
+      assertThat(results(cluster)).singleElement().asString().endsWith("paid");
+    }
+  }
+
   /** As a node does that has missed the reply to its report, or has run an attempt too. */
   private void reportFailure(TestCluster cluster, int attempt) {
     var fleet = (NodeFleet) cluster.node().fleet();
