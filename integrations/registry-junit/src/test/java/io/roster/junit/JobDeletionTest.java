@@ -9,6 +9,7 @@ import io.roster.junit.Scripted.Message;
 import io.roster.node.config.NodeOptions;
 import io.roster.worker.JobType;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -112,6 +113,40 @@ class JobDeletionTest {
       settleUntil(cluster, isInterrupted::isDone);
       cluster.advance(RETRY);
       assertThat(cluster.node().exists(jobs.owners, "ada")).isFalse();
+    }
+  }
+
+  @Test
+  void the_jobs_of_a_worker_that_does_not_reply_leave_the_places_to_others() throws Exception {
+    var first = new Scripted.Gate();
+    var handler = new Scripted.Gate();
+    var job =
+        jobs.type(
+                (_, input) -> {
+                  first.pass();
+                  return input;
+                })
+            .withRunningMax(1)
+            .withCancelOnDelete();
+    try (var cluster = TestCluster.start(1, jobs.owners, job)) {
+      jobs.start(cluster, "ada", job, "ada", "ada", "ada", "ada");
+      first.awaitEntered();
+      settleUntil(cluster, () -> pending(cluster).size() == 4);
+      cluster.worker(jobs.owners, "ada").cast(jobs.words.tell(_ -> handler.pass()));
+      handler.awaitEntered();
+      try {
+        first.open();
+
+        jobs.start(cluster, "bob", job, Collections.nCopies(20, "bob").toArray(String[]::new));
+
+        assertThat(jobs.awaitResults(cluster, "bob", 20)).hasSize(20);
+        assertThat(jobs.attemptsOf("ada")).hasSize(1);
+      } finally {
+        handler.open();
+      }
+      var _ = jobs.results(cluster, "ada");
+      cluster.advance(Duration.ofSeconds(15));
+      assertThat(jobs.awaitResults(cluster, "ada", 4)).hasSize(4);
     }
   }
 

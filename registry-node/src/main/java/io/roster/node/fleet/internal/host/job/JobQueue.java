@@ -43,6 +43,8 @@ final class JobQueue {
   /** The next attempt need not wait for the write of the last one's outcome. */
   private static final int REPORTS_PER_PLACE = 1;
 
+  private static final Duration PROBE_DELAY = Duration.ofSeconds(1);
+
   private static final int FEW_KEYS = 1_000;
   private static final Duration SCAN = Duration.ofSeconds(1);
 
@@ -142,7 +144,7 @@ final class JobQueue {
         Math.min(
             places() - runs.values().stream().filter(JobRun::needsPlace).count(),
             policy.runningMax() * (1L + REPORTS_PER_PLACE) - runs.size());
-    while (room > 0 && waiting.size() > 0) {
+    while (room > 0 && waiting.hasNext()) {
       JobTurns.Entry next = waiting.poll().orElseThrow();
       if (!next.isUnreadable() || unreadable.size() < KEYS_MAX) {
         start(next.key(), false);
@@ -155,6 +157,23 @@ final class JobQueue {
     var run = new JobRun(shared, key, isAlone);
     runs.put(key, run);
     run.take();
+  }
+
+  /** Asks a silent owner without using a place, which each of its jobs would hold while it asks. */
+  private void probeLater(Addressee owner, long life) {
+    Runnable probe =
+        () ->
+            calls.probe(
+                owner,
+                life,
+                found -> {
+                  if (found == JobCalls.Owner.UNKNOWN && waiting.hasPausedJobs(owner.worker())) {
+                    probeLater(owner, life);
+                  } else {
+                    waiting.resume(owner.worker());
+                  }
+                });
+    var _ = ports.loop().part().after(PROBE_DELAY, probe);
   }
 
   void onLeaving() {
@@ -323,6 +342,13 @@ final class JobQueue {
     @Override
     public void onOverdue(boolean isOverdue) {
       overdue += isOverdue ? 1 : -1;
+    }
+
+    @Override
+    public void onSilent(Addressee owner, long life) {
+      if (waiting.pause(owner.worker())) {
+        probeLater(owner, life);
+      }
     }
 
     @Override

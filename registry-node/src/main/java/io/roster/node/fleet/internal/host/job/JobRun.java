@@ -12,6 +12,7 @@ import io.roster.core.time.Timers;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.host.job.JobAttempt.Outcome;
+import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.DeadLetter;
 import io.roster.node.fleet.internal.mail.JobMessage;
 import java.util.Optional;
@@ -34,6 +35,9 @@ final class JobRun {
 
     /** Its code goes on after the timeout, or has ended after that. */
     void onOverdue(boolean isOverdue);
+
+    /** The owner has not said whether it still exists. */
+    void onSilent(Addressee owner, long life);
 
     void onSuspect(String key);
 
@@ -128,6 +132,7 @@ final class JobRun {
       case DELETED -> report(TRIES_MAX, JobMessage.Cancel::new);
       case UNKNOWN -> {
         warn("waits until worker %s replies".formatted(attempt.job().owner().worker()), null);
+        host.onSilent(attempt.job().owner(), code.lifeOf(attempt.job()));
         release();
       }
     }

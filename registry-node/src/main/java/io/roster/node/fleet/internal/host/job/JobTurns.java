@@ -1,7 +1,7 @@
 package io.roster.node.fleet.internal.host.job;
 
 import static java.util.Comparator.comparingLong;
-import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElseGet;
 
 import java.util.Comparator;
 import java.util.HashMap;
@@ -32,11 +32,17 @@ final class JobTurns {
   private static final Comparator<Entry> ORDER =
       comparingLong(Entry::readyMillis).thenComparing(Entry::key);
 
+  /** Each paused owner costs a call every second. */
+  private static final int PAUSED_MAX = 100;
+
   private final int sizeMax;
   private final Map<String, Entry> byKey = new HashMap<>();
 
   /** The first owner has the next turn. No line is empty. */
   private final SequencedMap<String, NavigableSet<Entry>> lines = new LinkedHashMap<>();
+
+  /** The lines of the owners that get no turn for now. They can be empty. */
+  private final Map<String, NavigableSet<Entry>> paused = new HashMap<>();
 
   /** No line was longer when it last grew. */
   private NavigableSet<Entry> longest = new TreeSet<>(ORDER);
@@ -58,7 +64,7 @@ final class JobTurns {
     if (byKey.putIfAbsent(entry.key, entry) != null) {
       return;
     }
-    NavigableSet<Entry> line = lines.computeIfAbsent(entry.owner, _ -> new TreeSet<>(ORDER));
+    NavigableSet<Entry> line = lineOf(entry.owner);
     line.add(entry);
     if (line.size() >= longest.size()) {
       longest = line;
@@ -66,6 +72,36 @@ final class JobTurns {
     if (byKey.size() > sizeMax) {
       remove(longest.getLast().key);
     }
+  }
+
+  private NavigableSet<Entry> lineOf(String owner) {
+    NavigableSet<Entry> line = paused.get(owner);
+    return line != null ? line : lines.computeIfAbsent(owner, _ -> new TreeSet<>(ORDER));
+  }
+
+  /** Returns false if the owner was paused already, or too many others are. */
+  boolean pause(String owner) {
+    if (paused.containsKey(owner) || paused.size() >= PAUSED_MAX) {
+      return false;
+    }
+    paused.put(owner, requireNonNullElseGet(lines.remove(owner), () -> new TreeSet<>(ORDER)));
+    return true;
+  }
+
+  boolean hasPausedJobs(String owner) {
+    NavigableSet<Entry> line = paused.get(owner);
+    return line != null && !line.isEmpty();
+  }
+
+  void resume(String owner) {
+    NavigableSet<Entry> line = paused.remove(owner);
+    if (line != null && !line.isEmpty()) {
+      lines.put(owner, line);
+    }
+  }
+
+  boolean hasNext() {
+    return !lines.isEmpty();
   }
 
   Optional<Entry> poll() {
@@ -82,7 +118,7 @@ final class JobTurns {
   void remove(String key) {
     Entry entry = byKey.remove(key);
     if (entry != null) {
-      NavigableSet<Entry> line = requireNonNull(lines.get(entry.owner));
+      NavigableSet<Entry> line = lineOf(entry.owner);
       line.remove(entry);
       if (line.isEmpty()) {
         lines.remove(entry.owner);
