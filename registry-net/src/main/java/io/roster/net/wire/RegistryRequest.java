@@ -1,5 +1,7 @@
 package io.roster.net.wire;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.roster.core.identity.Pid;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +12,34 @@ import java.util.Map;
  */
 public sealed interface RegistryRequest {
 
-  /** Starts a lease. Replies {@code Opened}. */
-  record Open(long ttlMillis) implements RegistryRequest {}
+  /**
+   * Starts a lease. Replies {@code Opened}.
+   *
+   * @param label tells operators who holds the lease, or is empty. An older node ignores it
+   */
+  record Open(long ttlMillis, String label) implements RegistryRequest {
+    public static final int LABEL_CHARS_MAX = 128;
+
+    /** Throws {@link IllegalArgumentException} for a label that is too long or not printable. */
+    public Open {
+      int length = label.codePointCount(0, label.length());
+      checkArgument(
+          length <= LABEL_CHARS_MAX,
+          "expected a label of at most %s characters, got: %s",
+          LABEL_CHARS_MAX,
+          length);
+      checkArgument(
+          label
+              .codePoints()
+              .noneMatch(
+                  it -> Character.isISOControl(it) || Character.getType(it) == Character.SURROGATE),
+          "expected a label without control characters and lone surrogates");
+    }
+
+    public Open(long ttlMillis) {
+      this(ttlMillis, "");
+    }
+  }
 
   /** Lists a group of the default scope. Replies {@code Members}. */
   record Group(String name) implements RegistryRequest {}

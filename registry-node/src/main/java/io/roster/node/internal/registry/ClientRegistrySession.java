@@ -61,7 +61,7 @@ public final class ClientRegistrySession implements RegistrySession {
         reply.accept(new Done());
       }
       case Open _ when ownable.isEmpty() -> reply.accept(forbidden("anything"));
-      case Open(long ttlMillis) -> {
+      case Open(long ttlMillis, _) -> {
         var _ = registry.open(ttlMillis).thenAccept(reply);
       }
       case Acquire acquire when !mayOwn(acquire.name()) ->
