@@ -78,7 +78,7 @@
 
   <profiles>
     <profile>
-      <!-- Only "./roster bench" needs Pekko and ZooKeeper. -->
+      <!-- Only "./roster bench" needs Pekko, ZooKeeper and jetcd. -->
       <id>bench</id>
       <dependencies>
         <dependency>

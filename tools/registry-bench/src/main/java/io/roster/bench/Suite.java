@@ -20,7 +20,7 @@ public record Suite(String suite, List<Group> groups) {
       if (groups.stream().noneMatch(g -> g.workloads().stream().anyMatch(w -> has(g, w, word)))) {
         throw new IllegalArgumentException(
             "expected a part of the title of a group ("
-                + String.join(", ", groups.stream().map(Group::title).toList())
+                + String.join(", ", groups.stream().map(Group::title).distinct().toList())
                 + ") or workload, got: "
                 + word);
       }

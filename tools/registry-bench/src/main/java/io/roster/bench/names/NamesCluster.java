@@ -16,7 +16,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 
 /** The JVMs of Roster's nodes or of a peer, and those of their clients. */
 final class NamesCluster implements AutoCloseable {
@@ -75,7 +74,7 @@ final class NamesCluster implements AutoCloseable {
   }
 
   /** Different free ports on loopback. */
-  private static List<String> freePorts(int count) throws IOException {
+  static List<String> freePorts(int count) throws IOException {
     var ports = new ArrayList<String>();
     var sockets = new ArrayList<ServerSocket>();
     for (int i = 0; i < count; i++) {
@@ -98,6 +97,11 @@ final class NamesCluster implements AutoCloseable {
     return add(NamesNode.class, arguments, place);
   }
 
+  /** Starts one of the three nodes of a quorum. */
+  LoadNode addVoter() throws InterruptedException {
+    return addNode(Place.HERE, title + "-1", title + "-2", title + "-3");
+  }
+
   private LoadNode add(Class<?> main, List<String> arguments, Place place) {
     nodes.add(launch(main, arguments, place));
     return nodes.getLast();
@@ -108,8 +112,7 @@ final class NamesCluster implements AutoCloseable {
     var launch =
         JvmLaunch.of(name, main.getName(), arguments)
             .withPlace(place)
-            // Up to nine JVMs run at once, and only Roster's nodes get a million names.
-            .withJvmOptions(List.of(main == NamesNode.class ? "-Xmx2g" : "-Xmx1g"))
+            .withJvmOptions(List.of("-Xmx1536m")) // up to nine JVMs run at once
             .withJvmOptions(LiveHeap.jvmOptions(plan.logs().resolve(name + ".liveness")))
             .withJvmOptions(
                 plan.jvmOptions().stream().map(flag -> flag.replace("{node}", name)).toList());
@@ -168,12 +171,17 @@ final class NamesCluster implements AutoCloseable {
 
   /** Starts a JVM whose arguments are the addresses to connect to, one for each client. */
   Rates addClients(Class<?> main) throws InterruptedException {
-    double[] ports = askAll("client-port");
     return addClients(
         main,
-        IntStream.range(0, CLIENTS_PER_NODE * ports.length)
-            .mapToObj(i -> "127.0.0.1:" + (int) ports[i % ports.length])
+        Collections.nCopies(CLIENTS_PER_NODE, clientAddresses()).stream()
+            .flatMap(List::stream)
             .toList());
+  }
+
+  List<String> clientAddresses() throws InterruptedException {
+    return Arrays.stream(askAll("client-port"))
+        .mapToObj(port -> "127.0.0.1:" + (int) port)
+        .toList();
   }
 
   Rates addClients(Class<?> main, List<String> arguments) throws InterruptedException {

@@ -60,7 +60,7 @@ final class NamesNode {
 
   /**
    * Arguments: the name, a seed or nothing, and optionally either a tokens file for the HTTP port,
-   * or an address outside loopback and a secret file.
+   * or an address outside loopback and a secret file, or three voters.
    */
   public static void main(String[] arguments) throws Exception {
     var options = NodeOptions.loopback(arguments[0]).withClientOwns("*");
@@ -76,6 +76,8 @@ final class NamesNode {
           options
               .withSecurity(ClusterSecurity.of(secret).withoutEncryption())
               .withAddress(address, address);
+    } else if (arguments.length == 5) {
+      options = options.withQuorum(arguments[2], arguments[3], arguments[4]);
     }
     RosterModule module = context -> context.message(GET, BenchServer.Get.class);
     long started = System.nanoTime();
@@ -93,6 +95,7 @@ final class NamesNode {
         start ->
             NameRounds.race(
                 start, (caller, name) -> registrar.compete(name, briefOwners.get(caller))));
+    requests.on("pid", _ -> (double) ProcessHandle.current().pid());
     requests.on("client-port", _ -> node.linkAddress().getPort());
     requests.on("http-port", _ -> node.httpAddress().orElseThrow().getPort());
     requests.on("open-echo", _ -> HttpCallers.openEcho(node.id().name()));
@@ -120,10 +123,16 @@ final class NamesNode {
   private void onSize() {
     act("fill", range -> registrar.fill(NameRange.parse(range), owners));
     act("find", range -> find(NameRange.parse(range)));
+    requests.onList("lists", words -> lists(words.split(" ", -1)));
     requests.on("heap", _ -> LiveHeap.bytes());
     requests.on("duplicate", DuplicateNames::create);
     act("reset-duplicate", _ -> DuplicateNames.reset());
     requests.onList("lookups", all -> new Lookups(node.names(), NameRange.parse(all)).rates());
+  }
+
+  /** The words are names and a time. */
+  private double[] lists(String[] words) {
+    return PrefixLists.micros(node, NameRange.parse(words[0]), Duration.parse(words[1]));
   }
 
   private void onFailures() {

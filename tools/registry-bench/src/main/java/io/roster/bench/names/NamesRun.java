@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -249,6 +250,34 @@ final class NamesRun implements AutoCloseable {
           "expected %d names in Hazelcast's map, got: %.0f".formatted(plan.tenth(), entries));
     }
     return growth / entries;
+  }
+
+  /** The microseconds of a list inside and outside, among a hundredth of the names. */
+  List<Rounds> listsAmongFew() throws Exception {
+    var few = NameRange.of(NameRounds.PREFIX, plan.names() / 100);
+    var node = warm.get().driver();
+    var _ = node.ask("spawn 1");
+    var _ = node.ask("contend " + few);
+    var _ = lists(few);
+    List<Rounds> micros = lists(few);
+    var _ = node.ask("stop");
+    return micros;
+  }
+
+  List<Rounds> listsAmongAll() throws Exception {
+    var _ = filled.get();
+    return lists(all);
+  }
+
+  private List<Rounds> lists(NameRange range) throws InterruptedException {
+    var inside = new ArrayList<Double>();
+    var outside = new ArrayList<Double>();
+    for (int i = 0; i < NamesCluster.ROUNDS; i++) {
+      double[] micros = cluster.node(0).askList("lists " + range + " " + plan.round().dividedBy(2));
+      inside.add(micros[0]);
+      outside.add(micros[1]);
+    }
+    return List.of(new Rounds(inside), new Rounds(outside));
   }
 
   private double[] lookUp() throws Exception {

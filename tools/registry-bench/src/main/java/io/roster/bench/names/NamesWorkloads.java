@@ -14,6 +14,7 @@ import io.roster.bench.store.Once;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 
 /** The rows of {@code roster bench names} and their goals. */
 final class NamesWorkloads implements AutoCloseable {
@@ -48,12 +49,23 @@ final class NamesWorkloads implements AutoCloseable {
     var groups =
         new ArrayList<>(
             List.of(
+                DiscoveryRun.withoutQuorum(plan, peers == Peers.ALL),
+                DiscoveryRun.withQuorum(plan),
                 single(),
                 many(),
                 race().after(members::close),
                 leases(),
                 http().after(this::closePeers)));
-    for (Group group : List.of(visible(), heap(), growth(), lookup(), kill(), join())) {
+    for (Group group :
+        List.of(
+            visible(),
+            lists(plan.names() / 100, run::listsAmongFew),
+            heap(),
+            growth(),
+            lists(plan.names(), run::listsAmongAll),
+            lookup(),
+            kill(),
+            join())) {
       groups.add(group.after(this::closePeers).after(run::stopClients));
     }
     if (canSplit) {
@@ -142,11 +154,21 @@ final class NamesWorkloads implements AutoCloseable {
                 .withGoal(new Threshold.AtMost(20))));
   }
 
+  private static Group lists(int names, Callable<List<Rounds>> measurement) {
+    var micros = new Once<>(measurement);
+    String title = "list 10 of %,d names ".formatted(names);
+    return new Group(
+        "lists",
+        List.of(
+            Workload.of(title + "in a node", Unit.MICROSECONDS, _ -> micros.get().get(0)),
+            Workload.of(title + "from a client", Unit.MICROSECONDS, _ -> micros.get().get(1))));
+  }
+
   private Group heap() {
     return new Group(
         "heap",
         List.of(
-            atMost(250, "bytes for a name on each node", Unit.BYTES, _ -> run.weighed().ownBytes()),
+            atMost(220, "bytes for a name on each node", Unit.BYTES, _ -> run.weighed().ownBytes()),
             Workload.single(
                 "bytes for Hazelcast's copy on each node",
                 Unit.BYTES,
@@ -178,7 +200,7 @@ final class NamesWorkloads implements AutoCloseable {
     return new Group(
         "kill",
         List.of(
-            atMost(3, "kill -9: its names are free", Unit.SECONDS, _ -> run.killed().free()),
+            atMost(1.5, "kill -9: its names are free", Unit.SECONDS, _ -> run.killed().free()),
             atMost(
                 1, "kill -9: longest wait of a whereis", Unit.SECONDS, _ -> run.killed().lookup()),
             atMost(1, "kill -9: longest call", Unit.SECONDS, _ -> run.killed().call()),
@@ -194,7 +216,7 @@ final class NamesWorkloads implements AutoCloseable {
     return new Group(
         "join",
         List.of(
-            atMost(10, "join: the node finds every name", Unit.SECONDS, _ -> run.joined().inSync()),
+            atMost(5, "join: the node finds every name", Unit.SECONDS, _ -> run.joined().inSync()),
             Workload.single("join: the node is ready", Unit.SECONDS, _ -> run.joined().ready())));
   }
 
