@@ -47,22 +47,22 @@ class ManyWatchesTest {
 
   @Test
   void one_poll_has_the_changes_of_the_watches_that_they_concern() throws Exception {
-    for (int watch = 0; watch < 5_000; watch++) {
-      snapshot(watch, "s" + watch % 2_500 + "/", AfterSnapshot.FOLLOW);
+    for (int watch = 0; watch < 50_000; watch++) {
+      snapshot(watch, "s" + watch % 25_000 + "/", AfterSnapshot.FOLLOW);
     }
 
     register("s7/x");
 
     var change = new Changes(List.of(new Entry("s7/x", owner, Map.of())), List.of(), true);
-    assertThat(pollAll()).containsExactly(new OfWatch(7, change), new OfWatch(2_507, change));
+    assertThat(pollAll()).containsExactly(new OfWatch(List.of(7L, 25_007L), change));
   }
 
   @Test
   void changes_that_exceed_a_frame_come_with_the_next_polls() throws Exception {
     for (int watch = 0; watch < 1_000; watch++) {
-      snapshot(watch, "", AfterSnapshot.FOLLOW);
+      snapshot(watch, watch + "/", AfterSnapshot.FOLLOW);
+      register(watch + "/" + "n".repeat(250));
     }
-    register("n".repeat(250));
 
     var watches = new ArrayList<Long>();
     while (watches.size() < 1_000) {
@@ -70,7 +70,7 @@ class ManyWatchesTest {
       assertThat(frame.size()).isLessThan(128 << 10);
       ((OfWatches) RegistryWire.REPLIES.decode(frame))
           .parts()
-          .forEach(part -> watches.add(part.watch()));
+          .forEach(part -> watches.addAll(part.watches()));
     }
 
     assertThat(watches).isEqualTo(LongStream.range(0, 1_000).boxed().toList());

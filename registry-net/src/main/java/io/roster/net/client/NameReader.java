@@ -4,6 +4,8 @@ import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Changes;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.net.wire.RegistryRequest.AfterSnapshot;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +43,9 @@ final class NameReader implements AutoCloseable {
   }
 
   List<NameEntry> entries() {
-    return known.values().stream().sorted(Comparator.comparing(NameEntry::name)).toList();
+    var entries = new ArrayList<>(known.values());
+    entries.sort(Comparator.comparing(NameEntry::name)); // an older node sends them in any order
+    return Collections.unmodifiableList(entries);
   }
 
   private RegistryReply readSnapshot() {

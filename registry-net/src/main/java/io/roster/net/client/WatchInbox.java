@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes that wait for the listener of one watch. It keeps only the last of each name, so a
@@ -20,6 +21,7 @@ final class WatchInbox {
   private final Condition hasNews = lock.newCondition();
 
   // Guarded by the lock.
+  private @Nullable Changes first;
   private Map<String, Optional<RegistryReply.Entry>> unread = new LinkedHashMap<>();
   private boolean isOver;
 
@@ -27,11 +29,14 @@ final class WatchInbox {
   void add(RegistryReply reply) {
     lock.lock();
     try {
-      if (reply instanceof Changes changes && !isOver && unread.size() < NAMES_MAX) {
-        changes.unregistered().forEach(name -> unread.put(name, Optional.empty()));
-        changes.registered().forEach(entry -> unread.put(entry.name(), Optional.of(entry)));
-      } else {
+      if (!(reply instanceof Changes changes) || isOver || unread.size() >= NAMES_MAX) {
         isOver = true;
+      } else if (first == null && unread.isEmpty()) {
+        first = changes; // a listener that keeps up needs no merging
+      } else {
+        Optional.ofNullable(first).ifPresent(this::merge);
+        first = null;
+        merge(changes);
       }
       hasNews.signal();
     } finally {
@@ -39,13 +44,23 @@ final class WatchInbox {
     }
   }
 
+  private void merge(Changes changes) {
+    changes.unregistered().forEach(name -> unread.put(name, Optional.empty()));
+    changes.registered().forEach(entry -> unread.put(entry.name(), Optional.of(entry)));
+  }
+
   /** Waits for changes. Returns empty when the watch has ended. */
   Optional<Changes> take() {
     Map<String, Optional<RegistryReply.Entry>> taken;
     lock.lock();
     try {
-      while (unread.isEmpty() && !isOver) {
+      while (first == null && unread.isEmpty() && !isOver) {
         hasNews.awaitUninterruptibly();
+      }
+      if (first != null) {
+        Changes only = first;
+        first = null;
+        return Optional.of(only);
       }
       taken = unread;
       unread = new LinkedHashMap<>();

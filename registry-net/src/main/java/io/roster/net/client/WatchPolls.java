@@ -66,9 +66,9 @@ final class WatchPolls {
     if (reply instanceof RegistryReply.OfWatches(var parts)) {
       for (RegistryReply.OfWatch part : parts) {
         if (part.reply() instanceof RegistryReply.Changes) {
-          deliver(part.watch(), part.reply());
+          part.watches().forEach(watch -> deliver(watch, part.reply()));
         } else {
-          close(part.watch());
+          part.watches().forEach(this::close);
         }
       }
     }

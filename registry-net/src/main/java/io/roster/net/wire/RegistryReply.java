@@ -39,8 +39,8 @@ public sealed interface RegistryReply {
 
   record OfWatches(List<OfWatch> parts) implements RegistryReply {}
 
-  /** The reply is {@code Changes}, or {@code Failed} if the watch has ended. */
-  record OfWatch(long watch, RegistryReply reply) {}
+  /** The reply is {@code Changes}, or {@code Failed} if the watches have ended. */
+  record OfWatch(List<Long> watches, RegistryReply reply) {}
 
   /** Between nodes: the receiver does not have the lease, and may know where it went. */
   record Elsewhere(Optional<String> node) implements RegistryReply {}

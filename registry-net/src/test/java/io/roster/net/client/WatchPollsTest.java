@@ -26,9 +26,9 @@ class WatchPollsTest {
     WatchInbox slow = follow(1, 7);
     WatchInbox quick = follow(2, 7);
 
-    reply(7, new OfWatch(1, gone("a")), new OfWatch(2, gone("a")));
+    reply(7, new OfWatch(List.of(1L, 2L), gone("a")));
     assertThat(quick.take()).contains(gone("a"));
-    reply(7, new OfWatch(1, gone("b", "a")), new OfWatch(2, gone("b")));
+    reply(7, new OfWatch(List.of(1L), gone("b", "a")), new OfWatch(List.of(2L), gone("b")));
 
     assertThat(quick.take()).contains(gone("b"));
     assertThat(slow.take()).contains(gone("a", "b"));
@@ -39,7 +39,7 @@ class WatchPollsTest {
     var _ = follow(1, 7);
     WatchInbox late = polls.open(2);
 
-    reply(7, new OfWatch(2, gone("a")));
+    reply(7, new OfWatch(List.of(2L), gone("a")));
     polls.follow(2, 7);
 
     assertThat(late.take()).contains(gone("a"));
@@ -51,7 +51,7 @@ class WatchPollsTest {
     WatchInbox moved = follow(2, 8);
 
     requireNonNull(pending.remove(7L)).complete(LOST);
-    reply(8, new OfWatch(2, gone("a")));
+    reply(8, new OfWatch(List.of(2L), gone("a")));
 
     assertThat(old.take()).isEmpty();
     assertThat(moved.take()).contains(gone("a"));
@@ -62,7 +62,7 @@ class WatchPollsTest {
   void polling_stops_when_the_node_has_ended_the_last_watch_and_begins_with_the_next() {
     WatchInbox inbox = follow(1, 7);
 
-    reply(7, new OfWatch(1, LOST));
+    reply(7, new OfWatch(List.of(1L), LOST));
 
     assertThat(pending).isEmpty();
     assertThat(inbox.take()).isEmpty();

@@ -55,18 +55,43 @@ final class ClientWatches {
   }
 
   void poll(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
+    if (!poll.isFirst()) {
+      resume(poll, reply);
+    } else if (poll.then() == RegistryRequest.AfterSnapshot.END) {
+      smallSnapshot(poll).ifPresentOrElse(reply, () -> open(poll, reply));
+    } else {
+      open(poll, reply);
+    }
+  }
+
+  private Optional<Changes> smallSnapshot(RegistryRequest.Poll poll) {
+    return directory.fewNames(poll.prefix()).map(all -> new Changes(all, List.of(), true, session));
+  }
+
+  private void open(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
     int count = feeds.size();
-    if (poll.isFirst() && (count >= WATCHES_MAX || count - followed.size() >= SINGLE_MAX)) {
+    if (count >= WATCHES_MAX || count - followed.size() >= SINGLE_MAX) {
       reply.accept(new Failed(Problem.FULL, "the client already has " + count + " watches"));
       return;
     }
-    checkArgument(!poll.isFirst() || !feeds.containsKey(poll.watch()), "expected a new watch");
-    NameFeed feed =
-        poll.isFirst()
-            ? feeds.computeIfAbsent(
-                poll.watch(), _ -> directory.watch(poll.prefix(), NameDirectory.ALL, WATCH_BYTES))
-            : feeds.get(poll.watch());
-    if (feed == null || !(poll.isFirst() || endIdle(feed))) {
+    checkArgument(!feeds.containsKey(poll.watch()), "expected a new watch");
+    NameFeed feed = directory.watch(poll.prefix(), NameDirectory.ALL, WATCH_BYTES);
+    feeds.put(poll.watch(), feed);
+    Optional<Changes> snapshot =
+        poll.then() == RegistryRequest.AfterSnapshot.FOLLOW
+            ? smallSnapshot(poll)
+            : Optional.empty();
+    if (snapshot.isPresent() && feed.skipSnapshot()) {
+      follow(poll.watch(), feed);
+      reply.accept(snapshot.get());
+    } else {
+      Thread.startVirtualThread(() -> reply.accept(read(poll, feed)));
+    }
+  }
+
+  private void resume(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
+    NameFeed feed = feeds.get(poll.watch());
+    if (feed == null || !endIdle(feed)) {
       reply.accept(NO_SUCH_WATCH);
     } else {
       Thread.startVirtualThread(() -> reply.accept(read(poll, feed)));
@@ -123,7 +148,7 @@ final class ClientWatches {
       List<OfWatch> parts = followed.read(POLL_WAIT);
       for (OfWatch part : parts) {
         if (part.reply() instanceof Failed) {
-          unwatch(part.watch());
+          part.watches().forEach(this::unwatch);
         }
       }
       return new RegistryReply.OfWatches(parts);

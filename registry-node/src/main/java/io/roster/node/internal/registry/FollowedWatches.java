@@ -76,14 +76,24 @@ final class FollowedWatches {
       RegistryReply part = next.getValue().read(room);
       isInDoubt |= next.getValue().isInDoubt();
       if (!(part instanceof Changes changes && changes.isEmpty())) {
-        parts.add(new OfWatch(next.getKey(), part));
-        room -= PART_BYTES + (part instanceof Changes changes ? NameFeed.bytes(changes) : 0);
+        room -= append(parts, next.getKey(), part);
       }
     }
     if (parts.isEmpty() && isInDoubt) {
       Thread.sleep(Certainty.POLL);
     }
     return parts;
+  }
+
+  /** The watches that one change has reached are neighbours, and share it. Returns the bytes. */
+  private static int append(List<OfWatch> parts, long watch, RegistryReply part) {
+    int bytes = Long.BYTES;
+    if (parts.isEmpty() || !parts.getLast().reply().equals(part)) {
+      parts.add(new OfWatch(new ArrayList<>(), part));
+      bytes += PART_BYTES + (part instanceof Changes changes ? NameFeed.bytes(changes) : 0);
+    }
+    parts.getLast().watches().add(watch);
+    return bytes;
   }
 
   private int awaitUnread(Duration wait) throws InterruptedException {

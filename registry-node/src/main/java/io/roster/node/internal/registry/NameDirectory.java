@@ -105,6 +105,21 @@ public final class NameDirectory {
         () -> Streams.stream(claims(prefixes, after)).limit(limit).map(NameFeed::entry).toList());
   }
 
+  /**
+   * All names with the prefix, if they are few and can be read without waiting. Most lists and
+   * snapshots are, and a change of threads would take longer than reading them.
+   */
+  Optional<List<RegistryReply.Entry>> fewNames(String prefix) {
+    if (!hasSynced || replica.table.hasHidden() || !certainty.isCertain()) {
+      return Optional.empty();
+    }
+    var entries = new ArrayList<RegistryReply.Entry>();
+    Iterator<Claim> claims = claims(RegistryInput.prefix(prefix), "");
+    NameFeed.take(claims, NameFeed.SMALL_BYTES, entries);
+    boolean isWhole = !claims.hasNext() && certainty.isCertain() && !isLeaving;
+    return isWhole ? Optional.of(entries) : Optional.empty();
+  }
+
   /** The members of a group of the default scope, sorted. May block. */
   public List<Pid> members(String group) {
     return read(membersOf(group));
@@ -202,9 +217,12 @@ public final class NameDirectory {
 
   private Iterator<Claim> claims(List<String> prefixes, String after) {
     awaitFirstSync();
+    return Iterators.concat(Iterators.transform(prefixes.iterator(), it -> claims(it, after)));
+  }
+
+  private Iterator<Claim> claims(String prefix, String after) {
     return Iterators.filter(
-        Iterators.concat(Iterators.transform(prefixes.iterator(), it -> replica.claims(it, after))),
-        claim -> !RegistryInput.isReserved(claim.name().value()));
+        replica.claims(prefix, after), claim -> !RegistryInput.isReserved(claim.name().value()));
   }
 
   /** A node that has just started would report that the names of the others do not exist. */

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  */
 final class ClaimSweep {
 
-  private static final int STEP_ROWS = 5_000;
+  private static final int STEP_ROWS = 1_000;
 
   private final TableState state;
   private final StoreSync store;
@@ -31,7 +31,7 @@ final class ClaimSweep {
 
   void start(NodeId node) {
     state.index.depart(node);
-    rows = state.index.table.rows().iterator();
+    rows = state.index.table.sortedRows();
     share = state.peers.cleanupShare();
     step();
   }

@@ -1,5 +1,7 @@
 package io.roster.node.names.internal;
 
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
@@ -54,6 +56,10 @@ public final class ClaimTable {
   public @Nullable Pid owner(String name) {
     if (hiddenSize.get() == 0) {
       return rows.owner(name);
+    }
+    Pid owner = rows.owner(name);
+    if (owner == null || (isHidden(owner) && reservations.of(name).isEmpty())) {
+      return null;
     }
     ClaimRow row = visibleRow(name);
     return row == null ? null : row.owner();
@@ -116,13 +122,21 @@ public final class ClaimTable {
     return name.startsWith(Claim.LOCK_PREFIX) ? sortedLocks : sortedNames;
   }
 
+  /** Whether a list may have to skip many names that are about to be removed. */
+  public boolean hasHidden() {
+    return hiddenSize.get() != 0;
+  }
+
   private boolean isHidden(ClaimRow row) {
     if (hiddenSize.get() == 0) {
       return false;
     }
     Pid owner = row.owner();
-    return owner != null
-        && (hidden.getOrDefault(owner, 0) > 0 || hidden.getOrDefault(owner.node(), 0) > 0);
+    return owner != null && isHidden(owner);
+  }
+
+  private boolean isHidden(Pid owner) {
+    return hidden.getOrDefault(owner.node(), 0) > 0 || hidden.getOrDefault(owner, 0) > 0;
   }
 
   /** Hides the names of a process until a matching {@code unhide}. */
@@ -162,9 +176,29 @@ public final class ClaimTable {
     return rows;
   }
 
-  /** The rows as they are now. */
-  Iterable<ClaimRow> frozenRows() {
-    return rows.frozen();
+  /** Like {@link #rows}, in the order in which changing them is fastest. */
+  Iterator<ClaimRow> sortedRows() {
+    return rowsOf(Iterators.concat(sortedLocks.from(""), sortedNames.from("")), rows);
+  }
+
+  /** The {@link #sortedRows} as they are now. */
+  Iterator<ClaimRow> frozenRows() {
+    return rowsOf(Iterators.concat(sortedLocks.frozen(), sortedNames.frozen()), rows.frozen());
+  }
+
+  private static Iterator<ClaimRow> rowsOf(Iterator<String> names, RowMap rows) {
+    return new AbstractIterator<>() {
+      @Override
+      protected @Nullable ClaimRow computeNext() {
+        while (names.hasNext()) {
+          ClaimRow row = rows.get(names.next());
+          if (row != null) {
+            return row;
+          }
+        }
+        return endOfData();
+      }
+    };
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes

@@ -114,7 +114,7 @@ final class OwnStream {
 
   /** The current claims. Each part is built when it is read. */
   Iterator<NamesMessage> snapshot(boolean inColumns) {
-    Iterator<ClaimRow> rows = table.frozenRows().iterator();
+    Iterator<ClaimRow> rows = table.frozenRows();
     long at = sequence;
     int claims = count;
     int parts = Math.max(1, Math.ceilDiv(claims, BATCH_MAX));

@@ -91,7 +91,7 @@ final class RowMap implements Iterable<ClaimRow> {
   }
 
   /** A copy of the current rows, for reading only. Only the writer may call it. */
-  Iterable<ClaimRow> frozen() {
+  RowMap frozen() {
     var copy = new RowMap(seed);
     for (int i = 0; i < SEGMENTS; i++) {
       copy.segments.set(i, segments.get(i).frozen());

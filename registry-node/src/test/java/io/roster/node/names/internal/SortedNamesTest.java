@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.ImmutableList;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -51,6 +53,26 @@ class SortedNamesTest {
 
     assertThat(staying).isNotEmpty();
     assertThat(read).isSorted().doesNotHaveDuplicates().containsAll(staying);
+  }
+
+  @Test
+  void ascending_changes_keep_the_order_and_leave_a_frozen_copy_alone() {
+    for (int step : new int[] {3, 1, 3, 1, 2}) {
+      List<String> before = List.copyOf(expected);
+      Iterator<String> frozen = names.frozen();
+      for (int i = 1_000; i < 3_000; i += step) {
+        String name = "name-" + i;
+        if (expected.add(name)) {
+          names.add(name);
+        } else {
+          expected.remove(name);
+          names.remove(name);
+        }
+      }
+
+      assertThat(ImmutableList.copyOf(frozen)).isEqualTo(before);
+      assertThat(ImmutableList.copyOf(names.from(""))).isEqualTo(List.copyOf(expected));
+    }
   }
 
   private void change(Random random, boolean isAddition) {

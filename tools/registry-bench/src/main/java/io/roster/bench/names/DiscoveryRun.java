@@ -111,6 +111,9 @@ final class DiscoveryRun {
       throws InterruptedException {
     List<String> arguments = Stream.concat(Stream.of(system), servers.stream()).toList();
     LoadNode clients = cluster.addClients(ServiceWork.class, arguments).driver();
+    cluster.report("warming up");
+    // One request at a time leaves processor time to the JIT compilers.
+    var _ = clients.ask("single " + plan.clientWarmUp());
     cluster.report("registering %,d names".formatted(plan.tenth()));
     long begun = System.nanoTime();
     var _ = clients.ask("fill " + plan.tenth());
