@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.naming.Registration;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Changes;
 import io.roster.net.wire.RegistryReply.Done;
@@ -379,8 +380,6 @@ class ClientLeasesTest {
             "wait",
             new Acquire(lease, "x".repeat(250), true, Map.of(), 0, 0),
             "249",
-            new Acquire(lease, "svc", false, Map.of(), 0, 0),
-            "other metadata",
             new Acquire(lease, "x", false, Map.of("fence", "9"), 0, 0),
             "reserved",
             new Acquire(lease, "x", false, Map.of("k", "\ud800"), 0, 0),
@@ -398,6 +397,27 @@ class ClientLeasesTest {
         .contains("belongs to a lease");
 
     assertThat(ask("b", new Renew(lease))).isEqualTo(new Done());
+  }
+
+  @Test
+  void other_metadata_is_one_change_for_a_watch_and_keeps_the_token() throws Exception {
+    String lease = open("a");
+    long token = token(ask("a", name(lease, "svc")));
+    cluster.settle();
+    var update = new Acquire(lease, "svc", false, Map.of("weight", "2"), 0, 0);
+    try (var feed = on("c").directory().watch("svc", NameDirectory.ALL)) {
+      var owner = ((Changes) feed.next(TIMEOUT)).registered().getFirst().owner();
+
+      assertThat(token(ask("b", update))).isEqualTo(token);
+
+      var entry = new RegistryReply.Entry("svc", owner, update.metadata());
+      assertThat(feed.next(TIMEOUT)).isEqualTo(new Changes(List.of(entry), List.of(), true));
+      assertThat(token(ask("b", update))).isEqualTo(token);
+      assertThat(cluster.node("a").names().updateMetadata("svc", owner, ADDRESS))
+          .isInstanceOf(Registration.Refused.class);
+      cluster.settle();
+      assertThat(feed.next(Duration.ZERO)).isEqualTo(new Changes(List.of(), List.of(), true));
+    }
   }
 
   @Test

@@ -96,7 +96,7 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Registers a global name. Repeating it has no effect; to change the metadata, unregister first.
+   * Registers a global name. If this lease has it, other metadata replaces the old in place.
    *
    * @param metadata at most 1,024 characters, such as the address of this program
    * @return false if the name has another owner

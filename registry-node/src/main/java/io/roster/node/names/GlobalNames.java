@@ -33,8 +33,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Cluster-wide process names. Thread-safe.
@@ -51,7 +54,10 @@ import java.util.stream.Stream;
  */
 public final class GlobalNames implements NameRegistry, AutoCloseable {
 
+  private static final Logger LOG = LoggerFactory.getLogger(GlobalNames.class);
+
   private final NamesPart part;
+  private final AtomicBoolean hasWarned = new AtomicBoolean();
   private final StartGate gate;
 
   /** One for all listeners, which may share state without a lock. */
@@ -87,8 +93,9 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   /**
    * Registers {@code name} for a process of any node, waiting at most {@link
    * NamesOptions#registerTimeout}. On return, lookups on this node and on the process's node see
-   * the name. Registering it again for the same process has no effect. While the modules of this
-   * node start, it first waits up to 30 s for the node to join.
+   * the name. Registering it again for the same process has no effect, even with other metadata:
+   * see {@link #updateMetadata}. While the modules of this node start, it first waits up to 30 s
+   * for the node to join.
    *
    * @param metadata readable on every node through {@link #claim}
    * @return {@code Registered}; {@code AlreadyRegistered} with the current owner; {@code NotAlive};
@@ -108,7 +115,43 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   /** Registers without waiting. Dependent stages may run on the names thread and must not block. */
   public CompletableFuture<Registration> registerAsync(
       ProcessName name, Pid pid, Map<String, String> metadata) {
+    if (!metadata.isEmpty()
+        && hasOtherMetadata(name, pid, metadata)
+        && !hasWarned.getAndSet(true)) {
+      LOG.warn(
+          "name {}: register ignores new metadata for a name that the process already has."
+              + " Call updateMetadata instead. This is logged once",
+          name);
+    }
     return submit(name, pid, metadata, new Mode.Unique());
+  }
+
+  private boolean hasOtherMetadata(ProcessName name, Pid pid, Map<String, String> metadata) {
+    return part.replica
+        .table
+        .claim(name.value())
+        .filter(claim -> claim.owner().equals(pid) && !claim.metadata().equals(metadata))
+        .isPresent();
+  }
+
+  /**
+   * Replaces all metadata of a name that {@code pid}, a process of any node, holds. The name is
+   * never free, and its epoch and tenure stay. On return, lookups on both nodes see the change. It
+   * causes no {@link NameEvent}.
+   *
+   * @return {@code Refused} if the name is free or belongs to a worker or a lease, or if a member
+   *     has a release without updates; otherwise as {@link #register}
+   * @throws IllegalArgumentException if the metadata is too long
+   */
+  public Registration updateMetadata(ProcessName name, Pid pid, Map<String, String> metadata) {
+    return part.isLeased(name, pid)
+        ? new Registration.Refused(name, "only the holder of its lease can change it")
+        : await(name, submit(name, pid, metadata, new Mode.Update()));
+  }
+
+  /** Same as {@link #updateMetadata(ProcessName, Pid, Map)}. */
+  public Registration updateMetadata(String name, Pid pid, Map<String, String> metadata) {
+    return updateMetadata(new ProcessName(name), pid, metadata);
   }
 
   /** Registers many names concurrently. */
@@ -150,6 +193,24 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   /** Same as {@link #reRegister(ProcessName, Pid)}. */
   public Registration reRegister(String name, Pid pid) {
     return reRegister(new ProcessName(name), pid);
+  }
+
+  /**
+   * Like {@link #reRegister(ProcessName, Pid)}, which leaves a new owner without metadata. Here the
+   * owner and the metadata change in one step. If {@code pid} is the owner, this {@linkplain
+   * #updateMetadata updates} the metadata.
+   */
+  public Registration reRegister(ProcessName name, Pid pid, Map<String, String> metadata) {
+    boolean isUpdate = hasOtherMetadata(name, pid, metadata);
+    Registration outcome = await(name, submit(name, pid, metadata, new Mode.Replace()));
+    return isUpdate && outcome instanceof Registration.Registered
+        ? updateMetadata(name, pid, metadata)
+        : outcome;
+  }
+
+  /** Same as {@link #reRegister(ProcessName, Pid, Map)}. */
+  public Registration reRegister(String name, Pid pid, Map<String, String> metadata) {
+    return reRegister(new ProcessName(name), pid, metadata);
   }
 
   /**

@@ -34,6 +34,7 @@ import io.roster.node.names.internal.NamesMessage.TransferAnswer;
 import io.roster.node.names.internal.NamesMessage.TransferRequest;
 import io.roster.node.names.internal.NamesMessage.UnregisterAnswer;
 import io.roster.node.names.internal.NamesMessage.UnregisterRequest;
+import io.roster.node.names.internal.NamesMessage.UpdateRequest;
 import io.roster.node.names.internal.Replica;
 import io.roster.node.names.internal.WorkerNames;
 import io.roster.node.names.internal.start.StartGate;
@@ -64,6 +65,10 @@ import org.slf4j.LoggerFactory;
 final class NamesPart {
   private static final Logger LOG = LoggerFactory.getLogger(NamesPart.class);
   private static final Duration MOVE_DELAY = Duration.ofMillis(500);
+
+  /** The first link protocol whose nodes report a change of metadata to their watchers. */
+  private static final int UPDATES_PROTOCOL = 6;
+
   private static final int CONFLICTS_MAX = 10_000;
   private static final int LOSSES_LOGGED = 1_000;
   private static final Duration LOSSES_GAP = Duration.ofSeconds(10);
@@ -162,6 +167,11 @@ final class NamesPart {
     if (!leases.isHeld()) {
       return completedFuture(new Registration.Refused(name, NameGate.NO_QUORUM));
     }
+    Optional<String> obstacle =
+        mode instanceof Mode.Update ? obstacleToUpdate(name) : Optional.empty();
+    if (obstacle.isPresent()) {
+      return completedFuture(new Registration.Refused(name, obstacle.get()));
+    }
     Optional<Pid> worker = replica.workers.whereis(name);
     if (worker.isPresent() && !(mode instanceof Mode.Replace) && !replica.isRegistered(name)) {
       return completedFuture(
@@ -191,15 +201,34 @@ final class NamesPart {
     return call.result;
   }
 
+  private Optional<String> obstacleToUpdate(ProcessName name) {
+    if (!replica.isRegistered(name) && replica.workers.whereis(name).isPresent()) {
+      return Optional.of("it is the name of a worker");
+    }
+    return membership.members().stream()
+        .filter(it -> it.isUp() && it.metadata().protocols().newest() < UPDATES_PROTOCOL)
+        .map(it -> it.id().name())
+        .filter(node -> !node.equals(self.name()) && transport.protocol(node) < UPDATES_PROTOCOL)
+        .findFirst()
+        .map(node -> Mode.Update.UNSUPPORTED + ": node " + node + " has an older release");
+  }
+
+  boolean isLeased(ProcessName name, Pid pid) {
+    return table.reservation(name).filter(it -> it.owner().equals(pid)).isPresent();
+  }
+
   private CompletableFuture<Registration> registerRemotely(
       ProcessName name, Pid pid, Map<String, String> metadata, Mode mode) {
     var node = pid.node();
     var call =
         registrations.add(node, new Registration.Unknown(name, "no reply from node " + node));
     NamesMessage request =
-        mode instanceof Mode.Transfer(Pid from)
-            ? new TransferRequest(call.id, name, from, pid)
-            : new RegisterRequest(call.id, name, pid, metadata, mode instanceof Mode.Replace);
+        switch (mode) {
+          case Mode.Transfer(Pid from) -> new TransferRequest(call.id, name, from, pid);
+          case Mode.Update() -> new UpdateRequest(call.id, name, pid, metadata);
+          case Mode.Unique _, Mode.Replace _, Mode.Supersede _, Mode.Restore _ ->
+              new RegisterRequest(call.id, name, pid, metadata, mode instanceof Mode.Replace);
+        };
     sendIfUp(node, request)
         .ifPresent(error -> registrations.complete(call.id, new Registration.Refused(name, error)));
     return call.result;
@@ -285,6 +314,10 @@ final class NamesPart {
         Mode mode = replace ? new Mode.Replace() : new Mode.Unique();
         serve(from, pid, () -> register(name, pid, metadata, mode), r -> new TransferAnswer(id, r));
       }
+      case UpdateRequest(long id, var name, var pid, var metadata) -> {
+        var mode = new Mode.Update();
+        serve(from, pid, () -> register(name, pid, metadata, mode), r -> new TransferAnswer(id, r));
+      }
       case TransferRequest(long id, var name, var owner, var pid) -> {
         var mode = new Mode.Transfer(owner);
         serve(from, pid, () -> register(name, pid, Map.of(), mode), r -> new TransferAnswer(id, r));
@@ -360,6 +393,9 @@ final class NamesPart {
       case NamesEffect.Publish(var name, var before, var now) -> {
         now.ifPresent(claim -> clock.observe(claim.since()));
         watches.changed(name, before.map(Claim::owner), now.map(Claim::owner));
+        if (before.isPresent() && now.isPresent()) {
+          watches.changedMetadata(before.get(), now.get());
+        }
       }
       case NamesEffect.Displaced(Claim claim) -> onDisplaced.accept(claim);
       case NamesEffect.Submit(long ticket, var operation) ->

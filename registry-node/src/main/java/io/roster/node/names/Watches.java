@@ -4,10 +4,12 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.PrefixIndex;
+import io.roster.node.names.internal.UpdateListener;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,12 +61,22 @@ final class Watches {
     }
   }
 
-  private void deliver(NameEvent event) {
-    byName.getOrDefault(event.name(), List.of()).forEach(listener -> deliver(listener, event));
-    all.forEach(listener -> deliver(listener, event));
-    if (!Claim.isLock(event.name())) {
-      byPrefix.forEach(event.name().value(), listener -> deliver(listener, event));
+  /** Reports other metadata of the same owner. */
+  void changedMetadata(Claim before, Claim now) {
+    if (before.owner().equals(now.owner()) && !before.metadata().equals(now.metadata())) {
+      var event = new NameEvent.Registered(now.name(), now.owner());
+      forEachListener(
+          now.name(),
+          listener -> {
+            if (listener instanceof UpdateListener) {
+              deliver(listener, event);
+            }
+          });
     }
+  }
+
+  private void deliver(NameEvent event) {
+    forEachListener(event.name(), listener -> deliver(listener, event));
   }
 
   private static void deliver(NameEvent.Listener listener, NameEvent event) {
@@ -72,6 +84,14 @@ final class Watches {
       listener.on(event);
     } catch (RuntimeException e) {
       LOG.warn("name {}: a listener failed", event.name(), e);
+    }
+  }
+
+  private void forEachListener(ProcessName name, Consumer<NameEvent.Listener> action) {
+    byName.getOrDefault(name, List.of()).forEach(action);
+    all.forEach(action);
+    if (!Claim.isLock(name)) {
+      byPrefix.forEach(name.value(), action);
     }
   }
 }

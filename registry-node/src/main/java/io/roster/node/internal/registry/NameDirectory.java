@@ -21,6 +21,7 @@ import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.Replica;
+import io.roster.node.names.internal.UpdateListener;
 import io.roster.node.toolbox.Toolbox;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -182,7 +183,7 @@ public final class NameDirectory {
 
   private void subscribe(NameFeed feed, List<String> prefixes, int bytes) {
     NameEvent.Listener listener =
-        (NameEvent.Listener & Inline)
+        (NameEvent.Listener & Inline & UpdateListener)
             event -> {
               if (!RegistryInput.isReserved(event.name().value())) {
                 feed.onChange(event.name().value());

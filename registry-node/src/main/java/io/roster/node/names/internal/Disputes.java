@@ -177,13 +177,23 @@ final class Disputes {
     var mine = state.own.claim(verdict.name());
     boolean stillMine = mine.isPresent() && mine.get().id().equals(verdict.contested());
     if (verdict.winner().isPresent()) {
-      if (stillMine) {
+      if (stillMine && isOutdated(verdict.winner().get(), mine.get())) {
+        review(verdict.name());
+      } else if (stillMine) {
         lose(mine.get(), verdict.winner().get());
       }
     } else {
       from.retract(verdict.name(), verdict.rival());
       review(verdict.name());
     }
+  }
+
+  /**
+   * While metadata changes, two owners can each win the other's contest. Both raise their epochs,
+   * so if only a higher epoch counts, they cannot both lose.
+   */
+  private boolean isOutdated(Claim winner, Claim mine) {
+    return winner.epoch() <= mine.epoch() && !state.index.bothLose(mine, winner);
   }
 
   void peerLost(Claim lost, Claim winner) {

@@ -111,7 +111,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return state.index.of(name);
   }
 
-  /** The reservation of a lease, which keeps the name even without a claim. */
+  /** The reservation of a lease, which keeps the name even without a claim. Thread-safe. */
   public Optional<Claim> reservation(ProcessName name) {
     return table().reservations.of(name.value());
   }
@@ -135,7 +135,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return state.own.ownerCount();
   }
 
-  /** The local processes that have a claim. Unlike the other methods, it is thread-safe. */
+  /** The local processes that have a claim. Thread-safe. */
   public List<Pid> localOwners() {
     return Streams.stream(state.index.table.rows())
         .flatMap(row -> row.claimOf(state.self).stream())
@@ -219,6 +219,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     switch (news) {
       case NamesInput.Reserve(Claim reservation) -> {
         reservations.add(reservation);
+        follow(reservation);
         state.index.reservationChanged(reservation);
       }
       case NamesInput.Unreserve(Claim reservation) -> {
@@ -229,6 +230,17 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       case NamesInput.Merged(NodeId peer, boolean isMerged) ->
           reservations.setMerged(peer, isMerged);
       case NamesInput.ReservationsLoaded() -> {}
+    }
+  }
+
+  /** The record of a lease decides about its metadata, and a merge can change the record. */
+  private void follow(Claim reservation) {
+    if (reservation.owner().node().equals(state.self)) {
+      state
+          .own
+          .claim(reservation.name())
+          .filter(claim -> claim.owner().equals(reservation.owner()))
+          .ifPresent(claim -> state.update(claim, reservation.metadata()));
     }
   }
 

@@ -52,6 +52,7 @@ public sealed interface NamesInput {
   /** What the leases of clients tell the table. See {@link Reservations}. */
   sealed interface FromLeases extends NamesInput {}
 
+  /** A local claim of the same process gets the metadata of the reservation. */
   record Reserve(Claim reservation) implements FromLeases {}
 
   record Unreserve(Claim reservation) implements FromLeases {}
@@ -72,7 +73,7 @@ public sealed interface NamesInput {
       return switch (this) {
         case Unique _, Supersede _ -> token > 0;
         case Restore(Claim reservation) -> token > reservation.epoch();
-        case Replace _, Transfer _ -> false;
+        case Replace _, Transfer _, Update _ -> false;
       };
     }
 
@@ -87,6 +88,13 @@ public sealed interface NamesInput {
 
     /** Replaces only {@code from}, and fails if the name is free. */
     record Transfer(Pid from) implements Mode {}
+
+    /** Replaces the metadata if the process is the owner, and fails otherwise. */
+    record Update() implements Mode {
+      /** Begins the refusal while a member has an older release. */
+      public static final String UNSUPPORTED =
+          "metadata cannot change until all nodes are upgraded";
+    }
 
     /** Continues the tenure of a lease's reservation. Replaces only a retired process. */
     record Restore(Claim reservation) implements Mode {}

@@ -58,7 +58,14 @@ public sealed interface NamesMessage {
     }
   }
 
-  /** The reply to a transfer or register request. Sent after the change itself. */
+  record UpdateRequest(long request, ProcessName name, Pid pid, Map<String, String> metadata)
+      implements NamesMessage {
+    public UpdateRequest {
+      metadata = Claim.checkedMetadata(name, metadata);
+    }
+  }
+
+  /** The reply to a transfer, register or update request. Sent after the change itself. */
   record TransferAnswer(long request, Registration registration) implements NamesMessage {}
 
   record UnregisterRequest(long request, ProcessName name, Pid pid) implements NamesMessage {}

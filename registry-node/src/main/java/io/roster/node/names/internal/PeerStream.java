@@ -48,6 +48,9 @@ final class PeerStream {
   /** Whether a snapshot has begun, so that {@link #applied} does not show what has arrived. */
   private boolean hasSkipped;
 
+  /** Whether the last snapshot lacks parts. A digest may still match, because it omits metadata. */
+  private boolean lacksParts;
+
   /** Its parts take effect as they arrive, and so do the changes that follow it. */
   private static final class IncomingSnapshot {
     /** The peer's earlier names that neither a part nor a change has mentioned yet. */
@@ -100,8 +103,7 @@ final class PeerStream {
       unsentParts = Collections.emptyIterator(); // the peer has discarded the earlier parts
     }
     firstDigest = Math.min(firstDigest, digest.sequence());
-    if (digest.sequence() == applied && digest.hash() == hash) {
-      incoming = null;
+    if (digest.sequence() == applied && digest.hash() == hash && !lacksParts) {
       onComplete();
     } else if (digest.sequence() >= applied) {
       catchUpTo = Math.max(catchUpTo, digest.sequence());
@@ -163,6 +165,7 @@ final class PeerStream {
       }
     }
     if (++snapshot.parts == part.parts()) {
+      lacksParts = false;
       incoming = null;
       wanting = false;
       snapshot.stale.forEach(name -> remove(new ProcessName(name)));
@@ -170,7 +173,7 @@ final class PeerStream {
     }
   }
 
-  /** If parts get lost, the next digest has this sequence but another hash. */
+  /** If parts get lost, the next digest causes another snapshot. */
   private void begin(long sequence) {
     var snapshot = new IncomingSnapshot(sequence);
     if (hasClaims()) {
@@ -183,6 +186,7 @@ final class PeerStream {
     catchUpTo = 0;
     applied = sequence;
     hasSkipped = true;
+    lacksParts = true;
   }
 
   void retract(ProcessName name, RegistrationId id) {

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -150,6 +151,10 @@ final class Registrations {
     var holder =
         own.or(() -> state.index.winner(attempt.name))
             .filter(claim -> !attempt.ended.contains(claim.id()));
+    if (attempt.request.mode() instanceof Mode.Update) {
+      finish(attempt, holder.map(claim -> update(attempt, claim)).orElseGet(attempt::free));
+      return;
+    }
     if (holder.isEmpty()) {
       unclaimed(attempt);
       return;
@@ -159,6 +164,20 @@ final class Registrations {
       return;
     }
     held(attempt, holder.get());
+  }
+
+  /** Needs neither the store nor another node, because the owner stays. */
+  private Registration update(Attempt attempt, Claim holder) {
+    Map<String, String> metadata = attempt.request.metadata();
+    if (!holder.owner().equals(attempt.request.pid())) {
+      return attempt.taken(holder);
+    }
+    if (!Objects.equals(metadata.get(Claim.FENCE), holder.metadata().get(Claim.FENCE))) {
+      return new Registration.Refused(
+          attempt.name, "the metadata key " + Claim.FENCE + " cannot change");
+    }
+    state.update(holder, metadata);
+    return attempt.registered();
   }
 
   private void unclaimed(Attempt attempt) {
@@ -233,8 +252,7 @@ final class Registrations {
           take(attempt, holder);
       case StoreAnswer.Taken(Claim holder) when !attempt.ended.contains(holder.id()) ->
           verify(attempt, holder);
-      case StoreAnswer.Taken _, StoreAnswer.Released _ ->
-          finish(attempt, new Registration.Refused(attempt.name, "nobody holds it"));
+      case StoreAnswer.Taken _, StoreAnswer.Released _ -> finish(attempt, attempt.free());
       case StoreAnswer.Unavailable(String detail) -> pause(attempt, detail);
       case StoreAnswer.Indeterminate(String detail) -> pause(attempt, detail);
       case StoreAnswer.Granted _, StoreAnswer.Ended _ ->
@@ -280,9 +298,18 @@ final class Registrations {
   private void replace(Attempt attempt, Claim holder) {
     var metadata =
         attempt.request.mode() instanceof Mode.Transfer
-            ? holder.metadata()
+            ? latest(holder).metadata()
             : attempt.request.metadata();
     take(attempt, holder.transferredTo(attempt.request.pid(), attempt.id, metadata));
+  }
+
+  /** The owner's updates arrive before its confirmation, and reach the store much later. */
+  private Claim latest(Claim holder) {
+    return state
+        .index
+        .of(holder.name(), holder.owner().node())
+        .filter(claim -> claim.id().equals(holder.id()))
+        .orElse(holder);
   }
 
   private Claim first(Attempt attempt) {
@@ -414,6 +441,10 @@ final class Registrations {
 
     Registration taken(Claim holder) {
       return new Registration.AlreadyRegistered(request.name(), holder.owner());
+    }
+
+    Registration free() {
+      return new Registration.Refused(name, "nobody holds it");
     }
 
     Registration registered() {

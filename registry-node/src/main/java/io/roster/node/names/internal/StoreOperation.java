@@ -64,8 +64,8 @@ public sealed interface StoreOperation {
   }
 
   /**
-   * Writes a valid claim back. It replaces another claim only if that has a lower epoch or is in
-   * {@code over}.
+   * Writes a valid claim back, with its metadata. It replaces another claim only if that has a
+   * lower epoch or is in {@code over}.
    */
   record WriteBack(Claim claim, Set<RegistrationId> over) implements StoreOperation {
 
@@ -85,7 +85,9 @@ public sealed interface StoreOperation {
       }
       return switch (present.get()) {
         case Held(Claim holder) when holder.id().equals(claim.id()) ->
-            Applied.keep(new StoreAnswer.Granted(holder));
+            holder.metadata().equals(claim.metadata())
+                ? Applied.keep(new StoreAnswer.Granted(holder))
+                : Applied.grant(claim.withEpoch(holder.epoch()));
         case Held(Claim holder) when !over.contains(holder.id()) ->
             Applied.keep(new StoreAnswer.Taken(holder));
         case Freed freed when freed.id().equals(claim.id()) ->

@@ -7,6 +7,7 @@ import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.BiPredicate;
@@ -52,6 +53,22 @@ final class TableState {
   void hold(Claim claim) {
     own.hold(claim);
     index.add(claim, nowNanos);
+  }
+
+  /** Replaces the metadata of a local claim. Peers get the change before any caller hears of it. */
+  void update(Claim claim, Map<String, String> metadata) {
+    if (!claim.metadata().equals(metadata)) {
+      hold(
+          new Claim(
+              claim.name(),
+              claim.epoch(),
+              claim.since(),
+              claim.owner(),
+              claim.id(),
+              claim.replaces(),
+              metadata));
+      outbox.hurry();
+    }
   }
 
   /** Asks a remote claim's node whether it is still valid. */

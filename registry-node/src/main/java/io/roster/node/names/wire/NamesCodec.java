@@ -67,6 +67,10 @@ public final class NamesCodec {
         var out = frame.getRegisterRequestBuilder().setRequest(request).setName(name.value());
         out.setPid(ClaimCodec.encode(pid)).putAllMetadata(metadata).setReplace(replace);
       }
+      case NamesMessage.UpdateRequest(long request, var name, var pid, var metadata) -> {
+        var out = frame.getUpdateRequestBuilder().setRequest(request).setName(name.value());
+        out.setPid(ClaimCodec.encode(pid)).putAllMetadata(metadata);
+      }
       case NamesMessage.TransferRequest(long request, var name, var from, var to) -> {
         var out = frame.getTransferRequestBuilder().setRequest(request).setName(name.value());
         out.setFrom(ClaimCodec.encode(from)).setTo(ClaimCodec.encode(to));
@@ -140,6 +144,12 @@ public final class NamesCodec {
         var pid = ClaimCodec.decode(in.getPid());
         yield new NamesMessage.RegisterRequest(
             in.getRequest(), name, pid, in.getMetadataMap(), in.getReplace());
+      }
+      case UPDATE_REQUEST -> {
+        var in = frame.getUpdateRequest();
+        var name = new ProcessName(in.getName());
+        yield new NamesMessage.UpdateRequest(
+            in.getRequest(), name, ClaimCodec.decode(in.getPid()), in.getMetadataMap());
       }
       case TRANSFER_REQUEST -> {
         var in = frame.getTransferRequest();

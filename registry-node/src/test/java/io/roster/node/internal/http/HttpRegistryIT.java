@@ -139,6 +139,9 @@ class HttpRegistryIT {
         .isTrue();
     assertThat(user.send("GET /v1/names/-?name=own/a").get("metadata"))
         .hasToString("{\"url\":\"é\"}");
+    assertThat(first.send("PUT /v1/names/own%2Fa", "{metadata:{load:'2'}}").status())
+        .isEqualTo(200);
+    assertThat(user.send("GET /v1/names/own%2Fa").get("metadata")).hasToString("{\"load\":\"2\"}");
     long token = acquire(first, "locks/own");
     assertThat(acquire(first, "locks/own")).isEqualTo(token);
     second.send("PUT /v1/names/own%2Fa").isRefusal(409, "taken");

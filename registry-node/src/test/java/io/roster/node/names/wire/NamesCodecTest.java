@@ -71,6 +71,8 @@ class NamesCodecTest {
                     SampleClaims.NAME, CLAIM.id(), SUCCESSOR.id(), Optional.empty()))),
         new NamesMessage.RegisterRequest(
             9, SampleClaims.NAME, CLAIM.owner(), Map.of("zone", "north"), true),
+        new NamesMessage.UpdateRequest(
+            9, SampleClaims.NAME, CLAIM.owner(), Map.of("zone", "south")),
         new NamesMessage.TransferRequest(9, SampleClaims.NAME, CLAIM.owner(), SUCCESSOR.owner()),
         new NamesMessage.UnregisterRequest(9, SampleClaims.NAME, CLAIM.owner()),
         new NamesMessage.UnregisterAnswer(9, true),

@@ -13,6 +13,7 @@ import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -25,12 +26,17 @@ class NamesScheduleTest {
   private static final List<ProcessName> NAMES =
       Stream.of("n1", "n2", "n3", "n4", "n5", "n6").map(ProcessName::new).toList();
   private static final List<Resolver> RESOLVERS =
-      List.of(Resolver.KEEP_OLDER, Resolver.KEEP_NEWER, Resolver.KEEP_NONE);
+      List.of(
+          Resolver.KEEP_OLDER,
+          Resolver.KEEP_NEWER,
+          Resolver.KEEP_NONE,
+          Resolver.priority("weight"));
 
   private enum Step {
     REGISTER,
     REPLACE,
     TRANSFER,
+    UPDATE,
     KILL,
     UNREGISTER,
     SPLIT,
@@ -47,7 +53,7 @@ class NamesScheduleTest {
   @MethodSource("seeds")
   void after_the_last_heal_every_node_arbiter_and_process_agree(long seed) {
     var steps = new ArrayList<>(List.of(Step.values()));
-    steps.addAll(List.of(Step.REGISTER, Step.REGISTER, Step.REGISTER, Step.KILL));
+    steps.addAll(List.of(Step.REGISTER, Step.REGISTER, Step.REGISTER, Step.UPDATE, Step.KILL));
     FaultSchedule.random(
             new SplittableRandom(seed),
             steps,
@@ -59,7 +65,7 @@ class NamesScheduleTest {
 
   private static void run(Simulation simulation, FaultSchedule<Step> schedule) {
     var random = simulation.fork();
-    var resolver = RESOLVERS.get(random.nextInt(3));
+    var resolver = RESOLVERS.get(random.nextInt(RESOLVERS.size()));
     var cluster = new NamesSim(simulation, _ -> resolver, "a", "b", "c", "d", "e");
     cluster.lossRate = random.nextInt(3) * 0.02;
     cluster.store.unavailableRate = random.nextInt(3) * 0.025;
@@ -90,6 +96,9 @@ class NamesScheduleTest {
       case TRANSFER ->
           owner.ifPresent(
               from -> node.register(name, node.spawn(), new NamesInput.Mode.Transfer(from)));
+      case UPDATE ->
+          node.granted.forEach(
+              (pid, own) -> node.update(own, pid, Map.of("weight", "" + step.other())));
       case KILL -> {
         if (!node.alive.isEmpty()) {
           node.kill(step.otherTarget(List.copyOf(node.alive)));

@@ -103,6 +103,10 @@ final class SimNameNode {
     return requests;
   }
 
+  long update(ProcessName name, Pid pid, Map<String, String> metadata) {
+    return register(name, pid, metadata, new NamesInput.Mode.Update());
+  }
+
   void unregister(ProcessName name, Pid pid) {
     granted.remove(pid, name);
     send(new NamesInput.Unregister(++requests, name, pid));

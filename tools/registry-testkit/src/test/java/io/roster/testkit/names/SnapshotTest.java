@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Resolver;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -51,6 +52,18 @@ class SnapshotTest {
     a.linked.add(b.id);
 
     assertThat(runUntilReplicated()).isLessThan(5_000);
+  }
+
+  @Test
+  void a_snapshot_does_not_undo_the_updates_that_overtake_it() {
+    runUntilHalfSent();
+
+    for (int i = 0; i < NAMES; i += 100) {
+      a.update(new ProcessName("n" + i), owner, Map.of("state", "new"));
+    }
+
+    assertThat(runUntilReplicated()).isLessThan(1_000);
+    assertThat(cluster.on("b").lookup(new ProcessName("n0")).metadata()).containsKey("state");
   }
 
   @Test

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -129,14 +130,20 @@ final class LeaseChecker {
     }
   }
 
-  /** A node that has shown a name of a live holder keeps showing it, with its metadata. */
+  /**
+   * A node that has shown a name of a live holder keeps showing it, and undoes no confirmed update.
+   */
   void checkNoGap(SimQuorumNode node) {
     for (SimHolder holder : holders) {
       holder.names.forEach(
           (name, held) -> {
             if (isShown(node, name, holder)) {
-              held.shownBy().add(node.id);
-            } else if (held.shownBy().contains(node.id)) {
+              int revision = Math.min(revision(node, name), held.revision());
+              Integer before = held.shownBy().put(node.id, revision);
+              if (before != null && revision < before) {
+                throw new AssertionError("%s shows older metadata of %s".formatted(node.id, name));
+              }
+            } else if (held.shownBy().containsKey(node.id)) {
               throw new AssertionError(
                   "%s does not show %s of %s".formatted(node.id, name, holder));
             }
@@ -150,6 +157,24 @@ final class LeaseChecker {
         .claim(name)
         .filter(it -> holder.id.equals(it.metadata().get("by")))
         .isPresent();
+  }
+
+  private static int revision(SimQuorumNode node, String name) {
+    return node.table
+        .table()
+        .claim(name)
+        .map(it -> it.metadata().get("revision"))
+        .map(Integer::parseInt)
+        .orElse(-1);
+  }
+
+  /** If both sides of a split have updated a name, either may win. */
+  private boolean isCurrent(SimQuorumNode node, String name, SimHolder holder) {
+    int expected =
+        isExclusive
+            ? Objects.requireNonNull(holder.names.get(name)).revision()
+            : revision(cluster.nodes.getFirst(), name);
+    return isShown(node, name, holder) && revision(node, name) == expected;
   }
 
   /** Whether every node shows the names of the live holders, and nothing else is left. */
@@ -166,7 +191,7 @@ final class LeaseChecker {
                             .allMatch(
                                 it ->
                                     it.names.keySet().stream()
-                                        .allMatch(name -> isShown(node, name, it))));
+                                        .allMatch(name -> isCurrent(node, name, it))));
   }
 
   @Override

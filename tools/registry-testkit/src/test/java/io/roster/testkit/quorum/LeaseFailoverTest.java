@@ -122,6 +122,26 @@ class LeaseFailoverTest {
     assertThat(cluster.nodes).noneMatch(LeaseFailoverTest::showsName);
   }
 
+  @ParameterizedTest(name = "updated on node {0}")
+  @ValueSource(ints = {0, 1})
+  void an_update_on_either_side_of_a_split_outlasts_the_heal(int side) {
+    start(0);
+    openWithName(0, "split");
+    Runnable heal = cluster.isolate(0);
+    simulation.runFor(Duration.ofSeconds(10));
+    assertThat(ask(1, new Renew("split"))).isEqualTo(new Done());
+    var metadata = Map.of("weight", "2");
+    assertThat(ask(side, new Acquire("split", NAME, false, metadata, 0, 0)))
+        .isInstanceOf(Granted.class);
+
+    heal.run();
+    simulation.runFor(Duration.ofSeconds(15));
+
+    assertThat(cluster.nodes)
+        .map(node -> node.table.table().claim(NAME).orElseThrow().metadata())
+        .allMatch(metadata::equals);
+  }
+
   @Test
   void a_token_grows_across_a_stop_of_all_nodes() {
     start(3);

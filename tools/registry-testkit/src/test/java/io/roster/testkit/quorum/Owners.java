@@ -44,7 +44,7 @@ final class Owners {
 
     private boolean mayReplace(Candidate other) {
       return switch (mode) {
-        case Mode.Unique _, Mode.Restore _ -> false;
+        case Mode.Unique _, Mode.Update _, Mode.Restore _ -> false;
         case Mode.Replace() -> true;
         case Mode.Transfer(Pid from) -> from.equals(other.pid);
         case Mode.Supersede() -> !other.fence.isEmpty() && fence.compareTo(other.fence) > 0;

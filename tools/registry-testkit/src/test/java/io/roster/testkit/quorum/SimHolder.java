@@ -7,6 +7,7 @@ import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.node.internal.registry.lease.ClientLeaseInput;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -39,7 +40,11 @@ final class SimHolder {
     LOST
   }
 
-  record Held(long token, Set<NodeId> shownBy) {}
+  /**
+   * @param revision of the last metadata that was confirmed
+   * @param shownBy for each node, the highest confirmed revision that it has shown
+   */
+  record Held(long token, int revision, Map<NodeId, Integer> shownBy) {}
 
   final String id;
   final Map<String, Held> names = new LinkedHashMap<>();
@@ -55,6 +60,7 @@ final class SimHolder {
   private long validUntilNanos;
   private long generation;
   private int node;
+  private int revisions;
 
   SimHolder(QuorumSim cluster, LeaseChecker checker, String id) {
     this.cluster = cluster;
@@ -123,13 +129,16 @@ final class SimHolder {
 
   void acquire(String name, long waitMillis) {
     if (isAlive() && changing.add(name)) {
+      int revision = cluster.random.nextBoolean() ? ++revisions : revisions;
+      var metadata = Map.of("by", id, "revision", Integer.toString(revision));
       change(
-          () ->
-              new RegistryRequest.Acquire(
-                  id, name, false, Map.of("by", id), waitMillis, generation),
+          () -> new RegistryRequest.Acquire(id, name, false, metadata, waitMillis, generation),
           reply -> {
             if (reply instanceof RegistryReply.Granted(long token)) {
-              Held before = names.putIfAbsent(name, new Held(token, new HashSet<>()));
+              Held before = names.get(name);
+              names.put(
+                  name,
+                  new Held(token, revision, before == null ? new HashMap<>() : before.shownBy));
               checker.granted(this, name, token, before);
             }
           });

@@ -19,13 +19,15 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Grants and releases the names and locks of a lease on its host, one change per name at a time.
+ * Grants, updates and releases the names and locks of a lease on its host, one change per name at a
+ * time.
  */
 final class LeaseNames {
   static final int NAMES_MAX = 10_000;
@@ -82,9 +84,10 @@ final class LeaseNames {
     return claimed.contains(name);
   }
 
-  /** Whether the record has every name that the lease has or may get. */
+  /** Whether the record has every name that the lease has or may get, and every update. */
   boolean isSettled() {
-    return busy.keySet().stream().allMatch(record.names::containsKey)
+    return busy.keySet().stream()
+            .allMatch(name -> record.names.containsKey(name) && !claimed.contains(name))
         && record.names.keySet().containsAll(missing.keySet());
   }
 
@@ -140,7 +143,7 @@ final class LeaseNames {
               abandon(name);
               reply.accept(LeaseReplies.NOT_HERE);
             } else {
-              registered(name, result, reply);
+              registered(name, metadata, result, reply);
             }
           });
     }
@@ -149,10 +152,7 @@ final class LeaseNames {
   private void repeat(
       LeasedName held, Map<String, String> metadata, Consumer<RegistryReply> reply) {
     if (!held.metadata().equals(metadata)) {
-      reply.accept(
-          new Failed(
-              Problem.INVALID,
-              "the lease has " + held.name() + " with other metadata; release it first"));
+      update(held, metadata, reply);
       return;
     }
     if (writer.mayMeetRelease(held)) {
@@ -161,13 +161,55 @@ final class LeaseNames {
     writer.replyWhenConfirmed(new Granted(held.token()), reply);
   }
 
+  /** Like a registration, it changes the claim and then the record. The token stays. */
+  private void update(
+      LeasedName held, Map<String, String> metadata, Consumer<RegistryReply> reply) {
+    ProcessName name = held.name();
+    int growth = LeasedName.bytes(name.value(), metadata) - held.bytes();
+    if (growth > 0 && !resources.hasRoom(growth)) {
+      reply.accept(LeaseReplies.noRoom("names and locks of a lease"));
+      return;
+    }
+    charge(name, held.bytes() + growth);
+    register(
+        name,
+        metadata,
+        new Mode.Update(),
+        result -> updated(name, metadata, result.result(), reply));
+  }
+
+  private void updated(
+      ProcessName name,
+      Map<String, String> metadata,
+      Registration result,
+      Consumer<RegistryReply> reply) {
+    LeasedName held = record.names.get(name);
+    if (held == null || !claimed.contains(name)) {
+      reply.accept(LeaseReplies.NOT_HERE);
+    } else if (result instanceof Registration.Registered) {
+      writer.grant(name, held.token(), held.since(), metadata);
+      writer.replyWhenConfirmed(new Granted(held.token()), reply);
+    } else {
+      charge(name, held.bytes());
+      reply.accept(
+          result instanceof Registration.Refused(_, String why)
+              ? new Failed(
+                  why.startsWith(Mode.Update.UNSUPPORTED) ? Problem.INVALID : Problem.UNAVAILABLE,
+                  why)
+              : LeaseReplies.NOT_HERE);
+    }
+  }
+
   private void registered(
-      ProcessName name, ClientLeaseInput.Registered result, Consumer<RegistryReply> reply) {
+      ProcessName name,
+      Map<String, String> metadata,
+      ClientLeaseInput.Registered result,
+      Consumer<RegistryReply> reply) {
     Optional<Claim> claim = ownClaim(result);
     if (claim.isPresent()) {
       claimed.add(name);
       missing.remove(name);
-      writer.grant(name, claim.get().epoch(), claim.get().since(), claim.get().metadata());
+      writer.grant(name, claim.get().epoch(), claim.get().since(), metadata);
       writer.replyWhenConfirmed(new Granted(claim.get().epoch()), reply);
       return;
     }
@@ -222,8 +264,8 @@ final class LeaseNames {
       }
     }
     for (LeasedName name : record.names.values()) {
+      charge(name.name(), name.bytes());
       if (!claimed.contains(name.name())) {
-        charge(name.name(), name.bytes());
         missing.put(
             name.name(),
             new Missing(
@@ -294,6 +336,9 @@ final class LeaseNames {
                 claim.get().since(),
                 claim.get().metadata(),
                 record.nextVersion()));
+      } else if (!claim.get().metadata().equals(wanted.metadata)) {
+        // A merge has changed the record meanwhile.
+        Optional.ofNullable(record.names.get(name)).ifPresent(it -> table.reserve(it, process));
       }
     } else if (isLost(wanted, result)) {
       missing.remove(name);
@@ -334,8 +379,9 @@ final class LeaseNames {
   }
 
   private void charge(ProcessName name, int bytes) {
-    if (charged.putIfAbsent(name, bytes) == null) {
-      resources.charge(bytes);
+    int growth = bytes - Objects.requireNonNullElse(charged.put(name, bytes), 0);
+    if (growth != 0) {
+      resources.charge(growth);
     }
   }
 

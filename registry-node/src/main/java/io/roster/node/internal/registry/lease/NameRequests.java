@@ -33,6 +33,12 @@ final class NameRequests {
     effects.accept(new ClientLeaseEffect.ToNames(new NamesInput.Unregister(0, name, process)));
   }
 
+  /** Gives the claim of {@code process} the metadata of the record. */
+  void reserve(LeasedName name, Pid process) {
+    effects.accept(
+        new ClientLeaseEffect.ToNames(new NamesInput.Reserve(name.reservation(process))));
+  }
+
   void completed(ClientLeaseInput.Registered result) {
     var then = pending.remove(result.ticket());
     if (then != null) {

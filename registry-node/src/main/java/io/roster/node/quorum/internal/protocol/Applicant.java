@@ -74,7 +74,7 @@ final class Applicant {
   /** Whether the caller has asked to replace this claim. */
   boolean replaces(Claim holder) {
     return switch (request.mode()) {
-      case Mode.Unique _, Mode.Restore _ -> false;
+      case Mode.Unique _, Mode.Restore _, Mode.Update _ -> false;
       case Mode.Replace() -> true;
       case Mode.Transfer(Pid from) -> holder.owner().equals(from);
       case Mode.Supersede() ->

@@ -241,6 +241,10 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   }
 
   private void start(Applicant applicant) {
+    if (applicant.request.mode() instanceof Mode.Update) {
+      admit(applicant); // it gives the name no new owner
+      return;
+    }
     applicant.step = Step.ASKING;
     applicant.ticket = ++lastTicket;
     applicant.replied.clear();
@@ -321,13 +325,17 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
         && applicant.replied.containsAll(otherHolders())
         && hasMajority(applicant)) {
       if (owners.size() == (holder.isPresent() ? 1 : 0) && !mode.yieldsTo(applicant.reserved)) {
-        applicant.step = Step.ADMITTED;
-        admitted.put(applicant.request.request(), applicant);
-        observe(table.handle(applicant.request, nowNanos));
+        admit(applicant);
       } else {
         pause(applicant);
       }
     }
+  }
+
+  private void admit(Applicant applicant) {
+    applicant.step = Step.ADMITTED;
+    admitted.put(applicant.request.request(), applicant);
+    observe(table.handle(applicant.request, nowNanos));
   }
 
   private boolean hasMajority(Applicant applicant) {

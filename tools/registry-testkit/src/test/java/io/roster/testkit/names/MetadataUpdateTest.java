@@ -1,0 +1,109 @@
+package io.roster.testkit.names;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Registration;
+import io.roster.node.names.claim.Resolver;
+import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.testkit.sim.SeedRange;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Updates that race with a heal, a transfer and a snapshot. */
+class MetadataUpdateTest {
+  private static final ProcessName ROOM = new ProcessName("room");
+
+  static LongStream seeds() {
+    return SeedRange.seeds(100);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void one_owner_remains_if_priorities_change_during_a_heal(long seed) {
+    var cluster = new NamesSim(seed, Resolver.priority("users"), "a", "b", "c");
+    var random = cluster.simulation.fork();
+    List<SimNameNode> rivals = cluster.nodes().subList(0, 2 + random.nextInt(2));
+    rivals.forEach(node -> cluster.split(List.of(node.name())));
+    cluster.runFor(3_000);
+    for (SimNameNode node : rivals) {
+      Pid owner = node.spawn();
+      node.register(ROOM, owner);
+      for (int at = 1_000; at < 2_000; at += random.nextInt(5)) {
+        cluster.after(at, () -> node.update(ROOM, owner, users(random.nextInt(100))));
+      }
+    }
+    cluster.runFor(1_000);
+
+    cluster.heal();
+    cluster.runFor(5_000);
+
+    List<Pid> survivors = rivals.stream().flatMap(node -> node.alive.stream()).toList();
+    assertThat(survivors).hasSize(1);
+    for (SimNameNode node : cluster.nodes()) {
+      assertThat(node.lookup(ROOM)).isEqualTo(cluster.on("a").lookup(ROOM));
+      assertThat(node.lookup(ROOM).owner()).isEqualTo(survivors.getFirst());
+    }
+  }
+
+  @Test
+  void a_transfer_keeps_an_update_that_is_still_on_its_way_and_refuses_later_ones() {
+    var cluster = new NamesSim(1, Resolver.KEEP_OLDER, "a", "b");
+    var a = cluster.on("a");
+    var b = cluster.on("b");
+    Pid from = a.spawn();
+    Pid to = b.spawn();
+    a.register(ROOM, from);
+    cluster.runFor(1_000);
+
+    a.update(ROOM, from, users(1));
+    b.register(ROOM, to, new Mode.Transfer(from));
+    cluster.runFor(100);
+    long late = a.update(ROOM, from, users(2));
+    cluster.runFor(1_000);
+
+    assertThat(a.replies).containsEntry(late, new Registration.AlreadyRegistered(ROOM, to));
+    for (SimNameNode node : cluster.nodes()) {
+      assertThat(node.lookup(ROOM).metadata()).isEqualTo(users(1));
+      assertThat(node.unpublished).isEmpty();
+    }
+  }
+
+  @Test
+  void a_snapshot_that_only_brings_metadata_is_repeated_if_parts_are_lost() {
+    var cluster = new NamesSim(1, Resolver.KEEP_OLDER, "a", "b");
+    var a = cluster.on("a");
+    var b = cluster.on("b");
+    Pid owner = a.spawn();
+    var names = IntStream.range(0, 6_000).mapToObj(i -> new ProcessName("n" + i)).toList();
+    names.forEach(name -> a.register(name, owner));
+    cluster.runFor(2_000);
+    cluster.setLink("a", "b", false);
+    // More changes than the log keeps.
+    for (int round : List.of(1, 2, 3)) {
+      names.forEach(name -> a.update(name, owner, users(round)));
+    }
+    cluster.runFor(100);
+    cluster.setLink("a", "b", true);
+    cluster.runUntil(
+        "a part", () -> b.published.values().stream().anyMatch(it -> !it.metadata().isEmpty()));
+
+    a.linked.remove(b.id);
+    cluster.runFor(200);
+    assertThat(b.published.values()).anyMatch(it -> it.metadata().isEmpty());
+    a.linked.add(b.id);
+
+    cluster.runUntil("replicated", () -> b.published.equals(a.published));
+    assertThat(b.unpublished).isEmpty();
+  }
+
+  private static Map<String, String> users(int count) {
+    return Map.of("users", Integer.toString(count));
+  }
+}
