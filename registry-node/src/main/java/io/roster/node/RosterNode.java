@@ -2,10 +2,19 @@ package io.roster.node;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
 import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.client.Announcement;
+import io.roster.net.client.ClusterRegistry;
+import io.roster.net.client.Election;
+import io.roster.net.client.Lease;
+import io.roster.net.client.LiveNames;
+import io.roster.net.client.NameEntry;
+import io.roster.net.client.NameWatch;
+import io.roster.net.client.RosterClient;
 import io.roster.net.internal.Unloading;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.membership.Membership;
@@ -43,6 +52,7 @@ import java.net.URLClassLoader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -63,13 +73,14 @@ import org.slf4j.LoggerFactory;
  * }
  * }
  */
-public final class RosterNode implements Workers, AutoCloseable {
+public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RosterNode.class);
   private static final Duration READY_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration READY_POLL = Duration.ofMillis(10);
 
   private final NodeOptions options;
   private final NodeServices services;
+  private final ClusterRegistry registry;
   private final Runnable leave;
   private final Runnable crash;
 
@@ -93,6 +104,7 @@ public final class RosterNode implements Workers, AutoCloseable {
       @Nullable Network network) {
     this.options = options;
     this.services = services;
+    this.registry = RosterClient.registryOver(services.ownSession());
     this.leave = leave;
     this.crash = crash;
     this.network = network;
@@ -268,6 +280,42 @@ public final class RosterNode implements Workers, AutoCloseable {
   }
 
   @Override
+  public List<NameEntry> names(String prefix) {
+    return registry.names(prefix);
+  }
+
+  @Override
+  public NameWatch watch(String prefix, NameWatch.Listener listener) {
+    return registry.watch(prefix, listener);
+  }
+
+  @Override
+  public List<Pid> members(String group) {
+    return registry.members(group);
+  }
+
+  @Override
+  public Lease lease(Duration timeToLive, String label) {
+    return registry.lease(timeToLive, label);
+  }
+
+  @Override
+  public Announcement announce(String name, Map<String, String> metadata, Duration timeToLive) {
+    return registry.announce(name, metadata, timeToLive);
+  }
+
+  @Override
+  public Election elect(
+      String name, Map<String, String> metadata, Duration timeToLive, Election.Leader leader) {
+    return registry.elect(name, metadata, timeToLive, leader);
+  }
+
+  @Override
+  public LiveNames follow(String prefix, Consumer<LiveNames> onChange) {
+    return registry.follow(prefix, onChange);
+  }
+
+  @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
     return fleet().worker(type, id);
   }
@@ -413,7 +461,12 @@ public final class RosterNode implements Workers, AutoCloseable {
    * same report. An interrupt does not shorten it, and the thread stays interrupted.
    */
   public LeaveReport leave() {
-    stopOnce(leave);
+    stopOnce(
+        () -> {
+          // First, so that callers stop coming while this node can still serve them.
+          services.ownSession().leave();
+          leave.run();
+        });
     return stopped.join();
   }
 

@@ -89,6 +89,11 @@ final class NodeJvm implements AutoCloseable {
     return JsonParser.parseString(out().lines().findFirst().orElseThrow()).getAsJsonObject();
   }
 
+  /** Writes a line to standard input. */
+  void type(String line) throws IOException {
+    process.outputWriter().append(line).append('\n').flush();
+  }
+
   /** Sends SIGTERM. */
   void terminate() {
     process.destroy();

@@ -18,6 +18,7 @@ import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopThread;
+import io.roster.node.internal.registry.OwnSession;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.quorum.Quorum;
@@ -28,6 +29,7 @@ import io.roster.worker.Workers;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -85,6 +87,7 @@ public final class TestCluster implements AutoCloseable {
   private final IdleWait idle;
   private final Map<TestNode, RosterNode> handles = new ConcurrentHashMap<>();
   private final Map<TestNode, NodeFleet> fleets = new ConcurrentHashMap<>();
+  private final List<OwnSession> sessions = new ArrayList<>();
   private final Set<NodeName> usedNames = new HashSet<>();
   private long incarnations;
   private volatile boolean isClosed;
@@ -257,6 +260,7 @@ public final class TestCluster implements AutoCloseable {
           RosterNode.withoutPorts(
               options, services, () -> drainAndLeave(node, services), () -> crash(node));
       handles.put(node, handle);
+      sessions.add(services.ownSession());
       fleets.put(node, services.fleet());
       topology.add(node);
       return node;
@@ -423,8 +427,9 @@ public final class TestCluster implements AutoCloseable {
       long first = Math.min(loop.testTime.untilNext(remaining), SCAN.toNanos());
       loop.protocolTime.advance(first);
       idle.await();
-      // A longer step would outlast the leases of a quorum.
-      long step = loop.testTime.untilNext(hasQuorum() ? first : remaining);
+      // A longer step would outlast the leases of a quorum, or of the code in a node.
+      boolean hasLeases = hasQuorum() || sessions.stream().anyMatch(OwnSession::mayBeRenewing);
+      long step = loop.testTime.untilNext(hasLeases ? first : remaining);
       if (step > first) {
         loop.protocolTime.advance(step - first);
         idle.await();

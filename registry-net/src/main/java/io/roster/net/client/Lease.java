@@ -26,14 +26,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /**
- * Owns global names and locks for a program outside the cluster. Thread-safe.
+ * Owns global names and locks for a program, without a process of its own. Thread-safe.
  *
  * <p>The client renews the lease until it is closed. It moves to another node if renewals fail or
  * get no reply. When it {@linkplain #ended ends}, all its names and locks are released.
@@ -75,24 +77,39 @@ public final class Lease implements AutoCloseable {
   private final AtomicLong renewedNanos = new AtomicLong();
 
   private volatile String lastFailure = "";
+  private volatile boolean mayHoldLock;
 
-  Lease(RegistryCalls calls, Ticker ticker, Duration ttl) {
+  Lease(RegistryCalls calls, Ticker ticker, Duration ttl, String label) {
     this.calls = calls;
     this.ticker = ticker;
-    var open = new Open(TimeUnit.MILLISECONDS.convert(ttl));
+    var open = new Open(TimeUnit.MILLISECONDS.convert(ttl), label);
     this.ttl = Duration.ofMillis(open.ttlMillis());
     id = RegistryCalls.retry(Opened.class, "open a lease", () -> open(open)).lease();
-    calls.track(this, () -> end("the client was closed"));
     scheduleRenewal();
   }
 
   private RegistryReply open(Open request) {
     renewedNanos.set(ticker.nowNanos());
-    RegistryReply reply = calls.call(request);
+    var sent = calls.send(request, RegistryCalls.TIMEOUT);
+    RegistryReply reply = RegistryCalls.await(sent);
     // The request may have waited for a connection.
-    return reply instanceof Opened && remaining().compareTo(ttl.dividedBy(2)) < 0
+    if (reply instanceof Opened && untilExpiry().compareTo(ttl.dividedBy(2)) >= 0) {
+      return reply;
+    }
+    var _ = sent.thenAccept(this::discard);
+    if (Thread.currentThread().isInterrupted()) {
+      return new Failed(Problem.ENDED, "interrupted");
+    }
+    return reply instanceof Opened
         ? new Failed(Problem.UNAVAILABLE, "the reply took half of the time to live")
         : reply;
+  }
+
+  /** Ends a lease that was opened too late to be used. */
+  private void discard(RegistryReply reply) {
+    if (reply instanceof Opened opened) {
+      var _ = calls.send(new Revoke(opened.lease()), RegistryCalls.TIMEOUT);
+    }
   }
 
   /**
@@ -102,8 +119,13 @@ public final class Lease implements AutoCloseable {
    * @return false if the name has another owner
    */
   public boolean register(String name, Map<String, String> metadata) {
-    return await("register " + name, acquire(name, false, metadata, Duration.ZERO))
-        instanceof Granted;
+    var copy = Map.copyOf(metadata);
+    return register(name, () -> copy, Duration.ZERO);
+  }
+
+  /** Reads the metadata again for each attempt. */
+  boolean register(String name, Supplier<Map<String, String>> metadata, Duration wait) {
+    return await("register " + name, acquire(name, false, metadata, wait)) instanceof Granted;
   }
 
   /**
@@ -111,8 +133,11 @@ public final class Lease implements AutoCloseable {
    * overlap may take effect in any order.
    */
   public CompletableFuture<Boolean> registerAsync(String name, Map<String, String> metadata) {
-    return acquire(name, false, metadata, Duration.ZERO)
-        .thenApply(reply -> checked("register " + name, reply) instanceof Granted);
+    var copy = Map.copyOf(metadata);
+    // In a node, the reply comes on the thread that serves the leases of all clients.
+    Executor stages = calls.isInNode ? Thread::startVirtualThread : Runnable::run;
+    return acquire(name, false, () -> copy, Duration.ZERO)
+        .thenApplyAsync(reply -> checked("register " + name, reply) instanceof Granted, stages);
   }
 
   /** Releases a name, if this lease has it. */
@@ -133,7 +158,8 @@ public final class Lease implements AutoCloseable {
    */
   public OptionalLong lock(String name, Duration wait) {
     checkArgument(!wait.isNegative(), "expected a wait of zero or more, got: %s", wait);
-    return await("lock " + name, acquire(name, true, Map.of(), wait)) instanceof Granted(long token)
+    mayHoldLock = true;
+    return await("lock " + name, acquire(name, true, Map::of, wait)) instanceof Granted(long token)
         ? OptionalLong.of(token)
         : OptionalLong.empty();
   }
@@ -147,10 +173,31 @@ public final class Lease implements AutoCloseable {
    * False for good once the lease is known to have ended, or was not renewed in its time to live.
    */
   public boolean isAlive() {
-    if (!ended.isDone() && !remaining().isPositive()) {
+    if (!ended.isDone() && !untilExpiry().isPositive()) {
       var _ = end("no renewal was confirmed in time" + lastFailure);
     }
     return !ended.isDone();
+  }
+
+  /** The time until the lease can expire unless it is renewed again; zero once it has ended. */
+  public Duration remaining() {
+    return isAlive() ? Comparators.max(untilExpiry(), Duration.ZERO) : Duration.ZERO;
+  }
+
+  /** Completes when at most {@code margin} remains. Dependent stages must not block. */
+  CompletableFuture<?> endsWithin(Duration margin) {
+    CompletableFuture<String> due = ended.copy();
+    checkMargin(margin, due);
+    return due;
+  }
+
+  private void checkMargin(Duration margin, CompletableFuture<String> due) {
+    Duration spare = remaining().minus(margin);
+    if (spare.isPositive()) {
+      calls.timers.after(Comparators.min(spare, RENEWAL_GAP_MAX), () -> checkMargin(margin, due));
+    } else {
+      due.complete("it is about to expire");
+    }
   }
 
   /** Completes with the reason when the lease ends. Dependent stages may block. */
@@ -162,11 +209,23 @@ public final class Lease implements AutoCloseable {
 
   /**
    * Ends the lease, and waits up to two seconds until its names are released: also if it has
-   * already ended, or the thread is interrupted. Without a reply, it expires on the nodes.
+   * already ended, or the thread is interrupted. Without a reply, it expires on the nodes. On the
+   * client's I/O thread, it does not wait.
    */
   @Override
   public void close() {
-    RegistryCalls.awaitClose(end("it was closed"));
+    CompletableFuture<?> released = end("it was closed");
+    if (!calls.isOnIoThread()) {
+      RegistryCalls.awaitClose(released);
+    }
+  }
+
+  /** A node stops without asking the holder, which may still work under a lock. So that expires. */
+  CompletableFuture<?> endWithRegistry() {
+    if (calls.isInNode && mayHoldLock && !ended.isDone()) {
+      revoked.complete(false);
+    }
+    return end(calls.closeReason());
   }
 
   private CompletableFuture<?> end(String why) {
@@ -176,7 +235,9 @@ public final class Lease implements AutoCloseable {
   private CompletableFuture<?> end(Failed reason) {
     if (ended.complete(reason.detail())) {
       var _ = revoked.thenRun(() -> calls.forget(this));
-      revoke(ticker.nowNanos());
+      if (!revoked.isDone()) {
+        revoke(ticker.nowNanos());
+      }
       pending.forEach(request -> request.result.complete(reason));
     }
     return revoked;
@@ -198,12 +259,12 @@ public final class Lease implements AutoCloseable {
                 });
   }
 
-  private Duration remaining() {
+  private Duration untilExpiry() {
     return ttl.minusNanos(ticker.nowNanos() - renewedNanos.get());
   }
 
   private void scheduleRenewal() {
-    Duration delay = Collections.min(List.of(RENEWAL_GAP_MAX, ttl.dividedBy(4), remaining()));
+    Duration delay = Collections.min(List.of(RENEWAL_GAP_MAX, ttl.dividedBy(4), untilExpiry()));
     calls.timers.after(Comparators.max(delay, Duration.ZERO), this::onRenewalDue);
   }
 
@@ -213,7 +274,7 @@ public final class Lease implements AutoCloseable {
     }
     // A node that answers heartbeats can still be unable to reply.
     if (unconfirmed.getAndIncrement() >= 2
-        && remaining().compareTo(ttl.minus(ttl.dividedBy(4))) < 0) {
+        && untilExpiry().compareTo(ttl.minus(ttl.dividedBy(4))) < 0) {
       calls.moveOn();
       repeatRenewal();
     }
@@ -262,11 +323,12 @@ public final class Lease implements AutoCloseable {
   }
 
   private CompletableFuture<RegistryReply> acquire(
-      String name, boolean isLock, Map<String, String> metadata, Duration wait) {
-    var copy = Map.copyOf(metadata);
+      String name, boolean isLock, Supplier<Map<String, String>> metadata, Duration wait) {
     var attempts =
-        new Attempts(wait, millis -> new Acquire(id, name, isLock, copy, millis, generation.get()));
-    if (wait.isPositive()) {
+        new Attempts(
+            wait,
+            millis -> new Acquire(id, name, isLock, metadata.get(), millis, generation.get()));
+    if (isLock && wait.isPositive()) {
       waits.put(attempts, name);
       var _ = attempts.result.thenRun(() -> waits.remove(attempts));
     }

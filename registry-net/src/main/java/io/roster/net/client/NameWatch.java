@@ -28,6 +28,11 @@ public final class NameWatch implements AutoCloseable {
     void onRegistered(NameEntry entry);
 
     void onUnregistered(String name);
+
+    /**
+     * The watch has lost its node or fallen behind, and reports nothing until the next snapshot.
+     */
+    default void onOutdated() {}
   }
 
   private final RegistryCalls calls;
@@ -39,23 +44,40 @@ public final class NameWatch implements AutoCloseable {
     this.calls = calls;
     this.listener = requireNonNull(listener, "listener");
     reader = new NameReader(calls, prefix, AfterSnapshot.FOLLOW);
+  }
+
+  /** Waits for the first snapshot, and throws if that fails. */
+  void start() {
     var _ = reader.snapshot();
+    startWith(() -> deliver(listener::onSnapshot, reader.entries()));
+  }
+
+  void startInBackground() {
+    startWith(this::restart);
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  private void startWith(Runnable firstSnapshot) {
     calls.track(
         this,
         () -> {
           close();
           return completedFuture(true);
         });
-    Thread.ofVirtual().name("roster-watch").start(this::run);
+    Thread.ofVirtual().name("roster-watch").start(() -> run(firstSnapshot));
   }
 
-  private void run() {
+  private void run(Runnable firstSnapshot) {
     try (reader) {
-      deliver(listener::onSnapshot, reader.entries());
+      firstSnapshot.run();
       while (!isClosed) {
         if (!reader.readChanges(
             entry -> deliver(listener::onRegistered, entry),
             name -> deliver(listener::onUnregistered, name))) {
+          deliver(Listener::onOutdated, listener);
           restart();
         }
       }

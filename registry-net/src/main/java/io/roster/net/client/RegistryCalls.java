@@ -4,6 +4,7 @@ import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
+import io.roster.net.internal.call.InNodeLink;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.RegistryReply;
@@ -23,6 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Sends a client's requests to the registry, and tracks its watches and leases. Thread-safe. */
@@ -33,6 +35,7 @@ final class RegistryCalls {
   static final Duration RETRY = Duration.ofMillis(100);
 
   final Timers timers;
+  final boolean isInNode;
   final WatchPolls polls = new WatchPolls(request -> send(request, TIMEOUT));
 
   /** Limits the snapshots that watches read at once after a reconnect, so that renewals pass. */
@@ -44,6 +47,7 @@ final class RegistryCalls {
   private final BiFunction<Operation, Duration, CompletableFuture<Result>> connection;
   private final Supplier<Optional<String>> refusal;
   private final Supplier<Runnable> departure;
+  private final BooleanSupplier isOnIoThread;
   private final AtomicLong watches = new AtomicLong();
   private volatile boolean isClosed;
 
@@ -51,11 +55,47 @@ final class RegistryCalls {
       BiFunction<Operation, Duration, CompletableFuture<Result>> connection,
       Supplier<Optional<String>> refusal,
       Supplier<Runnable> departure,
-      Timers timers) {
+      Timers timers,
+      BooleanSupplier isOnIoThread) {
     this.connection = connection;
     this.refusal = refusal;
     this.departure = departure;
     this.timers = timers;
+    this.isOnIoThread = isOnIoThread;
+    isInNode = false;
+  }
+
+  RegistryCalls(InNodeLink link) {
+    connection = link::request;
+    refusal = Optional::empty;
+    departure = () -> () -> {};
+    timers = link.timers();
+    isOnIoThread = () -> false;
+    isInNode = true;
+  }
+
+  /** A refusal that lasts until somebody changes the options of the nodes or the client. */
+  static final class Forbidden extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    Forbidden(String message) {
+      super(message);
+    }
+  }
+
+  /** Whether a wait for a reply would block the thread that receives it. */
+  boolean isOnIoThread() {
+    return isOnIoThread.getAsBoolean();
+  }
+
+  String closeReason() {
+    return isInNode ? "the node has stopped" : "the client was closed";
+  }
+
+  void checkOpen() {
+    if (isClosed) {
+      throw new IllegalStateException(closeReason());
+    }
   }
 
   long nextWatch() {
@@ -133,8 +173,12 @@ final class RegistryCalls {
   }
 
   RegistryReply call(RegistryRequest request) {
+    return await(send(request, TIMEOUT));
+  }
+
+  static RegistryReply await(CompletableFuture<RegistryReply> reply) {
     try {
-      return send(request, TIMEOUT).get();
+      return reply.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return new Failed(Problem.ENDED, "interrupted");
@@ -146,9 +190,11 @@ final class RegistryCalls {
   static RuntimeException failure(String action, RegistryReply reply) {
     String text =
         "cannot " + action + ": " + (reply instanceof Failed failed ? failed.detail() : reply);
-    return reply instanceof Failed failed && failed.problem() == Problem.INVALID
-        ? new IllegalArgumentException(text)
-        : new IllegalStateException(text);
+    return switch (reply instanceof Failed failed ? failed.problem() : Problem.UNKNOWN) {
+      case INVALID -> new IllegalArgumentException(text);
+      case FORBIDDEN -> new Forbidden(text);
+      default -> new IllegalStateException(text);
+    };
   }
 
   /** Runs {@code closer} when the client closes, or now if it has. */

@@ -22,6 +22,7 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.Library;
 import io.roster.net.internal.Unloading;
 import io.roster.net.internal.call.FailureCode;
+import io.roster.net.internal.call.InNodeLink;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.internal.dns.HostLookups;
 import io.roster.net.internal.input.Secrets;
@@ -38,8 +39,6 @@ import io.roster.net.transport.internal.netty.NettyClientDialer;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Operation.Find;
 import io.roster.net.wire.ClientMessage.Result;
-import io.roster.net.wire.RegistryReply;
-import io.roster.net.wire.RegistryRequest;
 import io.roster.worker.RosterModule;
 import io.roster.worker.TopicSubscription;
 import io.roster.worker.WorkerRef;
@@ -54,6 +53,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -78,7 +78,7 @@ import java.util.function.Supplier;
  *
  * <p>Messages from one thread to one process keep their order while the connection lasts.
  */
-public final class RosterClient implements Workers, AutoCloseable {
+public final class RosterClient implements Workers, ClusterRegistry, AutoCloseable {
 
   static final String OLD_NODE = "the client is connected to a node of an older version";
 
@@ -90,7 +90,8 @@ public final class RosterClient implements Workers, AutoCloseable {
   private final OnceCalls once;
   private final ClientDialer dialer;
   private final ClientConnection connection;
-  private final RegistryCalls registry;
+  private final RegistryCalls calls;
+  private final ClusterRegistry registry;
   private final Tracing tracing;
   private final Supplier<String> traceparent;
   private final AtomicLong nextAlias = new AtomicLong();
@@ -111,12 +112,25 @@ public final class RosterClient implements Workers, AutoCloseable {
             HostLookups::ofSystem,
             dialer,
             builder.options);
-    this.registry =
+    this.calls =
         new RegistryCalls(
             (operation, timeout) -> connection.request(operation, timeout, ""),
             connection::refusal,
             connection::departure,
-            handles.timers());
+            handles.timers(),
+            connection::isOnIoThread);
+    this.registry = new SessionRegistry(calls, handles.ticker(), builder.label);
+  }
+
+  /**
+   * The client's registry code for a node.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
+  public static ClusterRegistry registryOver(InNodeLink link) {
+    var calls = new RegistryCalls(link);
+    link.onStop(calls::startClose);
+    return new SessionRegistry(calls, link.ticker(), link.nodeName());
   }
 
   /**
@@ -341,42 +355,45 @@ public final class RosterClient implements Workers, AutoCloseable {
     }
   }
 
-  /**
-   * The global names that start with {@code prefix}, sorted. Locks and other names that begin with
-   * {@code $} are left out.
-   *
-   * @throws IllegalStateException if the node refuses, or none replies for about 30 s
-   */
+  @Override
   public List<NameEntry> names(String prefix) {
-    try (var reader = new NameReader(registry, prefix, RegistryRequest.AfterSnapshot.END)) {
-      return reader.snapshot();
-    }
+    return registry.names(prefix);
   }
 
-  /**
-   * Reports {@link #names} and their changes. Waits for the first snapshot, and fails as that
-   * method does.
-   */
+  @Override
   public NameWatch watch(String prefix, NameWatch.Listener listener) {
-    return new NameWatch(registry, prefix, listener);
+    return registry.watch(prefix, listener);
   }
 
-  /** The members of a process group of the default scope, sorted. Fails as {@link #names} does. */
+  @Override
   public List<Pid> members(String group) {
-    var request = new RegistryRequest.Group(group);
-    return RegistryCalls.retry(
-            RegistryReply.Members.class, "list the group " + group, () -> registry.call(request))
-        .pids();
+    return registry.members(group);
   }
 
-  /**
-   * Opens a lease, through which this program owns names and locks. The nodes must allow that with
-   * {@code roster.cluster.client-owns}. Fails as {@link #names} does.
-   *
-   * @param timeToLive how long the lease outlasts a crash or pause of this program: 1 s to 1 h
-   */
+  @Override
   public Lease lease(Duration timeToLive) {
-    return new Lease(registry, handles.ticker(), timeToLive);
+    return registry.lease(timeToLive);
+  }
+
+  @Override
+  public Lease lease(Duration timeToLive, String label) {
+    return registry.lease(timeToLive, label);
+  }
+
+  @Override
+  public Announcement announce(String name, Map<String, String> metadata, Duration timeToLive) {
+    return registry.announce(name, metadata, timeToLive);
+  }
+
+  @Override
+  public Election elect(
+      String name, Map<String, String> metadata, Duration timeToLive, Election.Leader leader) {
+    return registry.elect(name, metadata, timeToLive, leader);
+  }
+
+  @Override
+  public LiveNames follow(String prefix, Consumer<LiveNames> onChange) {
+    return registry.follow(prefix, onChange);
   }
 
   /** A message that waits for its result, which is never an exception. */
@@ -419,15 +436,16 @@ public final class RosterClient implements Workers, AutoCloseable {
   }
 
   /**
-   * Closes the leases, watches, subscriptions and the connection. Pending requests fail with {@code
-   * Unknown} or {@code NotSent}.
+   * Closes the leases, announcements, elections, watches, subscriptions and the connection. Pending
+   * requests fail with {@code Unknown} or {@code NotSent}.
    *
    * <p>Waits up to two seconds until the names of the leases are released. On the client's I/O
-   * thread, it returns at once, and another thread waits and closes the connection.
+   * thread, it returns at once, and another thread waits and closes the connection. The lock of a
+   * leader whose code has not returned by then expires.
    */
   @Override
   public void close() {
-    CompletableFuture<?> released = registry.startClose();
+    CompletableFuture<?> released = calls.startClose();
     if (!released.isDone() && connection.isOnIoThread()) {
       // This thread has yet to send the releases. The JVM must not exit before it has.
       Thread.ofPlatform().daemon(false).name("roster-close").start(() -> finishClose(released));
@@ -549,8 +567,8 @@ public final class RosterClient implements Workers, AutoCloseable {
     }
 
     /**
-     * The client's name in the logs of nodes, with the syntax of a node name. Default: {@code
-     * client}.
+     * The client's name in the logs of nodes and in the labels of its announcements and elections,
+     * with the syntax of a node name. Default: {@code client}.
      */
     public Builder label(String label) {
       this.label = new NodeName(label).value();

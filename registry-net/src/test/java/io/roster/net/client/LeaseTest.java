@@ -22,6 +22,8 @@ import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Open;
+import io.roster.net.wire.RegistryRequest.Poll;
+import io.roster.net.wire.RegistryRequest.PollAll;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
@@ -29,34 +31,45 @@ import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.PriorityBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The client's side of a lease, with a scripted node and clock. */
+/**
+ * The client's side of a lease and of what is built on leases and watches, with a scripted node and
+ * clock.
+ */
 @Timeout(120)
 class LeaseTest {
+  private static final Duration WAIT = Duration.ofMinutes(1);
   private static final Pid OWNER = new Pid(new NodeId(new NodeName("a"), 1), 1);
   private static final Result LOST = new Result.Failure(new CallFailure.Unknown("connection lost"));
 
   private record Due(long nanos, Runnable action) {}
 
-  private final Queue<Due> timers = new PriorityQueue<>(Comparator.comparingLong(Due::nanos));
+  private final Queue<Due> timers =
+      new PriorityBlockingQueue<>(1, Comparator.comparingLong(Due::nanos));
   private final List<RegistryRequest> sent = new CopyOnWriteArrayList<>();
-  private final Map<Class<?>, CompletableFuture<Result>> replies = new HashMap<>();
+  private final Map<Class<?>, CompletableFuture<Result>> replies = new ConcurrentHashMap<>();
   private final RegistryCalls calls =
       new RegistryCalls(
-          (operation, _) -> receive(operation), Optional::empty, () -> this::moveOn, this::after);
-  private long nowNanos;
+          (operation, _) -> receive(operation),
+          Optional::empty,
+          () -> this::moveOn,
+          this::after,
+          () -> this.isOnIoThread);
+  private volatile long nowNanos;
   private int moves;
+  private boolean isOnIoThread;
 
   @Test
   void a_lease_ends_one_time_to_live_after_it_sent_its_last_confirmed_renewal() {
@@ -80,7 +93,7 @@ class LeaseTest {
   @Test
   void a_paused_holder_does_not_trust_its_lease() {
     Lease lease = open();
-    nowNanos += Duration.ofSeconds(10).toNanos();
+    nowNanos = Duration.ofSeconds(10).toNanos();
     assertThat(lease.isAlive()).isFalse();
   }
 
@@ -211,14 +224,162 @@ class LeaseTest {
             (_, _) -> completedFuture(new Result.Owner(Optional.empty())),
             Optional::empty,
             () -> this::moveOn,
-            this::after);
+            this::after,
+            () -> false);
 
     assertThatIllegalStateException()
-        .isThrownBy(() -> new Lease(old, () -> 0, Duration.ofSeconds(10)))
+        .isThrownBy(() -> new Lease(old, () -> 0, Duration.ofSeconds(10), ""))
         .withMessageContaining("older version");
     assertThatIllegalStateException()
         .isThrownBy(new NameReader(old, "", RegistryRequest.AfterSnapshot.END)::snapshot)
         .withMessageContaining("older version");
+  }
+
+  @Test
+  void closing_a_lease_on_the_io_thread_does_not_wait() {
+    isOnIoThread = true;
+    replies.put(Revoke.class, new CompletableFuture<>());
+
+    Thread closer = Thread.startVirtualThread(open()::close);
+
+    await()
+        .atMost(WAIT)
+        .until(() -> !closer.isAlive() || closer.getState() == Thread.State.TIMED_WAITING);
+    assertThat(closer.isAlive()).isFalse();
+    assertThat(sent.getLast()).isEqualTo(new Revoke("id"));
+  }
+
+  @Test
+  void a_leader_is_interrupted_a_second_before_the_expiry_and_keeps_its_lock_until_it_returns() {
+    var leader = new StubbornLeader();
+    Election election = elect(leader);
+    replies.put(Renew.class, completedFuture(LOST));
+    advance(8);
+    assertThat(election.isLeader()).isTrue();
+
+    advance(1);
+
+    assertThat(leader.interrupted).succeedsWithin(WAIT);
+    replies.remove(Renew.class);
+    advance(60);
+    assertThat(election.isLeader()).isFalse();
+    assertThat(count(Revoke.class)).isZero();
+    assertThat(count(Open.class)).isOne();
+    leader.mayReturn.complete(true);
+    await().atMost(WAIT).until(() -> count(Revoke.class) == 1 && election.isLeader());
+    election.close();
+  }
+
+  @Test
+  void closing_the_client_releases_the_lock_of_a_leader_only_when_that_has_returned() {
+    var leader = new StubbornLeader();
+    var _ = elect(leader);
+
+    var released = calls.startClose();
+
+    assertThat(leader.interrupted).succeedsWithin(WAIT);
+    assertThat(count(Revoke.class)).isZero();
+    leader.mayReturn.complete(true);
+    assertThat(released).succeedsWithin(WAIT);
+    assertThat(sent.getLast()).isEqualTo(new Revoke("id"));
+    assertThat(((Open) sent.getFirst()).label()).startsWith("election of test, pid ");
+  }
+
+  @Test
+  void a_lease_that_opens_after_its_candidate_was_closed_is_revoked() {
+    ClusterRegistry registry = registry();
+    var late = new CompletableFuture<Result>();
+    replies.put(Open.class, late);
+    try (var _ = registry.elect("x", Map.of(), _ -> {})) {
+      await().atMost(WAIT).until(() -> count(Open.class) == 1);
+    }
+
+    late.complete(reply(new Opened("late", OWNER)));
+
+    assertThat(sent.getLast()).isEqualTo(new Revoke("late"));
+  }
+
+  @Test
+  void an_announcement_keeps_its_name_when_an_update_is_refused() throws Exception {
+    replies.put(Acquire.class, completedFuture(reply(new Granted(1))));
+    try (var announcement = registry().announce("x", Map.of())) {
+      assertThat(announcement.awaitRegistered(WAIT)).isTrue();
+      replies.put(Acquire.class, completedFuture(reply(new Failed(Problem.INVALID, "too old"))));
+
+      announcement.update(Map.of("load", "1"));
+
+      assertThatIllegalStateException()
+          .isThrownBy(() -> announcement.awaitRegistered(WAIT))
+          .withMessageContaining("too old");
+      assertThat(announcement.isRegistered()).isTrue();
+    }
+  }
+
+  @Test
+  void an_announcement_and_an_election_wait_for_the_cluster() throws Exception {
+    ClusterRegistry registry = registry();
+    replies.put(Open.class, completedFuture(LOST));
+    replies.put(Acquire.class, completedFuture(reply(new Granted(1))));
+    try (var announcement = registry.announce("x", Map.of());
+        var election = registry.elect("y", Map.of(), _ -> new CountDownLatch(1).await())) {
+      await().atMost(WAIT).until(() -> count(Open.class) > 2);
+      assertThat(announcement.awaitRegistered(Duration.ZERO)).isFalse();
+
+      replies.put(Open.class, completedFuture(reply(new Opened("id", OWNER))));
+
+      await().atMost(WAIT).until(() -> announcement.isRegistered() && election.isLeader());
+    }
+  }
+
+  @Test
+  void a_copy_starts_without_a_node_and_keeps_its_entries_until_the_next() throws Exception {
+    var connection = new CompletableFuture<Result>();
+    replies.put(Poll.class, completedFuture(LOST));
+    replies.put(PollAll.class, connection);
+    try (var copy = registry().follow("")) {
+      assertThat(copy.isCurrent()).isFalse();
+      replies.put(Poll.class, snapshotOf("old"));
+      assertThat(copy.awaitCurrent(WAIT)).isTrue();
+      replies.put(Poll.class, completedFuture(LOST));
+      replies.put(PollAll.class, new CompletableFuture<>());
+
+      connection.complete(LOST);
+
+      await().atMost(WAIT).until(() -> !copy.isCurrent());
+      assertThat(copy.get("old")).isPresent();
+      replies.put(Poll.class, snapshotOf("new"));
+      assertThat(copy.awaitCurrent(WAIT)).isTrue();
+      assertThat(copy.entries()).map(NameEntry::name).containsExactly("new");
+    }
+  }
+
+  private static CompletableFuture<Result> snapshotOf(String name) {
+    var entry = new RegistryReply.Entry(name, OWNER, Map.of());
+    return completedFuture(reply(new RegistryReply.Changes(List.of(entry), List.of(), true, 1)));
+  }
+
+  private Election elect(StubbornLeader leader) {
+    replies.put(Acquire.class, completedFuture(reply(new Granted(7))));
+    Election election = registry().elect("x", Map.of(), Duration.ofSeconds(10), leader);
+    assertThat(leader.started).succeedsWithin(WAIT).isEqualTo(7L);
+    return election;
+  }
+
+  private static final class StubbornLeader implements Election.Leader {
+    final CompletableFuture<Long> started = new CompletableFuture<>();
+    final CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+    final CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
+
+    @Override
+    public void lead(long token) {
+      started.complete(token);
+      try {
+        new CountDownLatch(1).await();
+      } catch (InterruptedException e) {
+        interrupted.complete(true);
+        mayReturn.join();
+      }
+    }
   }
 
   private void moveOn() {
@@ -230,8 +391,12 @@ class LeaseTest {
   }
 
   private Lease open() {
+    return registry().lease(Duration.ofSeconds(10));
+  }
+
+  private ClusterRegistry registry() {
     replies.put(Open.class, completedFuture(reply(new Opened("id", OWNER))));
-    return new Lease(calls, () -> nowNanos, Duration.ofSeconds(10));
+    return new SessionRegistry(calls, () -> nowNanos, "test");
   }
 
   private CompletableFuture<Result> receive(Operation operation) {

@@ -102,13 +102,13 @@ final class AdminConsole {
         .orElse("");
   }
 
-  private static Optional<String> variable(String name) {
+  static Optional<String> variable(String name) {
     return Optional.ofNullable(System.getenv(name))
         .map(UserValues::unquoted)
         .filter(value -> !value.isEmpty());
   }
 
-  private static <T> T option(String name, Supplier<T> reader) {
+  static <T> T option(String name, Supplier<T> reader) {
     try {
       return reader.get();
     } catch (IllegalArgumentException e) {

@@ -57,7 +57,11 @@ public final class Main implements Runnable {
   public static int run(PrintWriter out, PrintWriter err, String... args) {
     int code =
         areDecoded(args, err)
-            ? commandLine().setOut(out).setErr(err).execute(args)
+            ? commandLine()
+                .setExpandAtFiles(!ChildCommand.isTakenBy(args))
+                .setOut(out)
+                .setErr(err)
+                .execute(args)
             : RosterCommand.USAGE;
     out.flush();
     err.flush();
@@ -115,11 +119,14 @@ public final class Main implements Runnable {
         new ExportCommand(),
         new ImportCommand(),
         new KeysCommand(),
+        new LockCommand(),
         new MembersCommand(),
         new NodesCommand(),
+        new RegisterCommand(),
         new RpcCommand(),
         new TokenCommand(),
         new TopicsCommand(),
+        new WatchCommand(),
         new WorkersCommand());
     ServiceLoader.load(RosterCommand.class).forEach(commands::add);
     return commands;

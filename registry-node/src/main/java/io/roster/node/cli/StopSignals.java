@@ -1,9 +1,11 @@
 package io.roster.node.cli;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -14,7 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class StopSignals {
 
-  private static final int FORCED = 130;
+  static final int FORCED = 130;
 
   private StopSignals() {}
 
@@ -32,6 +34,22 @@ final class StopSignals {
         };
     handle("INT", onSignal);
     handle("TERM", onSignal);
+  }
+
+  /** Interrupts this thread at each signal. After the second, it has five seconds to exit. */
+  static void interruptOnStop() {
+    Thread thread = Thread.currentThread();
+    onStop(
+        thread::interrupt,
+        () -> {
+          thread.interrupt();
+          Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(5));
+        });
+  }
+
+  /** Disables Ctrl-Z. */
+  static void ignoreSuspend() {
+    handle("TSTP", () -> {});
   }
 
   private static void handle(String name, Runnable action) {

@@ -23,6 +23,7 @@ import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.mail.JobMessage;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
+import io.roster.node.internal.registry.OwnSession;
 import io.roster.node.internal.registry.RegistryService;
 import io.roster.node.locks.Locks;
 import io.roster.node.locks.internal.LockHolders;
@@ -39,7 +40,8 @@ public record NodeServices(
     GlobalNames names,
     Toolbox toolbox,
     NodeFleet fleet,
-    KeptStates keptStates) {
+    KeptStates keptStates,
+    OwnSession ownSession) {
 
   /** Starts remote signals, names, the toolbox and workers, on a transport without links. */
   public static NodeServices start(
@@ -87,7 +89,9 @@ public record NodeServices(
     stops.push(
         "registry",
         RegistryService.start(system, transport, ports.membership(), names, fleet::isWorker));
-    return new NodeServices(ports, types, names, toolbox, fleet, fleet.keptStates());
+    var own =
+        stops.push("own session", new OwnSession(system.node().name(), RegistryService.of(system)));
+    return new NodeServices(ports, types, names, toolbox, fleet, fleet.keptStates(), own);
   }
 
   private static NodeFleet startFleet(NodePorts ports, FleetPorts fleetPorts, NodeOptions options) {

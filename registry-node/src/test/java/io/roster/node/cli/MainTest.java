@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MainTest {
@@ -112,6 +113,22 @@ class MainTest {
   void every_command_has_help_and_json(String command) {
     assertThat(run(command, "--help")).isZero();
     assertThat(out.toString()).contains("Usage: roster " + command, "--json", "--admin");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "lock x, expected -- and a command",
+    "lock x --, expected a command after --",
+    "lock -- true, NAME",
+    "lock x --ttl 1s -- true, expected 2s to 1h",
+    "register x sleep 1, expected KEY=VALUE",
+    "register x a=1 a=2, expected each key once",
+    "watch x --certs a --client-secret-file b, got: both",
+    "watch x, option --connect: expected host:port"
+  })
+  void a_client_command_refuses_bad_arguments_before_it_connects(String line, String error) {
+    assertThat(run(line.replaceFirst(" ", " --connect=:: ").split(" ", -1))).isEqualTo(2);
+    assertThat(err.toString()).contains(error);
   }
 
   private int run(String... args) {

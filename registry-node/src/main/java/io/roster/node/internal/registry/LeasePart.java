@@ -67,7 +67,7 @@ final class LeasePart {
   private final Membership membership;
   private final GlobalNames names;
   private final LeasedNames table;
-  private final Part part;
+  final Part part;
   private final Host<ClientLeaseInput, ClientLeaseEffect> host;
   private final AtomicLong tickets = new AtomicLong();
   private final Map<Long, CompletableFuture<RegistryReply>> pending = new ConcurrentHashMap<>();

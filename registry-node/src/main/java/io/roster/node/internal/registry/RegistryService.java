@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Range;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
@@ -110,6 +111,11 @@ public final class RegistryService implements AutoCloseable {
       return completedFuture(refusal.get());
     }
     return leases.submit(request, () -> room.giveBack(bytes));
+  }
+
+  /** Has the clock of the leases. */
+  Part part() {
+    return leases.part;
   }
 
   /** The lookups, lists and watches. */

@@ -1,0 +1,114 @@
+package io.roster.net.client;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a global name registered until it is closed or the JVM exits. Thread-safe.
+ *
+ * <p>It waits for the cluster and for another owner of the name. After any loss, it registers the
+ * name again with the latest metadata. It logs failures, and keeps trying.
+ */
+public final class Announcement implements AutoCloseable {
+  /** A wait on the node would be granted with the metadata from its start. */
+  private static final Duration TAKEN_RETRY = Duration.ofMillis(250);
+
+  private record Registered(Lease lease, Map<String, String> metadata) {}
+
+  private final LeaseKeeper keeper;
+  private final String name;
+  private final BlockingQueue<Boolean> wakeUp = new ArrayBlockingQueue<>(1);
+  private volatile Map<String, String> latest;
+  private volatile @Nullable Registered registered;
+
+  Announcement(LeaseKeeper keeper, String name, Map<String, String> metadata) {
+    this.keeper = keeper;
+    this.name = name;
+    latest = metadata;
+  }
+
+  /**
+   * Replaces the metadata without releasing the name. Does not wait, and updates in quick
+   * succession may be merged into the last.
+   *
+   * @throws IllegalStateException if the announcement has ended
+   */
+  public void update(Map<String, String> metadata) {
+    checkState(!keeper.isStopping(), "announcement %s: it has ended", name);
+    latest = EarlyChecks.metadata(metadata);
+    wakeUp.offer(true);
+  }
+
+  /** Whether this program owns the name, as far as it knows. */
+  public boolean isRegistered() {
+    Registered now = registered;
+    return now != null && !keeper.isStopping() && now.lease.isAlive();
+  }
+
+  /**
+   * Waits until the name is registered with the latest metadata.
+   *
+   * @return false after the timeout, or if the announcement has ended
+   * @throws IllegalStateException if a node refused the last attempt, for example because clients
+   *     may not own the name
+   */
+  public boolean awaitRegistered(Duration timeout) throws InterruptedException {
+    return Polling.await(this::isUpToDate, this::isHopeless, timeout);
+  }
+
+  private boolean isUpToDate() {
+    Registered now = registered;
+    return now != null && now.metadata.equals(latest) && isRegistered();
+  }
+
+  private boolean isHopeless() {
+    if (keeper.isStopping()) {
+      return true;
+    }
+    keeper.checkNotRefused();
+    return false;
+  }
+
+  /** Returns when the lease has ended. */
+  void keepRegistered(Lease lease) throws InterruptedException {
+    var _ = lease.ended().thenRun(() -> wakeUp.offer(true));
+    while (lease.isAlive() && !keeper.isStopping()) {
+      if (isUpToDate()) {
+        wakeUp.take();
+      } else {
+        register(lease);
+      }
+    }
+  }
+
+  private void register(Lease lease) throws InterruptedException {
+    var sent = new AtomicReference<>(latest);
+    try {
+      boolean isGranted = lease.register(name, () -> sent.updateAndGet(_ -> latest), Duration.ZERO);
+      keeper.onSuccess();
+      if (isGranted) {
+        registered = new Registered(lease, sent.get());
+      } else {
+        Thread.sleep(TAKEN_RETRY);
+      }
+    } catch (IllegalStateException | IllegalArgumentException e) {
+      // A refused update must not cost the name, so the lease goes on.
+      if (lease.isAlive()) {
+        keeper.onFailure(e);
+        Thread.sleep(LeaseKeeper.PAUSE);
+      }
+    }
+  }
+
+  /** Releases the name, and waits as {@link Lease#close} does. */
+  @Override
+  public void close() {
+    keeper.close();
+  }
+}

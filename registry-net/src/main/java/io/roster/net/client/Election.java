@@ -1,0 +1,107 @@
+package io.roster.net.client;
+
+import static java.util.Objects.requireNonNull;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A candidate that runs code while it leads, and campaigns until it is closed. Thread-safe.
+ *
+ * <p>The leader holds the lock of the election's name. It also owns that global name, where others
+ * see and watch its metadata. Each term has a new lease and a higher token. Failures are logged.
+ *
+ * <p>A program that is paused can continue after another has taken over. Pass the token with every
+ * write, and let the resource refuse lower ones.
+ */
+public final class Election implements AutoCloseable {
+  /** The time that the code gets to return before its lease can expire. */
+  static final Duration MARGIN = Duration.ofSeconds(1);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Election.class);
+  private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
+
+  /** The work of a leader. */
+  @FunctionalInterface
+  public interface Leader {
+    /**
+     * Runs for one term, on a virtual thread. It is interrupted a second before the lease can
+     * expire, when the lease has ended, and when the election is closed. Only when it returns or
+     * throws does the candidate release the lock, and a second later it campaigns again.
+     *
+     * @param token the fencing token of the term
+     */
+    void lead(long token) throws Exception;
+  }
+
+  private final LeaseKeeper keeper;
+  private final String name;
+  private final Map<String, String> metadata;
+  private final Leader leader;
+  private final Object interrupts = new Object();
+
+  /** The lease of the running code, until that is told to stop. Cleared under the lock above. */
+  private volatile @Nullable Lease term;
+
+  Election(LeaseKeeper keeper, String name, Map<String, String> metadata, Leader leader) {
+    this.keeper = keeper;
+    this.name = name;
+    this.metadata = metadata;
+    this.leader = requireNonNull(leader, "leader");
+  }
+
+  /** Whether the code runs and need not stop yet. */
+  public boolean isLeader() {
+    Lease lease = term;
+    return lease != null && !keeper.isStopping() && lease.remaining().compareTo(MARGIN) > 0;
+  }
+
+  /** Waits for a term, and returns after it. */
+  void campaign(Lease lease) {
+    long token = lease.lock(name, FOREVER).orElseThrow();
+    for (Duration wait = MARGIN; !lease.register(name, () -> metadata, wait); wait = FOREVER) {
+      LOG.warn("election {} has the lock, and waits for another owner of its name", name);
+    }
+    keeper.onSuccess();
+    Thread thread = Thread.currentThread();
+    term = lease;
+    try {
+      var _ = lease.endsWithin(MARGIN).thenRun(() -> depose(lease, thread));
+      if (isLeader()) {
+        leader.lead(token);
+      }
+    } catch (InterruptedException e) {
+      LOG.debug("election {}: the term with the token {} was interrupted", name, token);
+    } catch (Throwable thrown) {
+      LOG.warn("election {}: the leader's code failed", name, thrown);
+    } finally {
+      synchronized (interrupts) {
+        term = null;
+      }
+      var _ = Thread.interrupted(); // must not reach the next term
+    }
+  }
+
+  private void depose(Lease lease, Thread thread) {
+    synchronized (interrupts) {
+      if (lease.equals(term)) {
+        term = null;
+        thread.interrupt();
+      }
+    }
+  }
+
+  /**
+   * Stops campaigning, interrupts the code, and waits until that has returned and the lock is
+   * released. An interrupt cuts the wait to two seconds. The code itself may call this method,
+   * which then returns at once.
+   */
+  @Override
+  public void close() {
+    keeper.close();
+  }
+}

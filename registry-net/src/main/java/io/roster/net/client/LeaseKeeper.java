@@ -1,0 +1,134 @@
+package io.roster.net.client;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives an announcement or an election one lease after another, on a thread of its own. The leases
+ * are not shared, because a lease that loses one name ends. Thread-safe.
+ *
+ * <p>Invariant: a live lease is closed only when its term has returned, even if the client closes.
+ */
+final class LeaseKeeper {
+  /** Outlasts the failure of a node, also without the last second that an election gives up. */
+  static final Duration TTL = Duration.ofSeconds(15);
+
+  /** Between two leases, so that failures do not spin and another candidate gets its turn. */
+  static final Duration PAUSE = Duration.ofSeconds(1);
+
+  private static final Logger LOG = LoggerFactory.getLogger(LeaseKeeper.class);
+
+  /** The use of one lease. {@link #stop} interrupts it. */
+  interface Term {
+    void run(Lease lease) throws InterruptedException;
+  }
+
+  /** Completes when the last lease is closed. */
+  final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+
+  private final RegistryCalls calls;
+  private final String subject;
+  private final Supplier<Lease> leases;
+  private volatile @Nullable Thread thread;
+  private volatile @Nullable RuntimeException failure;
+  private final AtomicBoolean isStopping = new AtomicBoolean();
+
+  LeaseKeeper(RegistryCalls calls, String subject, Supplier<Lease> leases) {
+    this.calls = calls;
+    this.subject = subject;
+    this.leases = leases;
+  }
+
+  void start(Term term) {
+    calls.track(this, this::stop);
+    Thread.ofVirtual().name("roster-" + subject).start(() -> run(term));
+  }
+
+  private void run(Term term) {
+    thread = Thread.currentThread();
+    try {
+      while (!isStopping()) {
+        try {
+          runOnce(term);
+          if (!isStopping()) {
+            Thread.sleep(PAUSE);
+          }
+        } catch (InterruptedException e) {
+          // Only stop ends the loop: a leader's code can pass this thread to anybody.
+        }
+      }
+    } finally {
+      calls.forget(this);
+      stopped.complete(true);
+    }
+  }
+
+  private void runOnce(Term term) throws InterruptedException {
+    try (Lease lease = leases.get()) {
+      term.run(lease);
+      if (!lease.isAlive()) {
+        onFailure(new IllegalStateException(lease.ended().join()));
+      }
+    } catch (IllegalStateException | IllegalArgumentException e) {
+      onFailure(e);
+    }
+  }
+
+  /** Logs a failure, unless it repeats the last. */
+  void onFailure(RuntimeException next) {
+    RuntimeException last = failure;
+    if (!isStopping() && (last == null || !last.toString().equals(next.toString()))) {
+      LOG.warn("{} tries again: {}", subject, next.getMessage());
+    }
+    failure = next;
+  }
+
+  void onSuccess() {
+    failure = null;
+  }
+
+  /** Throws if the last attempt failed for a reason that waiting does not remove. */
+  void checkNotRefused() {
+    RuntimeException last = failure;
+    if (last instanceof IllegalArgumentException || last instanceof RegistryCalls.Forbidden) {
+      throw new IllegalStateException(last.getMessage(), last);
+    }
+  }
+
+  boolean isStopping() {
+    return isStopping.get();
+  }
+
+  /** Interrupts the term once, and returns {@link #stopped}. */
+  CompletableFuture<?> stop() {
+    if (!isStopping.getAndSet(true)) {
+      Thread running = thread;
+      if (running != null && !running.equals(Thread.currentThread())) {
+        running.interrupt();
+      }
+    }
+    return stopped;
+  }
+
+  /** Stops, and waits unless the stop needs the calling thread. An interrupt shortens the wait. */
+  void close() {
+    var _ = stop();
+    if (Thread.currentThread().equals(thread) || calls.isOnIoThread()) {
+      return;
+    }
+    try {
+      stopped.get();
+    } catch (InterruptedException e) {
+      RegistryCalls.awaitClose(stopped);
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("invariant: a stop does not fail", e);
+    }
+  }
+}

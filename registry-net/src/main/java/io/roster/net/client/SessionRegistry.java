@@ -1,0 +1,92 @@
+package io.roster.net.client;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.time.Ticker;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** The registry over a client's connection, or over a node's session with itself. Thread-safe. */
+final class SessionRegistry implements ClusterRegistry {
+  private final RegistryCalls calls;
+  private final Ticker ticker;
+  private final String program;
+  private final ExitClosers atExit = new ExitClosers();
+
+  /** {@code program} is the label of the client, or the name of the node. */
+  SessionRegistry(RegistryCalls calls, Ticker ticker, String program) {
+    this.calls = calls;
+    this.ticker = ticker;
+    this.program = program;
+  }
+
+  @Override
+  public List<NameEntry> names(String prefix) {
+    try (var reader = new NameReader(calls, prefix, RegistryRequest.AfterSnapshot.END)) {
+      return reader.snapshot();
+    }
+  }
+
+  @Override
+  public NameWatch watch(String prefix, NameWatch.Listener listener) {
+    var watch = new NameWatch(calls, prefix, listener);
+    watch.start();
+    return watch;
+  }
+
+  @Override
+  public List<Pid> members(String group) {
+    var request = new RegistryRequest.Group(group);
+    return RegistryCalls.retry(
+            RegistryReply.Members.class, "list the group " + group, () -> calls.call(request))
+        .pids();
+  }
+
+  @Override
+  public Lease lease(Duration timeToLive, String label) {
+    var lease = new Lease(calls, ticker, timeToLive, label);
+    calls.track(lease, lease::endWithRegistry);
+    return lease;
+  }
+
+  @Override
+  public Announcement announce(String name, Map<String, String> metadata, Duration timeToLive) {
+    EarlyChecks.name(name);
+    EarlyChecks.timeToLive(timeToLive, Duration.ofSeconds(1));
+    var keeper = keeper("announcement", name, timeToLive);
+    var announcement = new Announcement(keeper, name, EarlyChecks.metadata(metadata));
+    atExit.add(keeper);
+    keeper.start(announcement::keepRegistered);
+    return announcement;
+  }
+
+  @Override
+  public Election elect(
+      String name, Map<String, String> metadata, Duration timeToLive, Election.Leader leader) {
+    EarlyChecks.lock(name);
+    EarlyChecks.timeToLive(timeToLive, Election.MARGIN.multipliedBy(2));
+    var keeper = keeper("election", name, timeToLive);
+    var election = new Election(keeper, name, EarlyChecks.metadata(metadata), leader);
+    keeper.start(election::campaign);
+    return election;
+  }
+
+  private LeaseKeeper keeper(String kind, String name, Duration timeToLive) {
+    calls.checkOpen();
+    String label = "%s of %s, pid %s".formatted(kind, program, ProcessHandle.current().pid());
+    return new LeaseKeeper(
+        calls, kind + " " + name, () -> new Lease(calls, ticker, timeToLive, label));
+  }
+
+  @Override
+  public LiveNames follow(String prefix, Consumer<LiveNames> onChange) {
+    if (!prefix.isEmpty()) {
+      EarlyChecks.name(prefix);
+    }
+    calls.checkOpen();
+    return new LiveNames(calls, prefix, onChange);
+  }
+}

@@ -1,0 +1,227 @@
+package io.roster.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.signal.ExitReason;
+import io.roster.net.client.RosterClient;
+import io.roster.node.cli.Main;
+import io.roster.node.config.ClusterSecurity;
+import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.config.Secret;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code roster lock}, {@code register} and {@code watch} against a cluster with secrets. */
+@Timeout(300)
+class ClientCommandsIT {
+  private static final Duration WAIT = Duration.ofMinutes(2);
+  private static final String SECRET = "the-secret-of-the-clients-in-this-test";
+
+  /** Prints the pid of a child that ignores SIGTERM, and reports the signal itself. */
+  private static final String STUBBORN =
+      "trap '' TERM; sleep 300 & trap 'echo term' TERM; echo $!; wait; wait";
+
+  @TempDir Path folder;
+
+  private final List<NodeJvm> programs = new ArrayList<>();
+  private final List<RosterNode> nodes = new ArrayList<>();
+  private RosterNode node;
+
+  @BeforeEach
+  void start() throws Exception {
+    node = start(options("a"));
+  }
+
+  @AfterEach
+  void stop() {
+    programs.forEach(NodeJvm::close);
+    nodes.forEach(RosterNode::crash);
+  }
+
+  @Test
+  void lock_waits_and_passes_the_token_arguments_input_and_exit_code() throws Exception {
+    var holder = node.lease(WAIT);
+    long before = holder.lock("my/job", WAIT).orElseThrow();
+    String file = "@" + Files.writeString(folder.resolve("words"), "expanded");
+    String script = "read -r line; printf '%s\\n' $ROSTER_TOKEN \"$line\" \"$@\"; exit 7";
+    var lock =
+        roster(
+            "lock",
+            "--ttl=1h",
+            "my/job",
+            "--",
+            "sh",
+            "-c",
+            script,
+            "sh",
+            file,
+            "--",
+            "--help",
+            "",
+            "a $b");
+    lock.type("typed");
+    until(() -> lock.err().contains("waiting for the holder"));
+
+    holder.close();
+
+    assertThat(lock.exitCode()).isEqualTo(7);
+    List<String> lines = lock.out().lines().toList();
+    assertThat(Long.parseLong(lines.getFirst())).isGreaterThan(before);
+    assertThat(lines).endsWith("typed", file, "--", "--help", "", "a $b");
+    until(() -> node.locks().list().isEmpty());
+  }
+
+  @Test
+  void a_lost_lock_ends_the_whole_process_group() throws Exception {
+    var lock = roster("lock", "--ttl=1h", "my/job", "--", "sh", "-c", STUBBORN);
+    ProcessHandle grandchild = printedProcess(lock);
+
+    node.system().exit(node.names().lockClaims().getFirst().owner(), ExitReason.killed());
+
+    assertThat(lock.exitCode()).isEqualTo(137);
+    assertThat(lock.err()).contains("lost the lock my/job");
+    awaitEnd(grandchild);
+  }
+
+  @Test
+  @Tag("slow")
+  void a_stopping_command_keeps_the_lock_and_does_not_outlive_a_killed_roster() throws Exception {
+    var lock = roster("lock", "--ttl=1h", "my/job", "--", "sh", "-c", STUBBORN);
+    ProcessHandle grandchild = printedProcess(lock);
+
+    lock.signal("TERM");
+    until(() -> lock.out().contains("term"));
+    assertThat(node.locks().list()).hasSize(1);
+    lock.signal("KILL");
+
+    awaitEnd(grandchild);
+  }
+
+  @Test
+  @Tag("slow")
+  void a_watch_prints_each_change_once_although_its_node_leaves() throws Exception {
+    var other = start(options("b").withSeeds(List.of(HostPort.of(node.gossipAddress()))));
+    var watch = roster("watch", "my/");
+    var register = roster("register", "--ttl=1h", "my/1", "b=x=y", "a=\033[2J");
+    until(() -> watch.out().contains("my/1") && register.out().contains("my/1"));
+
+    node.leave();
+    var _ = other.announce("my/2", Map.of(), WAIT);
+    until(() -> watch.out().contains("my/2"));
+    until(() -> other.names("my/1").getFirst().owner().node().equals(other.id()));
+    register.terminate();
+
+    assertThat(register.exitCode()).isZero();
+    until(() -> watch.out().contains("unregistered"));
+    assertThat(watch.out().lines())
+        .containsExactly("registered my/1 a=?[2J b=x=y", "registered my/2", "unregistered my/1");
+  }
+
+  @Test
+  @Tag("slow")
+  void register_ends_with_its_command_and_runs_none_for_a_forbidden_name() throws Exception {
+    var allowed =
+        roster("register", "--ttl=1h", "my/1", "--", "sh", "-c", "read -r code; exit $code");
+    var forbidden = roster("register", "other", "--", "echo", "ran");
+    until(() -> node.names("my/").size() == 1);
+
+    allowed.type("3");
+
+    assertThat(allowed.exitCode()).isEqualTo(3);
+    until(() -> node.names("").isEmpty());
+    assertThat(forbidden.exitCode()).isOne();
+    assertThat(forbidden.err()).contains("client-owns");
+    assertThat(forbidden.out()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void the_exit_of_a_jvm_ends_its_announcement_but_keeps_its_lock() throws Exception {
+    programs.add(NodeJvm.start(folder, Exiting.class, HostPort.of(node.linkAddress()).toString()));
+
+    assertThat(programs.getLast().exitCode()).isZero();
+
+    until(() -> node.names("my/service").isEmpty());
+    assertThat(node.locks().list()).hasSize(1);
+  }
+
+  static final class Exiting {
+    private Exiting() {}
+
+    public static void main(String[] args) throws InterruptedException {
+      var client = RosterClient.builder("shop", SECRET).addresses(args[0]).open();
+      var hour = Duration.ofHours(1);
+      boolean isRegistered = client.announce("my/service", Map.of(), hour).awaitRegistered(WAIT);
+      var leads = new CountDownLatch(1);
+      var _ =
+          client.elect(
+              "my/leader",
+              Map.of(),
+              hour,
+              _ -> {
+                leads.countDown();
+                new CountDownLatch(1).await();
+              });
+      leads.await();
+      System.exit(isRegistered ? 0 : 1);
+    }
+  }
+
+  private static NodeOptions options(String name) {
+    var security =
+        ClusterSecurity.of(new Secret("the-secret-of-the-nodes-in-this-test"))
+            .withClientSecret(new Secret(SECRET))
+            .withoutEncryption();
+    return NodeOptions.loopback(name)
+        .withCluster("shop")
+        .withSecurity(security)
+        .withClientOwns("my/");
+  }
+
+  private RosterNode start(NodeOptions options) throws NodeStartException {
+    nodes.add(RosterNode.start(options));
+    return nodes.getLast();
+  }
+
+  private NodeJvm roster(String... arguments) throws IOException {
+    var environment =
+        Map.of(
+            "ROSTER_CONNECT",
+            HostPort.of(node.linkAddress()).toString(),
+            "ROSTER_CLUSTER_NAME",
+            "shop",
+            "ROSTER_CLUSTER_CLIENT_SECRET",
+            SECRET);
+    programs.add(NodeJvm.start(folder, environment, Main.class, arguments));
+    return programs.getLast();
+  }
+
+  private static ProcessHandle printedProcess(NodeJvm program) {
+    until(() -> program.out().contains("\n"));
+    return ProcessHandle.of(Long.parseLong(program.out().strip())).orElseThrow();
+  }
+
+  /** A zombie counts as alive, but has no command. */
+  private static void awaitEnd(ProcessHandle process) {
+    until(() -> process.info().command().isEmpty());
+  }
+
+  private static void until(Callable<Boolean> condition) {
+    await().atMost(WAIT).until(condition);
+  }
+}
