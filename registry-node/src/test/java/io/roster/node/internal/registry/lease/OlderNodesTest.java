@@ -5,18 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Opened;
 import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Locate;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryWire.Forwarded;
 import io.roster.net.wire.RegistryWire.Returned;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.internal.NamesInput.Mode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -109,6 +116,27 @@ class OlderNodesTest {
     assertThat(all(ClientLeaseEffect.SendToOld.class))
         .map(ClientLeaseEffect.SendToOld::message)
         .containsExactly(new Returned(1, new Done()), new Returned(2, LeaseReplies.NOT_HERE));
+  }
+
+  @Test
+  void an_update_that_older_members_prevent_fails_for_good() {
+    handle(new ClientLeaseInput.Open(1, "id", TTL_NANOS));
+    handle(new ClientLeaseInput.Request(2, new Acquire("id", "svc", false, Map.of(), 0, 0)));
+    var first = all(ClientLeaseEffect.Register.class).getLast();
+    var claim =
+        Optional.of(
+            Claim.first(first.name(), 1, first.process(), new RegistrationId(SELF, 1), Map.of()));
+    var granted = new Registration.Registered(first.name(), first.process());
+    handle(new ClientLeaseInput.Registered(first.ticket(), granted, claim));
+
+    handle(
+        new ClientLeaseInput.Request(3, new Acquire("id", "svc", false, Map.of("k", "v"), 0, 0)));
+    long update = all(ClientLeaseEffect.Register.class).getLast().ticket();
+    var refused = new Registration.Refused(first.name(), Mode.Update.UNSUPPORTED);
+    handle(new ClientLeaseInput.Registered(update, refused, claim));
+
+    assertThat(effects)
+        .contains(new ClientLeaseEffect.Reply(3, new Failed(Problem.INVALID, refused.detail())));
   }
 
   private void leave() {
