@@ -95,7 +95,7 @@ final class LeaseReplication {
     Optional<End> end = records.ended(copy.key());
     if (mine.isPresent()) {
       merge(from, mine.get(), theirs, copy.isHosted());
-    } else if (end.isPresent() && (end.get().isFinal() || !copy.isHosted())) {
+    } else if (end.isPresent() && !(copy.isHosted() && undoes(theirs, end.get()))) {
       peers.send(from, end.get());
     } else if (theirs.term().node().equals(peers.self)) {
       records.end(
@@ -106,6 +106,13 @@ final class LeaseReplication {
       records.add(theirs);
     }
     // Otherwise its host has forgotten it, or is about to send it.
+  }
+
+  /**
+   * An end with changes that the host lacks must stay until the host has it, which ends the lease.
+   */
+  private static boolean undoes(LeaseRecord hosted, End end) {
+    return !end.isFinal() && hosted.includesChanges(end.history());
   }
 
   private boolean hasSynced(NodeId node) {
