@@ -99,9 +99,9 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             transport,
             services.types(),
             new WorkerResolver(services.registry().directory(), services.fleet()),
-            () ->
+            address ->
                 new ClientRegistrySession(
-                    services.registry(), options.clientOwns(), system.timers()));
+                    services.registry(), options.clientOwns(), system.timers(), address));
     if (services.fleet() instanceof ShardFleet shards) {
       arbiter.looking(shards::isLooking);
       shards.whileOutside(side -> clients.sendAway(links.addressesOf(side)));

@@ -54,7 +54,7 @@ class WorkerCommandsIT {
       await()
           .atMost(Duration.ofSeconds(30))
           .until(() -> run(node, "call w/1 counter.Get"), "7"::equals);
-      assertThat(run(node, "members")).doesNotContain("leaving").contains("1 node is up, ");
+      assertThat(run(node, "members")).doesNotContain("leaving").contains("1 node is up");
       assertThat(run(node, "members --json")).contains("\"verdict\":{\"level\":");
 
       assertThat(run(node, "workers stop w/1 --json")).isEqualTo("{\"stopped\":\"w/1\"}");

@@ -458,7 +458,7 @@ class ClientLeasesTest {
   void a_connection_has_a_limit_of_watches_and_loses_those_that_it_does_not_poll()
       throws Exception {
     var session =
-        new ClientRegistrySession(on("a"), List.of(), cluster.node("a").system().timers());
+        new ClientRegistrySession(on("a"), List.of(), cluster.node("a").system().timers(), "");
     for (int watch = 0; watch < 256; watch++) {
       assertThat(poll(session, watch, true)).isInstanceOf(Changes.class);
     }

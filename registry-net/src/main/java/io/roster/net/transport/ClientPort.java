@@ -37,6 +37,11 @@ public interface ClientPort {
       return send(payload);
     }
 
+    /** The client's IP address, or an empty text without a network. */
+    default String address() {
+      return "";
+    }
+
     void close(String reason);
   }
 }

@@ -57,7 +57,7 @@ final class ClientNode implements AutoCloseable {
         OpenTransport.start(
             id, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), OPTIONS);
     RemoteSignals.connect(system, links, types);
-    acceptor = ClientAcceptor.start(system, links, types, names, () -> (_, _) -> {});
+    acceptor = ClientAcceptor.start(system, links, types, names, _ -> (_, _) -> {});
   }
 
   InetSocketAddress address() {

@@ -81,6 +81,10 @@ public final class Admin implements AutoCloseable {
     new ExportRoutes(parts, options.cluster(), peers).install(routes);
     new ToolboxRoutes(parts, messages).install(routes);
     new KeyRoutes(parts.membership().keyRotation()).install(routes);
+    new LeaseAdminRoutes(parts.services().registry()).install(routes);
+    var overview = new RegistryOverview(parts);
+    overview.install(routes);
+    metrics.install(parts.services().registry(), overview::lockCount);
     startPicture(peers);
     expiry.watch(part);
     server = AdminServer.start(options, routes);

@@ -24,8 +24,11 @@ import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.internal.metrics.WorkerCensus;
 import io.roster.node.internal.metrics.WorkerState;
+import io.roster.node.internal.registry.RegistryService;
+import io.roster.node.internal.registry.lease.EndCause;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -154,6 +157,28 @@ final class NodeMetrics implements AutoCloseable {
         "direct");
   }
 
+  void install(RegistryService service, Supplier<Number> locks) {
+    var leases = service.leases();
+    gauge("roster.locks", "Locks that are held in the cluster", locks);
+    gauge("roster.leases", "Leases of clients in the cluster", leases::count);
+    gauge("roster.leases.hosted", "Leases that this node hosts", leases::hosted);
+    counter("roster.leases.adopted", "Leases that this node has taken over", leases::adoptions);
+    for (EndCause cause : EndCause.values()) {
+      counter(
+          "roster.leases.ended",
+          "Leases of the cluster that this node has seen end",
+          () -> leases.ends(cause),
+          "cause",
+          cause.name().toLowerCase(Locale.ROOT));
+    }
+    var directory = service.directory();
+    gauge("roster.watches", "Watches of clients on this node", directory::openWatches);
+    counter(
+        "roster.watches.started",
+        "Watches that began with a snapshot on this node",
+        directory::startedWatches);
+  }
+
   private void installBudget(ByteBudget budget) {
     gauge(
         "roster.budget.limit.bytes",
@@ -251,9 +276,10 @@ final class NodeMetrics implements AutoCloseable {
             .count();
   }
 
-  private void counter(String name, String description, LongSupplier value) {
+  private void counter(String name, String description, LongSupplier value, String... tags) {
     // A meter references its source weakly, so pass the registry as the source.
     FunctionCounter.builder(name, registry, _ -> value.getAsLong())
+        .tags(tags)
         .description(description)
         .register(registry);
   }

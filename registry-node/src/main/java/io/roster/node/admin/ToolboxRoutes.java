@@ -14,7 +14,6 @@ import io.roster.node.groups.PublishResult;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.text.Words;
-import io.roster.node.locks.Locks;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -38,8 +37,6 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
   record MemberRow(String node, String pid) {}
 
   record TopicRow(String topic, int subscribers) {}
-
-  record LockRow(String lock, String node, String owner, long token) {}
 
   void install(AdminRoutes routes) {
     var tools = parts.toolbox();
@@ -66,9 +63,7 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
     routes.get("/groups/{scope}/{group}", this::members);
     routes.get("/topics", list(TopicRow.class, TopicRow::topic, this::topics));
     routes.post("/topics/{topic}", this::publish);
-    routes.get(
-        "/locks",
-        list(LockRow.class, LockRow::lock, () -> tools.locks().list().stream().map(this::row)));
+    routes.get("/locks", list(ListedLock.class, ListedLock::lock, this::locks));
   }
 
   private static <R> AdminRoutes.Handler list(
@@ -94,8 +89,9 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
     return new ProcessTypeRow(type.name(), type.argument().getSimpleName());
   }
 
-  private LockRow row(Locks.Info lock) {
-    return new LockRow(lock.name(), lock.node().value(), lock.owner(), lock.token());
+  private Stream<ListedLock> locks() {
+    var leases = parts.services().registry().leases();
+    return parts.names().lockClaims().stream().map(claim -> ListedLock.of(claim, leases));
   }
 
   private Object connect(Request request) {

@@ -53,9 +53,10 @@ final class AdminCommands {
         "processes", "/processes", options, "pid", "name", "kind", "status", "mailbox", "handled");
   }
 
-  @Command(description = "Shows the locks that are held, with their fencing tokens.")
+  @Command(description = "Shows the locks that are held, with their holders and fencing tokens.")
   static int locks(@Mixin AdminConsole admin, @Mixin ListOptions options) {
-    return admin.list("locks", "/locks", options, "lock", "node", "owner", "token");
+    return admin.list(
+        "locks", "/locks", options, "lock", "node", "owner", "token", "holder", "lease");
   }
 
   @Command(description = "Shows the process groups, or the members of one.")

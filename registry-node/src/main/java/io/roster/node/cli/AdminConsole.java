@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -30,6 +31,10 @@ final class AdminConsole {
   private static final int PORT = 7201;
   private static final String DEFAULT = "127.0.0.1:" + PORT;
 
+  /** These commands change the node that gets them, so they never go to a substitute. */
+  private static final Set<String> FOR_ONE_NODE =
+      Set.of("drain", "undrain", "connect", "disconnect");
+
   /** Longer than any timeout that a node accepts for a call. */
   private static final Duration POST_TIMEOUT = Duration.ofSeconds(65);
 
@@ -42,7 +47,9 @@ final class AdminConsole {
       names = "--admin",
       paramLabel = "HOST:PORT",
       description = {
-        "Admin port of the node. Default: ROSTER_ADMIN, or " + DEFAULT + ".",
+        "Admin port of the node. Default: ROSTER_ADMIN, or "
+            + DEFAULT
+            + ", or your next local node if that is down.",
         "https://HOST:PORT or http://HOST:PORT chooses the protocol. Default: http on this machine,"
             + " https elsewhere."
       })
@@ -63,15 +70,23 @@ final class AdminConsole {
   private @Nullable Path tokenFile;
 
   AdminClient client() {
-    return client(
-        Optional.ofNullable(address)
-            .or(() -> variable("ROSTER_ADMIN"))
-            .orElseGet(AdminConsole::localDefault));
+    if (address == null) {
+      address = variable("ROSTER_ADMIN").orElseGet(this::localDefault);
+    }
+    return client(address);
   }
 
-  /** A machine without IPv4 has only ::1. */
-  private static String localDefault() {
-    return HostPort.of(new InetSocketAddress(IpAddresses.loopbacks().getFirst(), PORT)).toString();
+  private String localDefault() {
+    // A machine without IPv4 has only ::1.
+    var first = new InetSocketAddress(IpAddresses.loopbacks().getFirst(), PORT);
+    var chosen =
+        FOR_ONE_NODE.contains(spec.name())
+            ? first
+            : LocalAdminPorts.substituteFor(first).orElse(first);
+    if (!chosen.equals(first)) {
+      err().println("no node at " + HostPort.of(first) + ", using " + HostPort.of(chosen));
+    }
+    return HostPort.of(chosen).toString();
   }
 
   AdminClient client(String other) {

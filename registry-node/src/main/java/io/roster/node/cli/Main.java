@@ -119,6 +119,7 @@ public final class Main implements Runnable {
         new ExportCommand(),
         new ImportCommand(),
         new KeysCommand(),
+        new LeasesCommand(),
         new LockCommand(),
         new MembersCommand(),
         new NodesCommand(),

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Serves the clients of a node. Thread-safe and non-blocking.
@@ -34,7 +34,7 @@ public final class ClientAcceptor {
   final MessageTypes types;
   final NameResolver names;
   final Part part;
-  final Supplier<RegistrySession> registry;
+  final Function<String, RegistrySession> registry;
   final ClientSearches searches;
   private final Map<ClientSession, ClientConversation> conversations = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> deserted = new CompletableFuture<>();
@@ -45,7 +45,7 @@ public final class ClientAcceptor {
       ProcessSystem system,
       MessageTypes types,
       NameResolver names,
-      Supplier<RegistrySession> registry) {
+      Function<String, RegistrySession> registry) {
     this.registry = registry;
     this.system = system;
     this.types = types;
@@ -54,12 +54,13 @@ public final class ClientAcceptor {
     this.searches = new ClientSearches(names, "search@" + system.node().name());
   }
 
+  /** {@code registry} makes the session for a client's address. */
   public static ClientAcceptor start(
       ProcessSystem system,
       ClientPort port,
       MessageTypes types,
       NameResolver names,
-      Supplier<RegistrySession> registry) {
+      Function<String, RegistrySession> registry) {
     var acceptor = new ClientAcceptor(system, types, names, registry);
     // A crash may have interrupted an announcement. Repeating one is harmless.
     acceptor.part.onRestart(acceptor::announceToAll);

@@ -72,7 +72,7 @@ final class ClientConversation {
   ClientConversation(ClientSession session, ClientAcceptor node) {
     this.session = session;
     this.node = node;
-    this.registry = node.registry.get();
+    this.registry = node.registry.apply(session.address());
     this.memory = ByteBudget.of(node.system);
     this.feed = new ClientFeed(session, TopicListeners.of(node.system));
     this.order = new SendOrder<>(node.part);

@@ -44,7 +44,7 @@ class ClientAcceptorTest {
   private final CompletableFuture<ClientPort.ClientListener> listener = new CompletableFuture<>();
   private final ClientAcceptor acceptor =
       ClientAcceptor.start(
-          system, listener::complete, types, new SlowResolver(), () -> (_, _) -> {});
+          system, listener::complete, types, new SlowResolver(), _ -> (_, _) -> {});
   private final FakeSession session = new FakeSession();
 
   @BeforeEach

@@ -183,10 +183,13 @@ final class Findings {
     int running = workers.runningOn.values().stream().mapToInt(Integer::intValue).sum();
     var prefix = up < all ? up + " of " : "";
     var subject = up == all && all > 2 ? "All " + all + " nodes" : prefix + count(all, "node");
-    return "%s %s up, %s running%s"
+    var nodesUp = subject + (up == 1 ? " is up" : " are up");
+    if (running + workers.idle + workers.stuck + workers.unreachable + workers.cannotStart == 0) {
+      return nodesUp;
+    }
+    return "%s, %s running%s"
         .formatted(
-            subject,
-            up == 1 ? "is" : "are",
+            nodesUp,
             count(running, "worker"),
             workers.idle == 0 ? "" : ", " + number(workers.idle) + " idle");
   }

@@ -36,7 +36,7 @@ record LeaseRoutes(RegistryService registry, JsonMessages json) {
     var lock = List.of(Verb.LOCK);
     var wait = List.of("waitMs");
     return List.of(
-        new HttpRoute(POST, "/v1/lease", VERBS, List.of("ttlMs"), this::open),
+        new HttpRoute(POST, "/v1/lease", VERBS, List.of("ttlMs", "label"), this::open),
         new HttpRoute(PUT, "/v1/lease", VERBS, List.of(), it -> submit(it, new Renew(lease(it)))),
         new HttpRoute(
             DELETE, "/v1/lease", VERBS, List.of(), it -> submit(it, new Revoke(lease(it)))),
@@ -48,7 +48,11 @@ record LeaseRoutes(RegistryService registry, JsonMessages json) {
 
   private void open(PortRequest request) throws IOException {
     requireNoBody(request);
-    respond(request, registry.open(request.number("ttlMs", TTL_MILLIS, 1_000, 3_600_000)).join());
+    int ttlMillis = request.number("ttlMs", TTL_MILLIS, 1_000, 3_600_000);
+    var open =
+        PortRequest.valid(() -> new RegistryRequest.Open(ttlMillis, request.query("label", "")));
+    String address = request.context().req().getRemoteAddr();
+    respond(request, registry.open(open, request.token().name(), address).join());
   }
 
   private void acquire(PortRequest request, boolean isLock)

@@ -23,11 +23,14 @@ import java.util.function.Consumer;
 public final class ClientRegistrySession implements RegistrySession {
   private final RegistryService registry;
   private final List<String> ownable;
+  private final String address;
   private final ClientWatches watches;
   private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
 
   /** {@code ownable} has the prefixes of the names and locks that clients may own, or "*". */
-  public ClientRegistrySession(RegistryService registry, List<String> ownable, Timers timers) {
+  public ClientRegistrySession(
+      RegistryService registry, List<String> ownable, Timers timers, String address) {
+    this.address = address;
     watches = new ClientWatches(registry.directory(), timers);
     this.registry = registry;
     this.ownable = ownable;
@@ -61,8 +64,8 @@ public final class ClientRegistrySession implements RegistrySession {
         reply.accept(new Done());
       }
       case Open _ when ownable.isEmpty() -> reply.accept(forbidden("anything"));
-      case Open(long ttlMillis, _) -> {
-        var _ = registry.open(ttlMillis).thenAccept(reply);
+      case Open open -> {
+        var _ = registry.open(open, "", address).thenAccept(reply);
       }
       case Acquire acquire when !mayOwn(acquire.name()) ->
           reply.accept(forbidden(RegistryInput.name(acquire.name()).value()));

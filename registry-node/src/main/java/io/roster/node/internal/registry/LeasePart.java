@@ -1,5 +1,6 @@
 package io.roster.node.internal.registry;
 
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
@@ -35,6 +36,8 @@ import io.roster.node.internal.registry.lease.ClientLeaseEffect;
 import io.roster.node.internal.registry.lease.ClientLeaseInput;
 import io.roster.node.internal.registry.lease.ClientLeases;
 import io.roster.node.internal.registry.lease.LeaseBatch;
+import io.roster.node.internal.registry.lease.LeaseKey;
+import io.roster.node.internal.registry.lease.LeaseOrigin;
 import io.roster.node.internal.registry.lease.LeaseResources;
 import io.roster.node.internal.registry.wire.LeaseCodec;
 import io.roster.node.names.GlobalNames;
@@ -44,6 +47,7 @@ import io.roster.node.names.internal.NamesInput;
 import io.roster.node.quorum.internal.Leases;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -62,6 +66,7 @@ final class LeasePart {
   private static final Logger LOG = LoggerFactory.getLogger(LeasePart.class);
   private static final Failed STOPPING = new Failed(Problem.UNKNOWN, "the node is stopping");
 
+  final LeaseDirectory directory;
   private final ProcessSystem system;
   private final Transport transport;
   private final Membership membership;
@@ -73,6 +78,9 @@ final class LeasePart {
   private final Map<Long, CompletableFuture<RegistryReply>> pending = new ConcurrentHashMap<>();
   private final Set<Pid> processes = ConcurrentHashMap.newKeySet();
   private final CountDownLatch left = new CountDownLatch(1);
+
+  /** Confined to the part. */
+  private final ClientLeases machine;
 
   /** Confined to the part. */
   private final Map<ProcessName, NameEvent.Subscription> watches = new HashMap<>();
@@ -89,9 +97,11 @@ final class LeasePart {
     this.names = names;
     table = LeasedNames.of(system);
     part = Part.start(system, "leases");
-    var machine =
+    machine =
         new ClientLeases(
             system.node(), Leases.of(system).voters(), new Resources(), part.nowNanos());
+    directory = new LeaseDirectory(system.node());
+    machine.observe(directory);
     host = new Host<>(machine, part, this::perform);
   }
 
@@ -121,9 +131,19 @@ final class LeasePart {
     }
   }
 
-  CompletableFuture<RegistryReply> open(String id, Duration ttl) {
+  CompletableFuture<RegistryReply> open(String id, Duration ttl, LeaseOrigin origin) {
     return ask(
-        tickets.incrementAndGet(), ticket -> new ClientLeaseInput.Open(ticket, id, ttl.toNanos()));
+        tickets.incrementAndGet(),
+        ticket -> new ClientLeaseInput.Open(ticket, id, ttl.toNanos(), origin));
+  }
+
+  CompletableFuture<RegistryReply> evict(LeaseKey key) {
+    return ask(tickets.incrementAndGet(), ticket -> new ClientLeaseInput.Evict(ticket, key))
+        .thenApplyAsync(reply -> reply, table::afterInputs);
+  }
+
+  CompletableFuture<Map<LeaseKey, List<ProcessName>>> namesOf(List<LeaseKey> keys) {
+    return CompletableFuture.supplyAsync(() -> Maps.toMap(keys, machine::namesOf), part);
   }
 
   /** Cancelling the result ends a wait. {@code onEnd} runs when the request is over here. */

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
@@ -63,6 +64,7 @@ public final class NameDirectory {
   private final Allowance waiting;
   private final Certainty certainty;
   private final Replica replica;
+  private final AtomicLong startedWatches = new AtomicLong();
   private final Map<NameFeed, Runnable> feeds = new ConcurrentHashMap<>();
 
   /** Large snapshots get half of the cores, so that a crowd of them delays no renewal. */
@@ -190,12 +192,21 @@ public final class NameDirectory {
               }
             };
     var subscriptions = prefixes.stream().map(it -> names.watchPrefix(it, listener)).toList();
+    startedWatches.incrementAndGet();
     feeds.put(
         feed,
         () -> {
           subscriptions.forEach(NameEvent.Subscription::close);
           watches.giveBack(bytes);
         });
+  }
+
+  public int openWatches() {
+    return feeds.size();
+  }
+
+  public long startedWatches() {
+    return startedWatches.get();
   }
 
   private void unsubscribe(NameFeed feed) {

@@ -13,9 +13,14 @@ import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryRequest.Open;
+import io.roster.node.internal.registry.lease.LeaseKey;
+import io.roster.node.internal.registry.lease.LeaseOrigin;
 import io.roster.node.internal.registry.lease.LeasedName;
 import io.roster.node.names.GlobalNames;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -69,8 +74,17 @@ public final class RegistryService implements AutoCloseable {
         });
   }
 
-  /** Starts a lease on this node. Returns {@code Opened} or {@code Failed}. */
+  /** Starts a lease of an unknown holder. */
   public CompletableFuture<RegistryReply> open(long ttlMillis) {
+    return open(new Open(ttlMillis), "", "");
+  }
+
+  /**
+   * Starts a lease on this node. Returns {@code Opened} or {@code Failed}. The token's name and the
+   * address are for {@link LeaseOrigin}.
+   */
+  public CompletableFuture<RegistryReply> open(Open request, String tokenName, String address) {
+    long ttlMillis = request.ttlMillis();
     if (!TTL_MILLIS.contains(ttlMillis)) {
       return completedFuture(
           new Failed(
@@ -81,8 +95,9 @@ public final class RegistryService implements AutoCloseable {
     if (refusal.isPresent()) {
       return completedFuture(refusal.get());
     }
+    var origin = new LeaseOrigin(request.label(), tokenName, address, System.currentTimeMillis());
     return leases
-        .open(ids.next(), Duration.ofMillis(ttlMillis))
+        .open(ids.next(), Duration.ofMillis(ttlMillis), origin)
         .whenComplete((_, _) -> acquisitions.giveBack(0))
         .copy();
   }
@@ -116,6 +131,21 @@ public final class RegistryService implements AutoCloseable {
   /** Has the clock of the leases. */
   Part part() {
     return leases.part;
+  }
+
+  /** The leases of all nodes. */
+  public LeaseDirectory leases() {
+    return leases.directory;
+  }
+
+  /** The names and locks of a few leases. Never completes on a node that has stopped. */
+  public CompletableFuture<Map<LeaseKey, List<ProcessName>>> namesOf(List<LeaseKey> keys) {
+    return leases.namesOf(keys);
+  }
+
+  /** Ends a lease of any node for an operator. Returns {@code Done} or {@code Failed}. */
+  public CompletableFuture<RegistryReply> evict(LeaseKey key) {
+    return leases.evict(key);
   }
 
   /** The lookups, lists and watches. */

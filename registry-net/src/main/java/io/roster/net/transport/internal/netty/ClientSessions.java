@@ -1,6 +1,7 @@
 package io.roster.net.transport.internal.netty;
 
 import com.google.protobuf.ByteString;
+import io.netty.util.NetUtil;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.net.options.LinkTimes;
@@ -9,6 +10,7 @@ import io.roster.net.transport.ClientPort.ClientSession;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Sent;
 import io.roster.net.wire.RefusalCode;
+import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,6 +37,13 @@ final class ClientSessions {
   private volatile @Nullable PartialFrames turns;
 
   private record Session(String label, LaneConnection lane) implements ClientSession {
+    @Override
+    public String address() {
+      return lane.channel.remoteAddress() instanceof InetSocketAddress peer
+          ? NetUtil.toAddressString(peer.getAddress())
+          : "";
+    }
+
     @Override
     public Sent send(ByteString payload) {
       return lane.send(Feature.CLIENT, payload, 0);

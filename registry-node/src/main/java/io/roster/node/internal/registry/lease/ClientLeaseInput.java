@@ -13,7 +13,15 @@ import java.util.Set;
 
 /** An input of {@link ClientLeases}. Each ticket gets one {@link ClientLeaseEffect.Reply}. */
 public sealed interface ClientLeaseInput {
-  record Open(long ticket, String id, long ttlNanos) implements ClientLeaseInput {}
+  record Open(long ticket, String id, long ttlNanos, LeaseOrigin origin)
+      implements ClientLeaseInput {
+    public Open(long ticket, String id, long ttlNanos) {
+      this(ticket, id, ttlNanos, LeaseOrigin.UNKNOWN);
+    }
+  }
+
+  /** An operator ends a lease. */
+  record Evict(long ticket, LeaseKey key) implements ClientLeaseInput {}
 
   /** A valid request of a holder. */
   record Request(long ticket, OfLease request) implements ClientLeaseInput {}

@@ -69,6 +69,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   private final LeaseOrphans orphans;
   private final NameWaits waits;
   private final LeaseMoves moves;
+  private LeaseSummary.Observer observer = new LeaseSummary.Observer() {};
   private long sessions;
   private long pulseNanos;
 
@@ -89,6 +90,16 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     waits = new NameWaits(agenda, records, router, effects::add);
     moves = new LeaseMoves(peers, agenda, hosted, calls, effects::add);
     records.listen(new RecordListener());
+  }
+
+  /** Call it before the first input. */
+  public void observe(LeaseSummary.Observer only) {
+    observer = only;
+  }
+
+  /** The names and locks of a lease; none if it has ended. */
+  public List<ProcessName> namesOf(LeaseKey key) {
+    return records.live(key).map(it -> List.copyOf(it.names.keySet())).orElse(List.of());
   }
 
   @Override
@@ -137,8 +148,9 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
 
   private void apply(ClientLeaseInput input) {
     switch (input) {
-      case ClientLeaseInput.Open(long ticket, String id, long ttlNanos) ->
-          hosted.open(id, ttlNanos, replyTo(ticket));
+      case ClientLeaseInput.Open(long ticket, String id, long ttlNanos, LeaseOrigin origin) ->
+          hosted.open(id, ttlNanos, origin, replyTo(ticket));
+      case ClientLeaseInput.Evict(long ticket, LeaseKey key) -> router.evict(key, replyTo(ticket));
       case ClientLeaseInput.Request(long ticket, Acquire acquire) when acquire.waitMillis() > 0 ->
           waits.start(ticket, acquire);
       case ClientLeaseInput.Request(long ticket, OfLease request) ->
@@ -296,12 +308,19 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   private final class RecordListener implements LeaseRecords.Listener {
     @Override
     public void changed(LeaseRecord record) {
+      observer.changed(record.summary());
       hosted.changed(record);
       orphans.review(record);
     }
 
     @Override
+    public void originLearned(LeaseRecord record) {
+      observer.changed(record.summary());
+    }
+
+    @Override
     public void ended(End end) {
+      observer.ended(end.key(), end.reason());
       hosted.ended(end);
     }
 

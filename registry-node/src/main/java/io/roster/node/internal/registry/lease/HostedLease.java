@@ -156,8 +156,7 @@ final class HostedLease {
         names.withdraw(); // the others may have ended the lease, and given its names away
       }
       ifStillHost(
-          LeaseRounds.Outcome.CONFIRMED,
-          () -> writer.end("it was not renewed in time", peers.isStrict()));
+          LeaseRounds.Outcome.CONFIRMED, () -> writer.end(EndCause.NOT_RENEWED, peers.isStrict()));
     }
   }
 

@@ -75,8 +75,8 @@ final class HostedLeases {
     return List.copyOf(byKey.values());
   }
 
-  void open(String id, long ttlNanos, Consumer<RegistryReply> reply) {
-    create(id, ttlNanos, 0, reply)
+  void open(String id, long ttlNanos, LeaseOrigin origin, Consumer<RegistryReply> reply) {
+    create(id, ttlNanos, origin, 0, reply)
         .ifPresent(
             lease -> {
               lease.begin(ttlNanos);
@@ -94,7 +94,12 @@ final class HostedLeases {
   /** Continues a lease of an older node that is leaving. */
   void inherit(Adopt offer, Consumer<RegistryReply> reply) {
     long bytes = offer.holdings().stream().mapToLong(Holding::bytes).sum();
-    create(offer.lease(), TimeUnit.MILLISECONDS.toNanos(offer.ttlMillis()), bytes, reply)
+    create(
+            offer.lease(),
+            TimeUnit.MILLISECONDS.toNanos(offer.ttlMillis()),
+            LeaseOrigin.UNKNOWN,
+            bytes,
+            reply)
         .ifPresent(
             lease -> {
               lease.writer.record.generation = offer.generation();
@@ -106,7 +111,7 @@ final class HostedLeases {
   }
 
   private Optional<HostedLease> create(
-      String id, long ttlNanos, long bytes, Consumer<RegistryReply> onRefusal) {
+      String id, long ttlNanos, LeaseOrigin origin, long bytes, Consumer<RegistryReply> onRefusal) {
     var key = LeaseKey.of(id);
     if (records.live(key).isPresent() || records.ended(key).filter(End::isFinal).isPresent()) {
       onRefusal.accept(
@@ -117,6 +122,7 @@ final class HostedLeases {
         .map(
             process -> {
               var record = new LeaseRecord(key, ttlNanos, new LeaseTerm(0, process));
+              record.origin = origin;
               HostedLease lease = host(record, record.term());
               lease.id = id;
               records.add(record);

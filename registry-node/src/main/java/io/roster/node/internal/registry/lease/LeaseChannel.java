@@ -151,7 +151,8 @@ final class LeaseChannel {
       case Names(var names) -> 64 + names.stream().mapToInt(LeasedName::bytes).sum();
       case Grant grant -> grant.name().bytes();
       case Call(_, Acquire acquire, _) -> LeasedName.bytes(acquire.name(), acquire.metadata());
-      case Copy copy -> 128 + 64 * copy.history().size();
+      case Copy copy ->
+          128 + 64 * copy.history().size() + copy.origin().map(LeaseOrigin::bytes).orElse(0);
       case End end -> 128 + 64 * end.history().size();
       default -> 256;
     };

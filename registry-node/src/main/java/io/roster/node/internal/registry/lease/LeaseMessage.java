@@ -6,6 +6,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What one node tells another about leases, in the order of a {@link LeaseChannel}. They are
@@ -23,6 +24,7 @@ public sealed interface LeaseMessage {
    * @param lost the name whose loss ends the lease at its next renewal, or empty
    * @param isHosted whether the sender hosts the lease, and it has not expired there
    * @param idleNanos see {@link LeaseRecord#idleNanos}
+   * @param origin empty from an older node
    */
   record Copy(
       LeaseKey key,
@@ -32,7 +34,8 @@ public sealed interface LeaseMessage {
       long generation,
       String lost,
       boolean isHosted,
-      long idleNanos)
+      long idleNanos,
+      Optional<LeaseOrigin> origin)
       implements LeaseMessage {
     public Copy {
       checkArgument(!history.isEmpty(), "expected a record with a term");

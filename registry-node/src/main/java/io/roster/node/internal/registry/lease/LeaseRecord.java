@@ -6,8 +6,10 @@ import io.roster.node.internal.registry.lease.LeaseMessage.Copy;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What every node knows of a live lease. */
@@ -25,6 +27,8 @@ final class LeaseRecord {
 
   /** See {@code RegistryRequest.Change}. */
   long generation;
+
+  LeaseOrigin origin = LeaseOrigin.UNKNOWN;
 
   /** See {@link Copy#lost}. */
   String lost = "";
@@ -57,6 +61,7 @@ final class LeaseRecord {
     promised = copy.promised();
     generation = copy.generation();
     lost = copy.lost();
+    origin = copy.origin().orElse(LeaseOrigin.UNKNOWN);
     idleSinceNanos = copy.idleNanos() < 0 ? NOT_IDLE : nowNanos - copy.idleNanos();
     copy.history().forEach(this::advance);
     copied.forEach(this::put);
@@ -201,6 +206,20 @@ final class LeaseRecord {
 
   Copy header(boolean isHosted, long nowNanos) {
     return new Copy(
-        key, ttlNanos, promised, history(), generation, lost, isHosted, idleNanos(nowNanos));
+        key,
+        ttlNanos,
+        promised,
+        history(),
+        generation,
+        lost,
+        isHosted,
+        idleNanos(nowNanos),
+        Optional.of(origin));
+  }
+
+  LeaseSummary summary() {
+    var terms = Stream.concat(history.keySet().stream(), Stream.of(promised));
+    return new LeaseSummary(
+        key, origin, ttlNanos, term().node(), terms.map(LeaseTerm::process).distinct().toList());
   }
 }

@@ -35,6 +35,8 @@ final class LeaseRecords {
     /** The record is new, or has a higher promise or another node's changes. */
     default void changed(LeaseRecord record) {}
 
+    default void originLearned(LeaseRecord record) {}
+
     default void ended(End end) {}
 
     default void released(LeaseKey key, ProcessName name) {}
@@ -111,6 +113,14 @@ final class LeaseRecords {
   private void retire(Pid process, boolean isRetired) {
     if (!process.node().equals(peers.self)) {
       toNames(new NamesInput.Retire(process, isRetired));
+    }
+  }
+
+  /** The first copy of a record has no origin if it came from an older node. */
+  void learnOrigin(LeaseRecord record, LeaseOrigin origin) {
+    if (record.origin.equals(LeaseOrigin.UNKNOWN)) {
+      record.origin = origin;
+      listener.originLearned(record);
     }
   }
 

@@ -94,6 +94,7 @@ final class LeaseReplication {
     Optional<LeaseRecord> mine = records.live(copy.key());
     Optional<End> end = records.ended(copy.key());
     if (mine.isPresent()) {
+      records.learnOrigin(mine.get(), theirs.origin);
       merge(from, mine.get(), theirs, copy.isHosted());
     } else if (end.isPresent() && !(copy.isHosted() && undoes(theirs, end.get()))) {
       peers.send(from, end.get());

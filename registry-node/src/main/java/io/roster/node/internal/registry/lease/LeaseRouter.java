@@ -97,7 +97,7 @@ final class LeaseRouter {
     if (lease.isEmpty()) {
       reply.accept(LeaseReplies.NOT_HERE);
     } else if (request instanceof Revoke) {
-      revoke(key, reply);
+      end(key, EndCause.BY_HOLDER, reply);
     } else {
       lease.get().serve(request, since, reply);
     }
@@ -115,8 +115,22 @@ final class LeaseRouter {
         });
   }
 
-  private void revoke(LeaseKey key, Consumer<RegistryReply> reply) {
-    records.end(key, "its holder closed it", true);
+  /** Ends a lease for an operator. Without the id, the request cannot go to an older node. */
+  void evict(LeaseKey key, Consumer<RegistryReply> reply) {
+    if (!peers.holdsQuorum()) {
+      reply.accept(LeaseReplies.NO_QUORUM);
+    } else if (peers.isMixed() && hosted.find(key).isEmpty()) {
+      reply.accept(
+          new Failed(
+              Problem.UNAVAILABLE,
+              "until all nodes are upgraded, only its own node can end a lease"));
+    } else {
+      end(key, EndCause.BY_OPERATOR, reply);
+    }
+  }
+
+  private void end(LeaseKey key, String reason, Consumer<RegistryReply> reply) {
+    records.end(key, reason, true);
     rounds.confirm(
         outcome ->
             reply.accept(
@@ -175,7 +189,7 @@ final class LeaseRouter {
       boolean isAbsent = record.promised.isVacant() || !peers.isAlive(host);
       boolean mayDecide = peers.holdsQuorum() && !peers.isMixed();
       if (request instanceof Revoke && mayDecide) {
-        revoke(key, reply);
+        end(key, EndCause.BY_HOLDER, reply);
       } else if (hosted.find(key).isPresent()) {
         mayHaveRun = true;
         serve(key, request, since, this::onReply);

@@ -31,11 +31,13 @@ import io.roster.node.internal.registry.lease.LeaseMessage.Query;
 import io.roster.node.internal.registry.lease.LeaseMessage.Seen;
 import io.roster.node.internal.registry.lease.LeaseMessage.Synced;
 import io.roster.node.internal.registry.lease.LeaseMessage.Touch;
+import io.roster.node.internal.registry.lease.LeaseOrigin;
 import io.roster.node.internal.registry.lease.LeaseTerm;
 import io.roster.node.internal.registry.lease.LeaseVersion;
 import io.roster.node.internal.registry.lease.LeasedName;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -49,7 +51,16 @@ class LeaseFuzzTest {
   private static final List<LeaseBatch> SAMPLES =
       Stream.<LeaseMessage>of(
               new Names(List.of(NAME)),
-              new Copy(KEY, 10, TERM, List.of(VERSION), 1, "lost", true, 3),
+              new Copy(
+                  KEY,
+                  10,
+                  TERM,
+                  List.of(VERSION),
+                  1,
+                  "lost",
+                  true,
+                  3,
+                  Optional.of(new LeaseOrigin("l", "t", "::1", 4))),
               new Grant(KEY, 1, NAME),
               new Drop(KEY, 1, NAME.name(), VERSION, true),
               new Touch(KEY, 1, VERSION),
