@@ -18,6 +18,7 @@ import io.roster.net.wire.RegistryReply.Taken;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryRequest.Open;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
@@ -27,12 +28,15 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.internal.registry.ClientRegistrySession;
 import io.roster.node.internal.registry.NameDirectory;
 import io.roster.node.internal.registry.RegistryService;
+import io.roster.node.internal.registry.lease.LeaseKey;
+import io.roster.node.internal.registry.lease.LeaseSummary;
 import io.roster.node.locks.LockResult;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.NamesOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -171,6 +175,35 @@ class ClientLeasesTest {
         .allMatch(it -> it.owner().nodeName().value().equals("c"));
     cluster.advance(Duration.ofMinutes(5));
     assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "not renewed");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void an_operator_sees_the_holder_after_a_failover_and_ends_its_lease(boolean hasQuorum) {
+    if (hasQuorum) {
+      restartWithQuorum("a", "b", "c");
+    }
+    String lease = ((Opened) result(on("a").open(new Open(TTL, "billing"), "jobs", "::1"))).lease();
+    token(ask("a", lock(lease, 0)));
+    var key = LeaseKey.of(lease);
+    var origin = on("a").leases().find(key.shown()).orElseThrow().origin();
+
+    cluster.kill("a");
+    assertThat(ask("b", new Renew(lease))).isEqualTo(new Done());
+
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(cluster.node("c").names().lockClaims())
+                    .map(lock -> on("c").leases().find(lock.owner()).map(LeaseSummary::origin))
+                    .containsExactly(Optional.of(origin)));
+    assertThat(origin.holder()).isEqualTo("billing");
+    assertThat(on("b").leases().adoptions() + on("c").leases().adoptions()).isPositive();
+    assertThat(result(on("c").evict(key))).isEqualTo(new Done());
+    await().atMost(TIMEOUT).until(() -> cluster.node("c").locks().list().isEmpty());
+    assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "an operator ended it");
+    assertThat(on("b").leases().hosted()).isZero();
   }
 
   @Test

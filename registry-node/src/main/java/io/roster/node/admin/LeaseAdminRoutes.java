@@ -3,7 +3,6 @@ package io.roster.node.admin;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Iterators;
-import io.roster.core.time.Ticker;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.node.admin.AdminRoutes.Answer;
@@ -37,8 +36,9 @@ record LeaseAdminRoutes(RegistryService registry) {
     var query = ListQuery.of(request);
     var batches = Iterators.partition(registry.leases().after(query.after()), BATCH);
     var rows = Iterators.concat(Iterators.transform(batches, it -> rows(it, ALL_NAMES).iterator()));
+    // The status page reads only one page, so the search has no time limit.
     return new ListPager<>(ListedLease.class, ListedLease::holder, ListedLease::key)
-        .search(query, rows, ListQuery.NO_LIMIT, Ticker.SYSTEM);
+        .search(query, rows, ListQuery.NO_LIMIT, () -> 0);
   }
 
   List<ListedLease> rows(List<LeaseSummary> leases, int namesMax) {

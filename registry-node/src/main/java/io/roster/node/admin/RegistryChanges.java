@@ -3,18 +3,20 @@ package io.roster.node.admin;
 import com.google.common.collect.EvictingQueue;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.internal.listeners.Inline;
 import io.roster.node.internal.registry.LeaseDirectory;
 import io.roster.node.internal.registry.lease.EndCause;
 import io.roster.node.internal.registry.lease.LeaseSummary;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.UpdateListener;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Predicate;
 
 /** The latest changes of names, locks and leases that this node has seen. Thread-safe. */
-final class RegistryChanges implements LeaseDirectory.Listener {
+final class RegistryChanges implements LeaseDirectory.Listener, UpdateListener, Inline {
   private static final int CHANGES_MAX = 100;
 
   private final long startMillis = System.currentTimeMillis();
@@ -38,7 +40,13 @@ final class RegistryChanges implements LeaseDirectory.Listener {
     return List.copyOf(latest).reversed();
   }
 
-  void onName(NameEvent event) {
+  @Override
+  public void onUpdate(NameEvent event) {
+    add("name", event.name().value(), "updated", "");
+  }
+
+  @Override
+  public void on(NameEvent event) {
     boolean isLock = Claim.isLock(event.name());
     if (!isLock && isWorker.test(event.name())) {
       return;

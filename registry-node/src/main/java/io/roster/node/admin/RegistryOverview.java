@@ -3,11 +3,9 @@ package io.roster.node.admin;
 import com.google.common.collect.Streams;
 import io.roster.core.time.Ticker;
 import io.roster.node.internal.NodeParts;
-import io.roster.node.internal.listeners.Inline;
 import io.roster.node.internal.metrics.CachedScan;
 import io.roster.node.internal.registry.RegistryService;
 import io.roster.node.names.GlobalNames;
-import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.ClaimTable;
 import io.roster.node.names.internal.Replica;
@@ -32,6 +30,7 @@ final class RegistryOverview {
 
   /** The components are JSON keys. */
   record Overview(
+      int rowsMax,
       int leaseCount,
       long lockCount,
       int watchCount,
@@ -53,7 +52,7 @@ final class RegistryOverview {
 
   void install(AdminRoutes routes) {
     registry.leases().listen(changes);
-    var _ = names.watchAll((NameEvent.Listener & Inline) changes::onName);
+    var _ = names.watchAll(changes);
     routes.get("/picture/registry", request -> read(request.optional("prefix", "")));
   }
 
@@ -65,6 +64,7 @@ final class RegistryOverview {
     var leases = registry.leases();
     var first = Streams.stream(leases.after("")).limit(ROWS_MAX).toList();
     return new Overview(
+        ROWS_MAX,
         leases.count(),
         lockCount(),
         registry.directory().openWatches(),

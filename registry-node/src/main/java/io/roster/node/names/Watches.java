@@ -68,8 +68,8 @@ final class Watches {
       forEachListener(
           now.name(),
           listener -> {
-            if (listener instanceof UpdateListener) {
-              deliver(listener, event);
+            if (listener instanceof UpdateListener updates) {
+              deliver(updates::onUpdate, event);
             }
           });
     }

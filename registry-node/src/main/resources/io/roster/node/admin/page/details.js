@@ -1,4 +1,4 @@
-import { NODE_STATES, WORKER_STATES, ask, byId, cluster, count, element, fill, isUp, number } from './shared.js';
+import { NODE_STATES, WORKER_STATES, ask, byId, cluster, count, duration, element, fill, isUp, number } from './shared.js';
 import { hideStored, showStored } from './stored.js';
 
 const dialog = byId('details');
@@ -72,6 +72,21 @@ export function openWorker(name) {
   });
 }
 
+export function openLease(key, holder) {
+  const path = 'leases/' + key;
+  const load = () => ask(path).catch(problem => ({ state: problem.status === 404 ? 'ended' : `unknown: ${problem.message}` }));
+  open('Lease', holder || key, load, (lease = { state: 'loading…' }) => {
+    if (lease.state) return { facts: [['State', lease.state], ['Key', key]] };
+    const facts = [
+      lease.label && ['Label', lease.label], lease.tokenName && ['Token name', lease.tokenName], lease.address && ['Address', lease.address],
+      ['Node', lease.node], ['Age', duration(lease.ageMs)], ['Time to live', duration(lease.ttlMs)], ['Key', key],
+      ['Names', lease.names.join('\n') || 'none'], ['Locks', lease.locks.join('\n') || 'none'],
+    ];
+    const consequence = 'Its names and locks become free at once. The holder learns of that at its next renewal, so it may still be working when another takes its lock. It can open a new lease.';
+    return { facts, action: { verb: 'End lease', path: path + '/end', consequence, done: () => 'The lease has ended.' } };
+  });
+}
+
 function confirm({ verb, path, consequence, done }) {
   const asked = subject;
   const report = (text, className) => subject === asked && Object.assign(byId('outcome'), { textContent: text, className });
@@ -88,7 +103,8 @@ function confirm({ verb, path, consequence, done }) {
 
 function show({ describe, loaded }) {
   const { facts, action } = describe(loaded), rows = facts.filter(Boolean);
-  fill(byId('facts'), rows, () => rows.flatMap(([name, value]) => [element('dt', {}, name), element('dd', {}, value)]));
+  fill(byId('facts'), rows.map(([name]) => name), () => rows.flatMap(([name]) => [element('dt', {}, name), element('dd')]));
+  byId('facts').querySelectorAll('dd').forEach((value, i) => fill(value, rows[i], () => [rows[i][1]]));
   fill(byId('actions'), action?.path ?? '', () => (action ? [element('button', { onclick: () => confirm(action) }, action.verb + '…')] : []));
 }
 

@@ -1,9 +1,9 @@
-import { WORKER_STATES, ask, byId, cluster, element, fill, follow, linked, number, time } from './shared.js';
-import { openWorker } from './details.js';
+import { WORKER_STATES, ask, byId, cluster, duration, element, fill, follow, link, linked, longAsText, number, time } from './shared.js';
+import { openLease, openWorker } from './details.js';
 
 const ROWS_MAX = 100;
-/** The node searches all its rows. */
-const NAMES = 'Names';
+/** The node searches all their rows. */
+const NAMES = 'Names', LEASES = 'Leases', SEARCHED = [NAMES, LEASES];
 /** The node finds its rows by the start of their names. */
 const STORED = 'Stored workers';
 const DEAD = 'Dead letters';
@@ -22,7 +22,8 @@ const LISTS = {
   Links: ['nodes', 'node', 'route', 'protocol'],
   Groups: ['groups', 'scope', 'group', 'members', 'local'],
   Topics: ['topics', 'topic', 'subscribers:subscribers on this node'],
-  Locks: ['locks', 'lock', 'node', 'owner', 'token'],
+  Locks: ['locks', 'lock', 'holder', 'lease', 'node', 'token'],
+  [LEASES]: ['leases', 'key', 'holder', 'address', 'node', 'ageMs:age', 'ttlMs:time to live', 'owned:names and locks'],
   Functions: ['functions', 'function', 'argument', 'result'],
   'Process types': ['process-types', 'type', 'argument'],
   Processes: ['processes?limit=50000', 'pid:process', 'name', 'kind', 'status', 'mailbox', 'handled'],
@@ -32,7 +33,7 @@ const LISTS = {
 const TABS = {
   Workers: ['Workers', STORED, DEAD, 'Kept states', 'Moves'],
   Cluster: ['Members', 'Links', 'Checks'],
-  Registry: [NAMES, 'Conflicts', 'Groups', 'Topics', 'Locks'],
+  Registry: [NAMES, LEASES, 'Locks', 'Conflicts', 'Groups', 'Topics'],
   Runtime: ['Processes', 'Process types', 'Functions'],
 };
 
@@ -51,21 +52,21 @@ function query(title) {
 
 let lastSearch = Promise.resolve();
 
-/** A search reads every name, so one runs at a time, and text that has changed meanwhile is skipped. */
-function searchNames(opened) {
+/** A search reads every row, so one runs at a time, and text that has changed meanwhile is skipped. */
+function searchAll(opened, path) {
   const text = encodeURIComponent(byId('filter').value.toWellFormed());
-  const find = parameter => (opened === list ? ask(`names?limit=${ROWS_MAX + 1}&${parameter}=${text}`) : []);
+  const find = parameter => (opened === list ? ask(`${path}?limit=${ROWS_MAX + 1}&${parameter}=${text}`, 'GET', longAsText) : []);
   const search = async () => {
     const containing = await find('filter');
     if (!text || containing.length <= ROWS_MAX) return containing;
     // Other matches must not crowd out a name that was typed in full.
-    return [...new Map([...await find('prefix'), ...containing].map(row => [row.name, row])).values()];
+    return [...new Map([...await find('prefix'), ...containing].map(row => [row.key ?? row.name, row])).values()];
   };
   return lastSearch = lastSearch.then(search, search);
 }
 
 function describeCount(rows) {
-  if (list.title === NAMES && rows > ROWS_MAX) return `first ${ROWS_MAX}; the filter searches all names`;
+  if (SEARCHED.includes(list.title) && rows > ROWS_MAX) return `first ${ROWS_MAX}; the filter searches all ${list.title.toLowerCase()}`;
   if (list.title === STORED && rows > ROWS_MAX) return `first ${ROWS_MAX}; type the start of a name for others`;
   if (list.title === DEAD && list.rows.length > ROWS_MAX) return `${Math.min(rows, ROWS_MAX)} shown; roster dead-letters lists all`;
   const total = rows > ROWS_MAX ? `first ${ROWS_MAX} of ${number(rows)}` : `${rows || 'none'}`;
@@ -78,7 +79,7 @@ async function open(title) {
   drawList();
   if (!path) return;
   try {
-    const body = await (title === NAMES ? searchNames(opened) : ask(path + query(title)));
+    const body = await (SEARCHED.includes(title) ? searchAll(opened, path) : ask(path + query(title), 'GET', longAsText));
     Object.assign(opened, { rows: body.members ?? body, note: `loaded at ${time(Date.now())}` });
   } catch (problem) {
     opened.note = `cannot be loaded: ${problem.message}`;
@@ -91,7 +92,10 @@ function describeMetadata(metadata = {}) {
   return lines.length ? lines : ['–'];
 }
 
-function cell(key, value) {
+function cell(key, row) {
+  const value = row[key];
+  if (value && (key === 'key' || key === 'lease')) return element('td', {}, link(value, () => openLease(value, row.holder)));
+  if (key === 'ageMs' || key === 'ttlMs') return element('td', {}, duration(value));
   const isWorker = list.title === DEAD ? key === 'worker' : ['Workers', STORED].includes(list.title) && key === 'name';
   if (isWorker) return element('td', {}, element('button', { className: 'link', onclick: () => openWorker(value) }, value));
   if (list.title === 'Workers' && key === 'state') return element('td', { className: WORKER_STATES[value][1] }, WORKER_STATES[value][0]);
@@ -117,11 +121,11 @@ function drawTabs() {
 const opener = (text, title) => element('button', { value: title, onclick: () => (title === list.title ? open(title) : follow('list', title)) }, text);
 
 export function drawList() {
-  const title = Object.hasOwn(LISTS, linked('list')) ? linked('list') : 'Workers';
+  const title = Object.hasOwn(LISTS, linked('list')) ? linked('list') : cluster.hasWorkers ? 'Workers' : 'Members';
   if (title !== list.title) open(title);
   const [path, ...specs] = LISTS[list.title], columns = specs.map(spec => spec.split(':')), wanted = byId('filter').value;
   const matches = row => (list.title === STORED ? row.name.startsWith(wanted) : columns.some(([key]) => String(row[key]).includes(wanted)));
-  const matching = (path ? list.rows : workers()).filter(row => !wanted || list.title === NAMES || matches(row));
+  const matching = (path ? list.rows : workers()).filter(row => !wanted || SEARCHED.includes(list.title) || matches(row));
   const rows = matching.slice(0, ROWS_MAX);
   const total = describeCount(matching.length);
   byId('count').textContent = path ? `${total} · ${list.note}` : total;
@@ -129,10 +133,10 @@ export function drawList() {
   drawTabs();
   fill(byId('table'), [list.title, rows], () => [
     element('tr', {}, ...columns.map(column => element('th', {}, column.at(-1)))),
-    ...rows.map(row => element('tr', {}, ...columns.map(([key]) => cell(key, row[key])))),
+    ...rows.map(row => element('tr', {}, ...columns.map(([key]) => cell(key, row)))),
   ]);
 }
 
 byId('groups').append(...Object.entries(TABS).map(([tab, [first]]) => opener(tab, first)));
 byId('reload').onclick = () => open(list.title);
-byId('filter').oninput = () => ([STORED, NAMES].includes(list.title) ? open(list.title) : drawList());
+byId('filter').oninput = () => ([STORED, ...SEARCHED].includes(list.title) ? open(list.title) : drawList());

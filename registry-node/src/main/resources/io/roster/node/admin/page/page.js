@@ -1,4 +1,5 @@
 import { ask, byId, cluster, element, fill, linkTo, linked, nodeColour, number, time } from './shared.js';
+import { drawRegistry, loadRegistry, registryFacts } from './registry.js';
 import { drawRing } from './ring.js';
 import { drawHistory } from './history.js';
 import { drawTypes } from './types.js';
@@ -33,6 +34,8 @@ function apply(update) {
     table.forEach((row, key) => row.atMs < update.nowMs - HISTORY_MS && table.delete(key));
   }
   [...cluster.nodes.keys()].sort().forEach(nodeColour);
+  // It stays true, so that the layout does not jump while workers come and go.
+  cluster.hasWorkers ||= cluster.workers.size > 0 || [update.store.states.ids, update.store.runningOn].flatMap(Object.values).some(Boolean);
 }
 
 function drawVerdict({ level, headline, details }) {
@@ -68,8 +71,8 @@ function drawStore() {
   const { store, quorum, names } = cluster;
   const stored = number(Object.values(store.states.ids).reduce((sum, count) => sum + count, 0));
   const facts = [
-    ...names === undefined ? [] : [['Names', number(names)]],
-    ...quorum?.enabled ? quorumFacts(quorum) : [], ...(store.health ? databaseFacts : memoryFacts)(store, stored),
+    ...names === undefined ? [] : [['Names', number(names)]], ...registryFacts(),
+    ...quorum?.enabled ? quorumFacts(quorum) : [], ...store.health ? databaseFacts(store, stored) : cluster.hasWorkers ? memoryFacts(store, stored) : [],
   ];
   fill(byId('store'), facts, () => facts.map(([name, value, className = '']) =>
     element('div', {}, element('dt', { className: 'soft' }, name), element('dd', { className }, value))));
@@ -88,10 +91,14 @@ function draw() {
   if (main.hidden) return;
   byId('viewpoint').textContent = `as seen from ${cluster.node}`;
   byId('clock').textContent = time(cluster.nowMs);
+  main.classList.toggle('no-workers', !cluster.hasWorkers);
   drawStore();
+  drawRegistry();
   drawTypes();
-  drawRing();
-  drawHistory();
+  if (cluster.hasWorkers) {
+    drawRing();
+    drawHistory();
+  }
   drawResources();
   drawEvents();
   drawList();
@@ -124,6 +131,7 @@ async function refresh() {
     main.classList.remove('stale');
     drawVerdict(update.verdict);
     draw();
+    loadRegistry().then(drawStore);
   } finally {
     setTimeout(refresh, INTERVAL_MS);
   }

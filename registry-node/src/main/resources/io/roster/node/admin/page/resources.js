@@ -58,6 +58,7 @@ export function drawResources() {
   };
   drawChart('cpu', byNode(it => it.cpuPercent), shown);
   drawChart('heap', byNode(heapPercent), shown);
+  if (!cluster.hasWorkers) return;
   drawChart('store-latency', latencyChart(points, {
     'write median': ['node0', it => it.storeWriteMs?.p50], 'write 99%': ['node3', it => it.storeWriteMs?.p99], 'read 99%': ['node1', it => it.storeReadMs?.p99],
   }, 'no requests'), shown);

@@ -1,6 +1,6 @@
 /** The picture as of the last update. Each table maps a key to a row. `revision` grows when nodes or workers change.
  * `store.health` is null without a database. `workers` has no idle ids, and only one in `store.stride` running workers. */
-export const cluster = { node: '', nowMs: 0, revision: 0, store: { states: { ids: {}, fill: 0, bytes: 0 }, runningOn: {}, idle: 0, stride: 1 }, types: [], nodes: new Map(), workers: new Map(), points: new Map(), events: new Map() };
+export const cluster = { node: '', nowMs: 0, revision: 0, hasWorkers: false, store: { states: { ids: {}, fill: 0, bytes: 0 }, runningOn: {}, idle: 0, stride: 1 }, types: [], nodes: new Map(), workers: new Map(), points: new Map(), events: new Map() };
 
 export const NODE_STATES = {
   UP: 'up', STARTING: 'starting', DRAINING: 'draining', SUSPECT: 'not responding', DEAD: 'dead', CUT_OFF: 'cut off', LEFT: 'left',
@@ -17,6 +17,13 @@ export function bytes(value) {
   const power = Math.min(4, Math.floor(Math.log10(Math.max(1, value)) / 3));
   return `${number(value / 1000 ** power)} ${['B', 'kB', 'MB', 'GB', 'TB'][power]}`;
 }
+/** In the largest unit that fits twice. A negative time is unknown. */
+export function duration(ms) {
+  const [unit, size] = [['d', 86_400_000], ['h', 3_600_000], ['min', 60_000]].find(([, it]) => ms >= 2 * it) ?? ['s', 1000];
+  return ms < 0 ? '–' : `${Math.floor(ms / size)} ${unit}`;
+}
+/** A reviver that keeps the digits of a fencing token, which a JavaScript number would round. */
+export const longAsText = (_, value, context) => (Number.isInteger(value) && !Number.isSafeInteger(value) && context ? context.source : value);
 export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? '' : 's'}`;
 export const time = ms => new Date(ms).toLocaleTimeString('en-GB');
 export const colour = name => getComputedStyle(document.documentElement).getPropertyValue('--' + name).trim();

@@ -56,7 +56,10 @@ final class Chromium {
             new Page.EmulateMediaOptions()
                 .setColorScheme(scheme)
                 .setReducedMotion(ReducedMotion.REDUCE));
-        awaitInPage(page, "document.querySelector('#ring canvas').width === ring.clientWidth");
+        awaitInPage(
+            page,
+            "[...document.querySelectorAll('#ring, #cpu > div')].every(it => !it.clientWidth"
+                + " || it.querySelector('canvas').width === it.clientWidth)");
         awaitInPage(page, "document.documentElement.scrollWidth <= innerWidth");
         var name = "%s-%d-%s.png".formatted(scene, width, scheme).toLowerCase(Locale.ROOT);
         page.screenshot(

@@ -66,6 +66,9 @@ class NamesPageIT {
       page.navigate("http://" + HostPort.of(node.adminAddress()) + "/#list=Names&token=" + TOKEN);
       assertThat(count).hasText(String.format(Locale.US, "%,d", NAMES + 2));
       assertThat(names).hasCount(100);
+      assertThat(page.locator("#names td.name")).hasCount(50);
+      page.locator("#prefix").pressSequentially("zone/é+1&");
+      assertThat(page.locator("#names td.name")).hasText(new String[] {"zone/é+1&2"});
 
       page.locator("#filter").pressSequentially("user/" + (NAMES - 1));
       assertThat(names).hasText(new String[] {"app/user/" + (NAMES - 1)});

@@ -136,7 +136,7 @@ class StatusPageIT {
         lists++;
       }
     }
-    Assertions.assertThat(lists).isEqualTo(16);
+    Assertions.assertThat(lists).isEqualTo(17);
   }
 
   private void killsWorkerAfterConfirmation() {

@@ -1,0 +1,81 @@
+import { ask, byId, cell, cluster, duration, element, fill, fillTable, link, longAsText, number, time } from './shared.js';
+import { openLease } from './details.js';
+
+const LEVELS = { registered: 'good', locked: 'good', opened: 'good', 'taken over': 'warn', expired: 'bad', ended: 'bad' };
+
+/** The last reply, with the `prefix` of its names. */
+let overview;
+let isLoading = false;
+
+const typedPrefix = () => byId('prefix').value.toWellFormed();
+const name = text => element('td', { className: 'name', title: text }, text);
+const tag = (kind, ...content) => element('bdi', { className: `tag ${kind}` }, ...content);
+const soft = text => element('span', { className: 'soft' }, text);
+const tags = all => element('td', { className: 'tags', title: all.map(it => it.textContent).join('\n') }, ...all.length ? all : [soft('–')]);
+
+/** Two leases can have the same label. The `value` makes their cells differ, so that a link never opens the other. */
+const holder = (text, key) => (key ? cell(Object.assign(link(text || key, () => openLease(key, text)), { value: key })) : cell(text, 'soft'));
+
+const NAMES = {
+  name: it => name(it.name),
+  holder: it => holder(it.holder, it.lease),
+  metadata: it => tags(Object.entries(it.metadata).map(([key, text]) => tag('', soft(`${key} `), text))),
+};
+const LOCKS = { lock: it => name(it.lock), holder: it => holder(it.holder, it.lease), node: it => cell(it.node), 'fencing token': it => cell(it.token, 'soft') };
+const LEASES = {
+  holder: it => holder(it.holder, it.key),
+  address: it => cell(it.address || '–'),
+  node: it => cell(it.node),
+  age: it => cell(duration(it.ageMs)),
+  'time to live': it => cell(duration(it.ttlMs)),
+  'names and locks': ({ names, locks, owned }) => {
+    const first = [...names.map(it => tag('name', it)), ...locks.map(it => tag('lock', soft('lock '), it))];
+    return tags(owned > first.length ? [...first, soft(`and ${number(owned - first.length)} more`)] : first);
+  },
+};
+
+function drawCard(id, columns, rows, total) {
+  const table = byId(id).querySelector('table');
+  table.hidden = rows.length === 0;
+  fillTable(table, columns, rows);
+  const share = total === undefined ? `first ${rows.length}` : `${rows.length} of ${number(total)}`;
+  byId(id).querySelector('.note').textContent = rows.length === overview.rowsMax && total !== rows.length ? share : '';
+}
+
+const change = ({ atMs, kind, subject, verb, detail }) => element('li', {},
+  element('time', {}, time(atMs)), tag(kind, kind),
+  element('span', {}, element('bdi', {}, subject), ' ', element('span', { className: LEVELS[verb] ?? 'soft' }, verb), ' ', soft(detail)));
+
+const isInUse = () => overview && (!cluster.hasWorkers || overview.leaseCount + overview.lockCount + overview.changes.length > 0);
+
+export function registryFacts() {
+  if (!isInUse()) return [];
+  return [['Leases', number(overview.leaseCount)], ['Locks', number(overview.lockCount)], ['Watches on this node', number(overview.watchCount)]];
+}
+
+export function drawRegistry() {
+  byId('registry').hidden = !isInUse();
+  if (!isInUse()) return;
+  drawCard('names', NAMES, overview.names, overview.prefix ? undefined : cluster.names);
+  drawCard('locks', LOCKS, overview.locks, overview.lockCount);
+  drawCard('leases', LEASES, overview.leases.toSorted((a, b) => a.holder.localeCompare(b.holder, 'en', { numeric: true })), overview.leaseCount);
+  fill(byId('changes'), overview.changes, () => overview.changes.map(change));
+}
+
+/** One request runs at a time. It is repeated if the prefix has changed meanwhile. */
+export async function loadRegistry() {
+  if (isLoading) return;
+  isLoading = true;
+  const prefix = typedPrefix();
+  try {
+    overview = { ...await ask('picture/registry?prefix=' + encodeURIComponent(prefix), 'GET', longAsText), prefix };
+    byId('registry-problem').textContent = '';
+  } catch (problem) {
+    byId('registry-problem').textContent = `not current: ${problem.message}`;
+  }
+  isLoading = false;
+  drawRegistry();
+  if (prefix !== typedPrefix()) await loadRegistry();
+}
+
+byId('prefix').oninput = loadRegistry;
