@@ -38,6 +38,9 @@ final class HazelcastNameStore implements NameStore {
   /** How long each batch of a scan waits for a join, a failover or a heal. */
   private static final Duration SCAN_YIELD = Duration.ofSeconds(1);
 
+  /** Without a pause after each batch, the scan of a large table takes all processors. */
+  private static final long SCAN_PAUSE_NANOS = 50_000_000L;
+
   private static final int TOMBSTONES_MAX = 100_000;
   private static final long POLL_NANOS = 50_000_000L;
 
@@ -130,6 +133,7 @@ final class HazelcastNameStore implements NameStore {
       for (var keys : Lists.partition(List.copyOf(entries.localKeySet()), SCAN_BATCH)) {
         awaitTurn(SCAN_YIELD);
         found.accept(held(entries.getAll(new HashSet<>(keys)), freed));
+        LockSupport.parkNanos(SCAN_PAUSE_NANOS);
       }
       tombstones.retainAll(freed);
       tombstones.addAll(freed);

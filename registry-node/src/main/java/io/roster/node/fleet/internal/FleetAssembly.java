@@ -443,9 +443,10 @@ final class FleetAssembly {
       return;
     }
     WorkerFailures.of(system).onRunning(name);
-    if (addresses.otherOwner(name).isPresent()) {
-      addresses.activationOf(name).ifPresent(activation -> activation.requestStop(NAME_TAKEN));
-    }
+    addresses
+        .activationOf(name)
+        .filter(_ -> addresses.otherOwner(name).isPresent())
+        .ifPresent(activation -> activation.requestStop(NAME_TAKEN));
   }
 
   /** Otherwise an idle worker would show a conflict that needs no operator. */

@@ -95,6 +95,7 @@ final class PeerStream {
     }
     for (int i = 0; i < WINDOW && unsentParts.hasNext(); i++) {
       state.outbox.send(peer, unsentParts.next());
+      state.countBulk(unsentParts.hasNext() ? OwnStream.BATCH_MAX : 0);
     }
   }
 

@@ -95,6 +95,9 @@ final class StoreSync {
 
   /** Starts to write back the local claims that match any of the filters. */
   void repair(List<Predicate<ProcessName>> filters) {
+    if (state.own.ownerCount() == 0) {
+      return;
+    }
     if (!repairRows.hasNext()) {
       repairs.clear();
     }

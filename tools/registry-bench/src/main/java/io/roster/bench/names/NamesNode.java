@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /** A JVM with one node of the benchmark, and the requests that control it. */
@@ -187,15 +186,11 @@ final class NamesNode {
 
   /** The seconds from the call of start until the node finds every name, and until it is ready. */
   private double[] sync(NameRange range) throws Exception {
-    var ready = new FutureTask<>(this::secondsUntilReady);
-    Thread.startVirtualThread(ready);
     find(range);
-    return new double[] {LoadCluster.secondsSince(started), ready.get()};
-  }
-
-  private double secondsUntilReady() throws Exception {
+    double inSync = LoadCluster.secondsSince(started);
+    // Only now, because a ready node has all names, and asking takes processor time.
     var _ = Polling.await("readiness", () -> node.view().readiness().ready());
-    return LoadCluster.secondsSince(started);
+    return new double[] {inSync, LoadCluster.secondsSince(started)};
   }
 
   private void registerServer() throws Exception {

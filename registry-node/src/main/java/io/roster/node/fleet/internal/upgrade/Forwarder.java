@@ -19,7 +19,6 @@ import io.roster.worker.WorkerType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,7 +66,7 @@ final class Forwarder {
   private final AtomicInteger size = new AtomicInteger();
 
   /** The starts that the old nodes have got, until their workers run. */
-  private final Map<ProcessName, FleetRequest.Start> starting = new HashMap<>();
+  private final Map<ProcessName, FleetRequest.Start> starting = new ConcurrentHashMap<>();
 
   private volatile boolean isOver;
 
@@ -126,7 +125,9 @@ final class Forwarder {
 
   /** The name or the entry of a worker has changed. Thread-safe. */
   void onChanged(ProcessName name) {
-    host.part().execute(() -> advance(name));
+    if (waiting.containsKey(name) || starting.containsKey(name)) {
+      host.part().execute(() -> advance(name));
+    }
   }
 
   /** Returns whether nothing waits for this worker any more. */
@@ -178,8 +179,8 @@ final class Forwarder {
   }
 
   private void declare(FleetRequest.Start start) {
-    list.declare(start.worker(), start.type(), start.args());
     starting.put(start.worker(), start);
+    list.declare(start.worker(), start.type(), start.args());
   }
 
   /** Returns true if the envelope is refused. */
