@@ -8,11 +8,15 @@
 ARG BASE=eclipse-temurin:25-jre
 FROM ${BASE}
 
-# Dependencies first: they rarely change, so a new build of Roster adds a small layer.
+# Dependencies first: they rarely change, so a new build of Roster keeps their layer.
 COPY lib/dependencies /opt/roster/lib/dependencies
 COPY lib/roster /opt/roster/lib/roster
 COPY bin /opt/roster/bin
 COPY jvm.args node.args /opt/roster/
+
+# The AOT cache from which the node starts. --build-arg ROSTER_AOT=off leaves it out.
+ARG ROSTER_AOT
+RUN ["/opt/roster/bin/roster", "--train"]
 
 # A numeric user works with any base, and orchestrators can verify that it is not root.
 COPY --chown=10001:10001 empty /var/lib/roster

@@ -9,6 +9,7 @@ import io.roster.testkit.cluster.ReadyLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands of the release archive. */
 @Timeout(900)
@@ -74,36 +77,82 @@ class ArchiveIT {
         .isTrue();
   }
 
-  /** A script stands in for Java. It prints its arguments, and creates the cache if asked to. */
-  @Test
-  void the_cache_for_the_nodes_of_drills_is_made_once_in_the_users_folder() throws Exception {
+  /** A script stands in for Java. It prints its arguments, and creates a cache if asked to. */
+  private Map<String, String> fakeJava() throws Exception {
     Path java = Files.createDirectories(archive.work().resolve("jdk/bin")).resolve("java");
     Files.writeString(
         java,
         """
         #!/bin/sh
         for option; do
-          case $option in -Droster.drill.aotOutput=*) touch "${option#*=}" ;; esac
+          case $mode$option in -XX:AOTMode=create) mode=+ ;; +-XX:AOTCache=*) echo classes >"${option#*=}" ;; esac
           echo "$option"
         done
         """);
     Program.run("chmod", "+x", java.toString());
-    var environment =
-        Map.of("JAVA_HOME", archive.work() + "/jdk", "HOME", archive.work().toString());
+    return Map.of("JAVA_HOME", archive.work() + "/jdk", "HOME", archive.work().toString());
+  }
 
-    var first = archive.run(environment, "drill workers");
-    var second = archive.run(environment, "drill bank");
+  /** Returns the cache. Its lock keeps later commands from training in the background. */
+  private Path train(Map<String, String> environment) throws Exception {
+    var drill = archive.run(environment, "drill workers");
+    assertThat(drill.err()).contains("preparing fast starts");
+    Path cache = lastValue(drill.out(), "-Dnodes.classCache=");
+    Files.createDirectory(Path.of(cache + ".lock"));
+    return cache;
+  }
 
-    assertThat(first.err()).contains("preparing fast starts");
-    assertThat(second.err()).isEmpty();
-    try (var files = Files.list(archive.work().resolve(".cache/roster"))) {
-      assertThat(files)
-          .singleElement()
-          .satisfies(
-              cache ->
-                  assertThat(List.of(first.out(), second.out()))
-                      .allMatch(out -> out.contains("\n-Droster.drill.aot=" + cache + "\n")));
+  private static Path lastValue(String arguments, String option) {
+    var given = arguments.lines().filter(line -> line.startsWith(option)).toList();
+    return Path.of(given.getLast().substring(option.length()));
+  }
+
+  @Test
+  void one_cache_in_the_users_folder_serves_all_commands_that_start_nodes() throws Exception {
+    var environment = fakeJava();
+
+    Path cache = train(environment);
+
+    assertThat(cache).hasParent(archive.work().resolve(".cache/roster"));
+    assertThat(archive.run(environment, "drill bank").err()).isEmpty();
+    assertThat(archive.run(environment, "node").out()).contains("-XX:AOTCache=" + cache);
+    assertThat(archive.run(environment, "demo").out()).contains("-Dnodes.classCache=" + cache);
+    assertThat(lastValue(archive.run(environment, "cluster").out(), "-Droster.node.args="))
+        .content()
+        .contains("-Xmx512m", "\"-XX:AOTCache=" + cache + "\"");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"damaged", "missing", "other jar", "other Java", "conflict", "off"})
+  void a_node_starts_without_a_cache_that_it_must_not_use(String reason) throws Exception {
+    var environment = new HashMap<>(fakeJava());
+    Path cache = train(environment);
+    Path lib = archive.home().resolve("lib");
+    Program.run("chmod", "-R", "u+w", lib.toString());
+    switch (reason) {
+      case "damaged" -> Files.writeString(cache, "clashes\n");
+      case "missing" -> Files.delete(cache);
+      case "other jar" -> Files.writeString(lib.resolve(jars(lib, 1).getFirst()), "new");
+      case "other Java" -> Files.writeString(archive.work().resolve("jdk/release"), "new");
+      case "conflict" -> environment.put("ROSTER_JAVA_OPTS", "-Xshare:off");
+      default -> environment.put("ROSTER_AOT", "off");
     }
+
+    var node = archive.run(environment, "node");
+
+    assertThat(node.out()).endsWith("\nnode\n").doesNotContain("AOTCache");
+    assertThat(node.err()).isEmpty();
+  }
+
+  @Test
+  void a_node_starts_where_no_cache_can_be_written() throws Exception {
+    var environment = new HashMap<>(fakeJava());
+    environment.put("HOME", "/dev/null");
+
+    var node = archive.run(environment, "node");
+
+    assertThat(node.out()).endsWith("\nnode\n").doesNotContain("AOTCache");
+    assertThat(node.err()).isEmpty();
   }
 
   @Test

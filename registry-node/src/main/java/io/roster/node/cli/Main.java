@@ -44,10 +44,14 @@ public final class Main implements Runnable {
   @SuppressWarnings("NullAway.Init") // picocli injects spec before run
   private Main() {}
 
-  public static void main(String[] args) {
+  static void configureLogging() {
     var properties = System.getProperties();
     properties.putIfAbsent("logback.configurationFile", "io/roster/node/cli/logback.xml");
     properties.putIfAbsent("hazelcast.logging.type", "slf4j");
+  }
+
+  public static void main(String[] args) {
+    configureLogging();
     var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     var err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     System.exit(run(out, err, args));
@@ -57,7 +61,7 @@ public final class Main implements Runnable {
   public static int run(PrintWriter out, PrintWriter err, String... args) {
     int code =
         areDecoded(args, err)
-            ? commandLine()
+            ? commandLine(commandsFor(args))
                 .setExpandAtFiles(!ChildCommand.isTakenBy(args))
                 .setOut(out)
                 .setErr(err)
@@ -86,13 +90,17 @@ public final class Main implements Runnable {
   }
 
   public static CommandLine commandLine() {
+    return commandLine(commands());
+  }
+
+  private static CommandLine commandLine(List<Object> commands) {
     var line = new CommandLine(new Main());
     var version =
         Objects.requireNonNullElse(
             Main.class.getPackage().getImplementationVersion(), "development");
     line.getCommandSpec()
         .version("roster " + version + " (Java " + Runtime.version().feature() + ")");
-    commands().stream()
+    commands.stream()
         .map(CommandLine::new)
         .sorted(Comparator.comparing(CommandLine::getCommandName))
         .forEach(command -> line.addSubcommand(withHelp(command)));
@@ -107,11 +115,20 @@ public final class Main implements Runnable {
         .setExecutionExceptionHandler(Main::onFailure);
   }
 
+  /** A node does not wait until picocli has read the annotations of all other commands. */
+  private static List<Object> commandsFor(String[] args) {
+    return args.length > 0 && args[0].equals("node") ? List.of(nodeCommand()) : commands();
+  }
+
+  private static CommandSpec nodeCommand() {
+    return NodeFlags.addTo(CommandSpec.forAnnotatedObject(new NodeCommand()));
+  }
+
   private static List<Object> commands() {
     var commands = new ArrayList<Object>(CommandLine.getCommandMethods(AdminCommands.class, null));
     Collections.addAll(
         commands,
-        NodeFlags.addTo(CommandSpec.forAnnotatedObject(new NodeCommand())),
+        nodeCommand(),
         new CertsCommand(),
         new ConflictsCommand(),
         new DeadLettersCommand(),

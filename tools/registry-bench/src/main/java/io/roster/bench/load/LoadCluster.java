@@ -86,6 +86,7 @@ public final class LoadCluster implements AutoCloseable {
         JvmLaunch.of(name, main.getName(), arguments)
             .withJvmOptions(List.of("-Xms1g", "-Xmx1g"))
             .withJvmOptions(JVM_OPTIONS)
+            .withJvmOptions(JvmLaunch.classCache())
             .withJvmOptions(rig.jvmOptions().stream().map(o -> o.replace("{node}", name)).toList());
     var node = LoadNode.start(jvms, launch);
     node.send(rig.store().isPostgres() ? DistantSockets.addTo(space.url()) : space.url());

@@ -40,8 +40,8 @@ public record JvmLaunch(
 
   /**
    * The options that start a node from the AOT cache in the property {@code nodes.classCache}, if
-   * it is set. {@code .ci/class-cache} creates the cache and the list of its jars, with which the
-   * class path must begin.
+   * it is set. A launcher or {@code .ci/class-cache} creates the cache and the list of its jars,
+   * with which the class path must begin.
    */
   public static List<String> classCache() {
     String cache = System.getProperty("nodes.classCache", "");

@@ -140,7 +140,7 @@ final class WorkerCluster implements AutoCloseable {
         JvmLaunch.of("n" + number, "io.roster.node.cli.Main", arguments)
             .withJvmOptions(JVM_OPTIONS)
             .withJvmOptions(properties)
-            .withJvmOptions(classCache())
+            .withJvmOptions(JvmLaunch.classCache())
             .withPlace(place(number));
     running.put(number, jvms.start(launch, line -> AgentLine.parse(line).ifPresent(this::on)));
   }
@@ -155,19 +155,6 @@ final class WorkerCluster implements AutoCloseable {
             "--link-port=" + last.link().port(),
             "--arbiter-port=" + last.arbiter().port(),
             "--admin-port=" + last.admin().port());
-  }
-
-  /** The launcher's AOT cache halves the CPU time that a start takes from the other nodes. */
-  private List<String> classCache() {
-    String output = System.getProperty("roster.drill.aotOutput");
-    if (output != null && !clients.nodes().isEmpty()) {
-      // Only a node that joins under load runs the code of migrations and moves.
-      return List.of("-XX:AOTCacheOutput=" + output);
-    }
-    String file = System.getProperty("roster.drill.aot");
-    return file == null
-        ? JvmLaunch.classCache()
-        : List.of("-XX:AOTCache=" + file, "-Xlog:aot=off,cds=off");
   }
 
   private void on(AgentLine line) {
