@@ -76,6 +76,12 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     arbiter.relayed(peer -> transport.relays().containsKey(peer));
     transport.onLinks(Transport.LinkListener.of(arbiter::linked, _ -> {}));
     arbiter.looking(database::isPresent);
+    if (database.isEmpty()
+        && !hasSeeds()
+        && options.gossipPort() == 0
+        && options.dataDirectory().isEmpty()) {
+      arbiter.foundAtOnce();
+    }
     var store = ForwardingNameStore.start(arbiter.store(), transport);
     Optional<Upgrade.Setup> upgrade =
         database.isPresent() ? Optional.empty() : Optional.of(upgrade(arbiter, gossip, transport));
@@ -147,8 +153,11 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
           arbiter.refuseOldMembers();
           transport.requireProtocol(Upgrade.PROTOCOL);
         };
-    boolean hasSeeds = !options.seeds().isEmpty() || !options.srvNames().isEmpty();
-    return new Upgrade.Setup(arbiter.records(), gossip, refuseOldNodes, hasSeeds);
+    return new Upgrade.Setup(arbiter.records(), gossip, refuseOldNodes, hasSeeds());
+  }
+
+  private boolean hasSeeds() {
+    return !options.seeds().isEmpty() || !options.srvNames().isEmpty();
   }
 
   private Executor storeThread(String name) {

@@ -40,4 +40,16 @@ enum Founding {
         .map(first -> first.equals(self) ? FOUND : WAIT)
         .orElse(OFFER);
   }
+
+  /**
+   * Whether a node is about to start a member that could be one of those that have {@code joined}.
+   */
+  static boolean expectsMore(HazelcastVersion version, List<Member> members, List<String> joined) {
+    return members.stream()
+        .filter(member -> member.isUp() && !member.metadata().leaving())
+        .filter(member -> member.metadata().arbiterAddress().isPresent())
+        .filter(member -> !member.metadata().arbiterReady())
+        .filter(member -> HazelcastVersion.of(member).equals(version))
+        .anyMatch(member -> !joined.contains(member.id().toString()));
+  }
 }

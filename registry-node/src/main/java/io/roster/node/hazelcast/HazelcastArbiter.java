@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +58,8 @@ public final class HazelcastArbiter implements AutoCloseable {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long FOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long LOOKING_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
+  private static final long COMPANIONS_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+  private static final long COMPANIONS_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** How long a join may wait for the names. It is well below Hazelcast's timeout. */
   private static final Duration JOIN_YIELD = Duration.ofSeconds(20);
@@ -87,6 +90,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   private volatile @Nullable String leaveFailure;
   private volatile boolean refusesOld;
   private volatile boolean hasYielded;
+  private volatile boolean isUnknown;
   private volatile Predicate<NodeName> isRelayed = _ -> false;
 
   // Only the arbiter thread writes the following fields.
@@ -99,6 +103,8 @@ public final class HazelcastArbiter implements AutoCloseable {
   private @Nullable Thread search;
 
   private long checks;
+
+  private boolean hasStarted;
 
   private volatile BooleanSupplier isLooking = () -> false;
 
@@ -163,6 +169,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     membership.updateMetadata(current -> arbiter.announced(current, false));
     membership.subscribe(arbiter::memberEvent);
     arbiter.thread.execute(arbiter::check);
+    arbiter.failover.later(TimeUnit.NANOSECONDS.toMillis(FOUND_AFTER_NANOS), arbiter::check);
     return arbiter;
   }
 
@@ -183,6 +190,16 @@ public final class HazelcastArbiter implements AutoCloseable {
   /** Delays the founding of a Hazelcast cluster while this node may have others to meet. */
   public void looking(BooleanSupplier isLooking) {
     this.isLooking = isLooking;
+  }
+
+  /**
+   * Founds the cluster without a wait, for a node that knows no other and that no other can know.
+   *
+   * @hidden Internal: public only for Roster's own packages.
+   */
+  public void foundAtOnce() {
+    isUnknown = true;
+    failover.later(0, this::check);
   }
 
   /** The nodes missing from Hazelcast, if there is no other difference and names still work. */
@@ -444,9 +461,11 @@ public final class HazelcastArbiter implements AutoCloseable {
         membership.updateMetadata(current -> announced(current, false));
       }
       case FOUND -> {
-        // Wait for other offers, because two founders would have to merge.
+        // Wait for other offers, because two founders would have to merge. A cluster that
+        // knows this address from an earlier start also pings it within that time.
         long waited = ticker.nowNanos() - offeredNanos;
-        if (waited >= (isLooking.getAsBoolean() ? LOOKING_NANOS_MAX : FOUND_AFTER_NANOS)) {
+        if (waited >= (isLooking.getAsBoolean() ? LOOKING_NANOS_MAX : FOUND_AFTER_NANOS)
+            || (isUnknown && !hasStarted && membership.members().size() == 1)) {
           startMember("founding");
         }
       }
@@ -464,10 +483,6 @@ public final class HazelcastArbiter implements AutoCloseable {
     LOG.info(
         "name store: {} the Hazelcast cluster of {} at {}", how, options.clusterName(), address());
     var started = member();
-    if (closed) {
-      shutDown(started);
-      return;
-    }
     try {
       started.getLifecycleService().addLifecycleListener(this::lifecycle);
       started.getPartitionService().addPartitionLostListener(failover::partitionLost);
@@ -475,9 +490,18 @@ public final class HazelcastArbiter implements AutoCloseable {
       var internals = new HazelcastInternals(started);
       internals.cancelPolling();
       internals.onConnections(failover::connectionChanged, failover::connectionLost);
+      if (!hasStarted && !closed) {
+        hasStarted = true;
+        awaitCompanions(internals);
+      }
     } catch (RuntimeException e) {
+      membership.updateMetadata(current -> announced(current, false));
       shutDown(started); // it would keep the port from the next attempt
       throw e;
+    }
+    if (closed) {
+      shutDown(started);
+      return;
     }
     search = null;
     instance = started;
@@ -485,6 +509,26 @@ public final class HazelcastArbiter implements AutoCloseable {
     use(started);
     membership.updateMetadata(current -> announced(current, true));
     failover.later(0, this::check);
+  }
+
+  /**
+   * The first use of a new cluster assigns its partitions. If the nodes that start together have
+   * joined by then, none has to migrate, which would take longer than the rest of their start.
+   */
+  private void awaitCompanions(HazelcastInternals member) {
+    BooleanSupplier isEarly =
+        () ->
+            !closed
+                && !isLeaving
+                && !member.hasPartitions()
+                && Founding.expectsMore(version, membership.members(), member.members());
+    if (isEarly.getAsBoolean()) {
+      membership.updateMetadata(current -> announced(current, true));
+      long start = System.nanoTime();
+      while (isEarly.getAsBoolean() && System.nanoTime() - start < COMPANIONS_NANOS_MAX) {
+        LockSupport.parkNanos(COMPANIONS_POLL_NANOS);
+      }
+    }
   }
 
   private void membersChanged() {

@@ -66,6 +66,11 @@ record HazelcastInternals(HazelcastInstance instance) {
         .toList();
   }
 
+  /** Whether the cluster has assigned its partitions. Asking does not make it do so. */
+  boolean hasPartitions() {
+    return node().getPartitionService().isPartitionAssignmentDone();
+  }
+
   /** The nodes whose members have missed a heartbeat. */
   List<String> silentMembers() {
     var cluster = node().getClusterService();

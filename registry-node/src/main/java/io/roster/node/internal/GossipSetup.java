@@ -39,6 +39,9 @@ public final class GossipSetup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GossipSetup.class);
   private static final Duration SEED_TIMEOUT = Duration.ofMillis(1_500);
 
+  /** What the development secret gives in the cluster "roster". It is as public as that secret. */
+  private static final String DEVELOPMENT_KEY = "PKi1Ur2bHj5vxvQxnZngO+tU5/HrzmRmyPQplFTiSqs=";
+
   private final NodeOptions options;
   private final Optional<NodeMemory> memory;
   private final Supplier<Keyring> configuredKeys;
@@ -65,12 +68,16 @@ public final class GossipSetup implements AutoCloseable {
    * Rereads a key file each time, as a restart would. Derives a key only once, because that is
    * slow.
    */
-  private static Supplier<Keyring> configuredKeys(NodeOptions options) {
+  static Supplier<Keyring> configuredKeys(NodeOptions options) {
     var file = options.security().gossipKeyFile();
     if (file.isPresent()) {
       return () -> GossipKeyFile.read(file.get());
     }
-    var derived = Keyring.fromPassphrase(options.security().secret().text(), options.cluster());
+    var secret = options.security().secret();
+    var derived =
+        secret.isDevelopment() && options.cluster().equals("roster")
+            ? Keyring.parse(List.of(DEVELOPMENT_KEY))
+            : Keyring.fromPassphrase(secret.text(), options.cluster());
     return () -> derived;
   }
 

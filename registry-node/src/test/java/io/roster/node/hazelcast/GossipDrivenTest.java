@@ -70,6 +70,21 @@ class GossipDrivenTest {
     }
 
     @Test
+    void a_new_cluster_expects_only_nodes_that_are_about_to_join() {
+      var starting = List.of(member("b", MemberState.ALIVE, false));
+      var others =
+          List.of(
+              withdrawn("b"),
+              member("c", MemberState.DEAD, false),
+              member("d", MemberState.ALIVE, true));
+
+      assertThat(Founding.expectsMore(VERSION, starting, List.of("a#1"))).isTrue();
+      assertThat(Founding.expectsMore(VERSION, starting, List.of("a#1", "b#1"))).isFalse();
+      assertThat(Founding.expectsMore(new HazelcastVersion("5.8"), starting, List.of())).isFalse();
+      assertThat(Founding.expectsMore(VERSION, others, List.of("a#1"))).isFalse();
+    }
+
+    @Test
     void dead_nodes_are_ignored() {
       var members =
           List.of(member("a", MemberState.DEAD, true), member("b", MemberState.ALIVE, false));

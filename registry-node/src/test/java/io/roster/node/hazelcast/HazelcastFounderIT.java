@@ -62,6 +62,15 @@ class HazelcastFounderIT {
     }
   }
 
+  @Test
+  void a_node_that_nobody_can_know_founds_while_its_clock_stands_still() throws IOException {
+    var only = start("a", 0);
+
+    only.foundAtOnce();
+
+    await().atMost(TIMEOUT).until(only::isReady);
+  }
+
   private HazelcastArbiter start(String name, int port) throws IOException {
     var options =
         HazelcastOptions.of(
