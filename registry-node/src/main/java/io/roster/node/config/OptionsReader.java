@@ -3,6 +3,7 @@ package io.roster.node.config;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Splitter;
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +32,12 @@ import org.slf4j.LoggerFactory;
  * override earlier ones. Invalid values and unknown keys cause a {@link BadOption}.
  */
 public final class OptionsReader {
+
+  private static final Supplier<Config> REFERENCE =
+      Suppliers.memoize(
+          () ->
+              ConfigFactory.parseResources(OptionsReader.class.getClassLoader(), "reference.conf")
+                  .resolve());
 
   /** In the order of {@link NodeOptions#portAt}. */
   private static final List<String> PORT_KEYS =
@@ -77,8 +85,7 @@ public final class OptionsReader {
   }
 
   static Config reference() {
-    return ConfigFactory.parseResources(OptionsReader.class.getClassLoader(), "reference.conf")
-        .resolve();
+    return REFERENCE.get();
   }
 
   public NodeOptions node() {

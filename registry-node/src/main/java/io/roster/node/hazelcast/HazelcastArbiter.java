@@ -51,6 +51,7 @@ public final class HazelcastArbiter implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HazelcastArbiter.class);
   private static final long CHECK_MILLIS = 250;
+  private static final long START_CHECK_MILLIS = 25;
 
   /** The check interval while the views agree. A change of either view triggers a check. */
   private static final long IDLE_CHECK_MILLIS = 1_000;
@@ -59,7 +60,6 @@ public final class HazelcastArbiter implements AutoCloseable {
   private static final long FOUND_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long LOOKING_NANOS_MAX = TimeUnit.SECONDS.toNanos(15);
   private static final long COMPANIONS_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
-  private static final long COMPANIONS_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** How long a join may wait for the names. It is well below Hazelcast's timeout. */
   private static final Duration JOIN_YIELD = Duration.ofSeconds(20);
@@ -169,7 +169,6 @@ public final class HazelcastArbiter implements AutoCloseable {
     membership.updateMetadata(current -> arbiter.announced(current, false));
     membership.subscribe(arbiter::memberEvent);
     arbiter.thread.execute(arbiter::check);
-    arbiter.failover.later(TimeUnit.NANOSECONDS.toMillis(FOUND_AFTER_NANOS), arbiter::check);
     return arbiter;
   }
 
@@ -413,9 +412,10 @@ public final class HazelcastArbiter implements AutoCloseable {
   private void check() {
     checkOnce();
     boolean isIdle = isReady() && repair.differing().isEmpty();
+    long busyMillis = hasStarted || isWaitingForVersion ? CHECK_MILLIS : START_CHECK_MILLIS;
     long current = ++checks;
     failover.later(
-        isIdle ? IDLE_CHECK_MILLIS : CHECK_MILLIS,
+        isIdle ? IDLE_CHECK_MILLIS : busyMillis,
         () -> {
           if (checks == current) { // otherwise a later check has scheduled its own
             check();
@@ -526,7 +526,7 @@ public final class HazelcastArbiter implements AutoCloseable {
       membership.updateMetadata(current -> announced(current, true));
       long start = System.nanoTime();
       while (isEarly.getAsBoolean() && System.nanoTime() - start < COMPANIONS_NANOS_MAX) {
-        LockSupport.parkNanos(COMPANIONS_POLL_NANOS);
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(START_CHECK_MILLIS));
       }
     }
   }
