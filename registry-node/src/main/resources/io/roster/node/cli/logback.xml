@@ -16,6 +16,8 @@
   <logger name="io.roster.reports" level="${ROSTER_LOG_LEVEL_REPORTS:-WARN}"/>
   <!-- Roster reports bind failures itself. -->
   <logger name="io.javalin" level="OFF"/>
+  <!-- Netty needs a hardware address only to number its channels. -->
+  <logger name="io.netty.util.internal.MacAddressUtil" level="ERROR"/>
   <root level="${ROSTER_LOG_LEVEL_OTHERS:-WARN}">
     <appender-ref ref="STDERR"/>
   </root>
