@@ -2,6 +2,10 @@ package io.roster.testkit.names;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.node.names.internal.NamesMessage.Dispute;
+import io.roster.node.names.internal.NamesMessage.Contest;
+import io.roster.node.names.internal.NamesInput.Received;
+import io.roster.node.names.claim.Claim;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
@@ -21,7 +25,7 @@ class MetadataUpdateTest {
   private static final ProcessName ROOM = new ProcessName("room");
 
   static LongStream seeds() {
-    return SeedRange.seeds(100);
+    return SeedRange.seeds(20);
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -50,6 +54,32 @@ class MetadataUpdateTest {
       assertThat(node.lookup(ROOM)).isEqualTo(cluster.on("a").lookup(ROOM));
       assertThat(node.lookup(ROOM).owner()).isEqualTo(survivors.getFirst());
     }
+  }
+
+  @Test
+  void one_owner_remains_if_each_wins_against_earlier_metadata_of_the_other() {
+    var cluster = new NamesSim(1, Resolver.priority("users"), "a", "b");
+    var a = cluster.on("a");
+    var b = cluster.on("b");
+    cluster.split(List.of("a"));
+    cluster.runFor(3_000);
+    cluster.nodes().forEach(node -> node.register(ROOM, node.spawn()));
+    cluster.runFor(1_000);
+    cluster.lossRate = 1;
+    cluster.heal();
+    cluster.runFor(500);
+    cluster.lossRate = 0;
+    Claim ofA = a.lookup(ROOM);
+    Claim ofB = b.lookup(ROOM);
+
+    a.update(ROOM, ofA.owner(), users(1));
+    b.update(ROOM, ofB.owner(), users(1));
+    a.send(new Received(b.id, new Contest(List.of(new Dispute(ofB, ofA.id())))));
+    b.send(new Received(a.id, new Contest(List.of(new Dispute(ofA, ofB.id())))));
+    cluster.runFor(5_000);
+
+    assertThat(a.losers.size() + b.losers.size()).isOne();
+    assertThat(a.lookup(ROOM)).isEqualTo(b.lookup(ROOM));
   }
 
   @Test

@@ -98,7 +98,10 @@ class GateTest {
   @Test
   void the_loser_of_a_conflict_keeps_others_from_its_name_until_it_exits() {
     var loser = granted(register(c), 400);
-    var rival = Claim.first(NAME, 0, new Pid(b.id, 99), new RegistrationId(b.id, 99), Map.of());
+    long raised = c.table.winner(NAME).orElseThrow().epoch() + 1;
+    var rival =
+        Claim.first(NAME, 0, new Pid(b.id, 99), new RegistrationId(b.id, 99), Map.of())
+            .withEpoch(raised);
     var verdict = new Verdict(NAME, new RegistrationId(c.id, 1), rival.id(), Optional.of(rival));
     c.deliver(new NamesInput.Received(b.id, new NamesMessage.Verdicts(List.of(verdict))));
     runFor(50);
