@@ -129,7 +129,9 @@ class OperatorCommandsIT {
   void under_an_ascii_locale_the_script_reads_an_id_and_standard_input_as_utf_8() throws Exception {
     Path home = folder.resolve("archive");
     Files.createDirectories(home.resolve("bin"));
-    Files.createDirectories(home.resolve("conf"));
+    Files.createDirectories(home.resolve("lib"));
+    Files.copy(
+        root().resolve("deploy/src/image/bin/aot-cache.sh"), home.resolve("lib/aot-cache.sh"));
     Files.copy(root().resolve("deploy/registry-app/src/roster"), home.resolve("bin/roster"));
     // This java skips the options of the script, and runs the six arguments with our classes.
     Files.writeString(
