@@ -33,6 +33,7 @@ import io.roster.node.internal.registry.lease.LeaseSummary;
 import io.roster.node.locks.LockResult;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.NamesOptions;
+import io.roster.node.names.internal.Replica;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -184,7 +185,7 @@ class ClientLeasesTest {
       restartWithQuorum("a", "b", "c");
     }
     String lease = ((Opened) result(on("a").open(new Open(TTL, "billing"), "jobs", "::1"))).lease();
-    token(ask("a", lock(lease, 0)));
+    long token = token(ask("a", lock(lease, 0)));
     var key = LeaseKey.of(lease);
     var origin = on("a").leases().find(key.shown()).orElseThrow().origin();
 
@@ -198,6 +199,10 @@ class ClientLeasesTest {
                 assertThat(cluster.node("c").names().lockClaims())
                     .map(lock -> on("c").leases().find(lock.owner()).map(LeaseSummary::origin))
                     .containsExactly(Optional.of(origin)));
+    cluster.settle();
+    assertThat(cluster.node("c").names().lockClaims())
+        .map(Replica.of(cluster.node("c").system()).table::tokenOf)
+        .containsExactly(token);
     assertThat(origin.holder()).isEqualTo("billing");
     assertThat(on("b").leases().adoptions() + on("c").leases().adoptions()).isPositive();
     assertThat(result(on("c").evict(key))).isEqualTo(new Done());

@@ -3,6 +3,7 @@ package io.roster.node.admin;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.internal.registry.LeaseDirectory;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.ClaimTable;
 
 /**
  * A row of {@code GET /locks}. The components are JSON keys.
@@ -13,14 +14,14 @@ import io.roster.node.names.claim.Claim;
  */
 record ListedLock(String lock, String node, String owner, long token, String holder, String lease) {
 
-  static ListedLock of(Claim claim, LeaseDirectory leases) {
+  static ListedLock of(Claim claim, ClaimTable table, LeaseDirectory leases) {
     var lease = leases.find(claim.owner());
     String owner = claim.metadata().getOrDefault("owner", "");
     return new ListedLock(
         nameOf(claim.name()),
         claim.owner().nodeName().value(),
         owner,
-        claim.epoch(),
+        table.tokenOf(claim),
         lease.map(it -> it.origin().holder()).orElse(owner),
         lease.map(it -> it.key().shown()).orElse(""));
   }

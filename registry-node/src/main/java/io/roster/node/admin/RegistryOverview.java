@@ -72,7 +72,7 @@ final class RegistryOverview {
         table
             .claims(Claim.LOCK_PREFIX)
             .limit(ROWS_MAX)
-            .map(it -> ListedLock.of(it, leases))
+            .map(it -> ListedLock.of(it, table, leases))
             .toList(),
         new LeaseAdminRoutes(registry).rows(first, NAMES_PER_LEASE),
         changes.newestFirst());

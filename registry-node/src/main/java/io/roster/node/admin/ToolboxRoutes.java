@@ -14,6 +14,7 @@ import io.roster.node.groups.PublishResult;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.text.Words;
+import io.roster.node.names.internal.Replica;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -90,8 +91,9 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
   }
 
   private Stream<ListedLock> locks() {
+    var table = Replica.of(parts.system()).table;
     var leases = parts.services().registry().leases();
-    return parts.names().lockClaims().stream().map(claim -> ListedLock.of(claim, leases));
+    return parts.names().lockClaims().stream().map(claim -> ListedLock.of(claim, table, leases));
   }
 
   private Object connect(Request request) {

@@ -97,6 +97,15 @@ public final class ClaimTable {
         .orElse(null);
   }
 
+  /** The fencing token of a claim's holder. A lease keeps it when a failover raises the epoch. */
+  public long tokenOf(Claim claim) {
+    return reservations
+        .of(claim.name().value())
+        .filter(it -> it.since() == claim.since())
+        .orElse(claim)
+        .epoch();
+  }
+
   /** The claim of a process of {@code node}, even if lookups show another. */
   public Optional<Claim> claimOf(String name, NodeId node) {
     ClaimRow row = rows.get(name);

@@ -1,7 +1,7 @@
-import { WORKER_STATES, ask, byId, cluster, duration, element, fill, follow, link, linked, longAsText, number, time } from './shared.js';
+import { WORKER_STATES, ask, byId, cluster, duration, element, fill, follow, link, linked, number, time } from './shared.js';
 import { openLease, openWorker } from './details.js';
 
-const ROWS_MAX = 100;
+const ROWS_MAX = 100, MEMBERS_MS = 1500;
 /** The node searches all their rows. */
 const NAMES = 'Names', LEASES = 'Leases', SEARCHED = [NAMES, LEASES];
 /** The node finds its rows by the start of their names. */
@@ -37,7 +37,7 @@ const TABS = {
   Runtime: ['Processes', 'Process types', 'Functions'],
 };
 
-/** Workers follow the picture. Any other list is loaded when it is opened or reloaded. */
+/** Workers follow the picture, and members reload themselves. Any other list is loaded when it is opened or reloaded. */
 let list = { title: 'Workers' };
 
 /** Lists that grow with the ids are limited. */
@@ -55,7 +55,7 @@ let lastSearch = Promise.resolve();
 /** A search reads every row, so one runs at a time, and text that has changed meanwhile is skipped. */
 function searchAll(opened, path) {
   const text = encodeURIComponent(byId('filter').value.toWellFormed());
-  const find = parameter => (opened === list ? ask(`${path}?limit=${ROWS_MAX + 1}&${parameter}=${text}`, 'GET', longAsText) : []);
+  const find = parameter => (opened === list ? ask(`${path}?limit=${ROWS_MAX + 1}&${parameter}=${text}`) : []);
   const search = async () => {
     const containing = await find('filter');
     if (!text || containing.length <= ROWS_MAX) return containing;
@@ -75,15 +75,22 @@ function describeCount(rows) {
 }
 
 async function open(title) {
-  const opened = list = { title, rows: [], note: 'loading…' }, [path] = LISTS[title];
+  list = { title, rows: [], note: 'loading…' };
   drawList();
+  await load(list);
+}
+
+async function load(opened) {
+  const { title } = opened, [path] = LISTS[title];
+  opened.reloadMs = Infinity;
   if (!path) return;
   try {
-    const body = await (SEARCHED.includes(title) ? searchAll(opened, path) : ask(path + query(title), 'GET', longAsText));
+    const body = await (SEARCHED.includes(title) ? searchAll(opened, path) : ask(path + query(title)));
     Object.assign(opened, { rows: body.members ?? body, note: `loaded at ${time(Date.now())}` });
   } catch (problem) {
     opened.note = `cannot be loaded: ${problem.message}`;
   }
+  if (title === 'Members') opened.reloadMs = performance.now() + MEMBERS_MS;
   drawList();
 }
 
@@ -123,6 +130,7 @@ const opener = (text, title) => element('button', { value: title, onclick: () =>
 export function drawList() {
   const title = Object.hasOwn(LISTS, linked('list')) ? linked('list') : cluster.hasWorkers ? 'Workers' : 'Members';
   if (title !== list.title) open(title);
+  else if (performance.now() > list.reloadMs) load(list);
   const [path, ...specs] = LISTS[list.title], columns = specs.map(spec => spec.split(':')), wanted = byId('filter').value;
   const matches = row => (list.title === STORED ? row.name.startsWith(wanted) : columns.some(([key]) => String(row[key]).includes(wanted)));
   const matching = (path ? list.rows : workers()).filter(row => !wanted || SEARCHED.includes(list.title) || matches(row));

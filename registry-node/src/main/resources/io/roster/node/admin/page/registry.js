@@ -1,4 +1,4 @@
-import { ask, byId, cell, cluster, duration, element, fill, fillTable, link, longAsText, number, time } from './shared.js';
+import { ask, byId, cell, cluster, duration, element, fill, fillTable, link, number, time } from './shared.js';
 import { openLease } from './details.js';
 
 const LEVELS = { registered: 'good', locked: 'good', opened: 'good', 'taken over': 'warn', expired: 'bad', ended: 'bad' };
@@ -68,7 +68,7 @@ export async function loadRegistry() {
   isLoading = true;
   const prefix = typedPrefix();
   try {
-    overview = { ...await ask('picture/registry?prefix=' + encodeURIComponent(prefix), 'GET', longAsText), prefix };
+    overview = { ...await ask('picture/registry?prefix=' + encodeURIComponent(prefix)), prefix };
     byId('registry-problem').textContent = '';
   } catch (problem) {
     byId('registry-problem').textContent = `not current: ${problem.message}`;

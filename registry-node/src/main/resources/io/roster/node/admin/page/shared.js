@@ -22,8 +22,6 @@ export function duration(ms) {
   const [unit, size] = [['d', 86_400_000], ['h', 3_600_000], ['min', 60_000]].find(([, it]) => ms >= 2 * it) ?? ['s', 1000];
   return ms < 0 ? '–' : `${Math.floor(ms / size)} ${unit}`;
 }
-/** A reviver that keeps the digits of a fencing token, which a JavaScript number would round. */
-export const longAsText = (_, value, context) => (Number.isInteger(value) && !Number.isSafeInteger(value) && context ? context.source : value);
 export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? '' : 's'}`;
 export const time = ms => new Date(ms).toLocaleTimeString('en-GB');
 export const colour = name => getComputedStyle(document.documentElement).getPropertyValue('--' + name).trim();

@@ -78,7 +78,7 @@ async function load(current) {
 
 export function drawTypes() {
   const isFailing = ({ lastMinute }) => lastMinute.failedCalls + lastMinute.failures > 0;
-  byId('types').hidden = cluster.types.length === 0;
+  byId('types').hidden = !cluster.types.some(type => cluster.hasWorkers || isFailing(type));
   fillTable(byId('type-table'), TYPES, cluster.types.toSorted((a, b) => isFailing(b) - isFailing(a)));
   const isNew = linked('type') !== opened.type;
   if (isNew) opened = { type: linked('type'), loadedMs: -Infinity };
