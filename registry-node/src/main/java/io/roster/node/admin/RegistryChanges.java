@@ -16,7 +16,8 @@ import java.util.Queue;
 import java.util.function.Predicate;
 
 /** The latest changes of names, locks and leases that this node has seen. Thread-safe. */
-final class RegistryChanges implements LeaseDirectory.Listener, UpdateListener, Inline {
+final class RegistryChanges
+    implements LeaseDirectory.Listener, NameEvent.Listener, UpdateListener.Separate, Inline {
   private static final int CHANGES_MAX = 100;
 
   private final long startMillis = System.currentTimeMillis();
@@ -41,8 +42,8 @@ final class RegistryChanges implements LeaseDirectory.Listener, UpdateListener, 
   }
 
   @Override
-  public void onUpdate(NameEvent event) {
-    add("name", event.name().value(), "updated", "");
+  public void onUpdate(ProcessName name) {
+    add("name", name.value(), "updated", "");
   }
 
   @Override

@@ -68,8 +68,10 @@ final class Watches {
       forEachListener(
           now.name(),
           listener -> {
-            if (listener instanceof UpdateListener updates) {
-              deliver(updates::onUpdate, event);
+            if (listener instanceof UpdateListener.Separate updates) {
+              deliver(it -> updates.onUpdate(it.name()), event);
+            } else if (listener instanceof UpdateListener) {
+              deliver(listener, event);
             }
           });
     }

@@ -1,14 +1,14 @@
 package io.roster.node.names.internal;
 
-import io.roster.node.names.NameEvent;
+import io.roster.core.identity.ProcessName;
 
 /**
  * Marks an inline name listener that also gets a {@code Registered} event when only the metadata of
  * a name changes. The listeners of applications get none, because they may count registrations.
  */
-public interface UpdateListener extends NameEvent.Listener {
-  /** Override it to tell updates from registrations. */
-  default void onUpdate(NameEvent event) {
-    on(event);
+public interface UpdateListener {
+  /** A listener that tells updates from registrations. It gets this call instead of the event. */
+  interface Separate extends UpdateListener {
+    void onUpdate(ProcessName name);
   }
 }
