@@ -21,6 +21,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
@@ -32,7 +33,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
     description = "Supervised processes with cluster-wide names.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "COMMAND",
-    commandListHeading = "%nCommands:%n",
+    commandListHeading = "",
     footer = {"", "Run 'roster COMMAND --help' for details."})
 public final class Main implements Runnable {
 
@@ -104,6 +105,7 @@ public final class Main implements Runnable {
         .map(CommandLine::new)
         .sorted(Comparator.comparing(CommandLine::getCommandName))
         .forEach(command -> line.addSubcommand(withHelp(command)));
+    line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandTopics::render);
     var whole = converter(Quantities::wholeInt);
     return line.registerConverter(Integer.class, whole)
         .registerConverter(int.class, whole)
@@ -130,6 +132,7 @@ public final class Main implements Runnable {
         commands,
         nodeCommand(),
         new CertsCommand(),
+        new ClusterCommand(),
         new ConflictsCommand(),
         new DeadLettersCommand(),
         new DoctorCommand(),

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Model.CommandSpec;
 
 class MainTest {
 
@@ -20,6 +21,24 @@ class MainTest {
 
     assertThat(code).isZero();
     assertThat(out.toString()).contains("members", "names", "whereis", "workers", "ps");
+  }
+
+  @Test
+  void help_has_each_command_under_a_topic_and_the_registry_first() {
+    assertThat(run("--help")).isZero();
+
+    assertThat(out.toString())
+        .containsSubsequence("Use the registry:", "\n  cluster ", "Manage workers:", "\n  drain ")
+        .doesNotContain("Other commands", "Test Roster");
+    assertThat(Main.commandLine().getSubcommands().keySet())
+        .allSatisfy(name -> assertThat(out.toString()).containsOnlyOnce("\n  " + name + " "));
+  }
+
+  @Test
+  void help_ends_with_the_commands_of_other_jars() {
+    var line = Main.commandLine().addSubcommand("mine", CommandSpec.create());
+
+    assertThat(line.getUsageMessage()).containsSubsequence("Other commands:", "mine");
   }
 
   @Test
