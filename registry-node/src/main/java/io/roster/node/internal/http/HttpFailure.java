@@ -44,7 +44,7 @@ public final class HttpFailure extends RuntimeException {
     }
 
     HttpFailure because(String reason) {
-      return new HttpFailure(this, reason);
+      return new HttpFailure(this, status, reason);
     }
 
     HttpFailure expected(String what, Object got) {
@@ -53,10 +53,17 @@ public final class HttpFailure extends RuntimeException {
   }
 
   final Code code;
+  final int status;
 
-  private HttpFailure(Code code, String reason) {
+  private HttpFailure(Code code, int status, String reason) {
     super(Ascii.truncate(reason, TEXT_CHARS_MAX, "…"), null, false, false);
     this.code = code;
+    this.status = status;
+  }
+
+  /** For the cases of a code that HTTP has a status of their own for. */
+  HttpFailure withStatus(int precise) {
+    return new HttpFailure(code, precise, String.valueOf(getMessage()));
   }
 
   /** Returns the reply, or throws its failure with {@code action} before the reason. */

@@ -16,11 +16,14 @@ import io.javalin.router.EndpointNotFound;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.Tracing;
+import io.roster.core.time.Ticker;
 import io.roster.net.codec.MessageTypes;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.internal.http.HttpFailure.Code;
 import io.roster.node.internal.http.HttpToken.Verb;
 import io.roster.node.internal.json.JsonMessages;
+import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.registry.CannotKnowException;
 import io.roster.node.internal.registry.RegistryService;
 import java.io.IOException;
@@ -36,6 +39,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
@@ -65,6 +69,9 @@ public final class HttpPort implements AutoCloseable {
   private final HttpSocket socket;
   private final RegistryService registry;
   private final ByteBudget budget;
+  private final HttpMeters meters;
+  private final Tracing tracing;
+  private final Ticker ticker;
   final List<HttpRoute> routes = new ArrayList<>();
   private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.STARTING);
   private final AtomicInteger running = new AtomicInteger();
@@ -80,6 +87,9 @@ public final class HttpPort implements AutoCloseable {
     tokens = new HttpTokens(options.httpTokensFile().orElseThrow(), system.ticker());
     socket = new HttpSocket(bind, options.security().certificates(), UNTRUSTED_MAX);
     budget = ByteBudget.of(system);
+    meters = new HttpMeters(NodeMeters.of(system).registry);
+    tracing = system.tracing();
+    ticker = system.ticker();
     registry = RegistryService.of(system);
     routes.addAll(messages.routes());
     routes.addAll(new LookupRoutes(registry.directory(), tokens).routes());
@@ -141,16 +151,17 @@ public final class HttpPort implements AutoCloseable {
 
   private void configure(JavalinConfig config) {
     for (HttpRoute route : routes) {
-      config.routes.addEndpoint(new Endpoint(route.method(), route.path(), it -> serve(it, route)));
+      for (HandlerType method : route.methods()) {
+        config.routes.addEndpoint(new Endpoint(method, route.path(), it -> serve(it, route)));
+      }
     }
     config.routes.exception(EndpointNotFound.class, (_, context) -> serve(context, null));
-    config.jetty.modifyServer(server -> server.setErrorHandler(HttpPort::onMalformed));
-    // Javalin would answer HEAD with 200, whatever the token and the name.
-    config.routes.head("*", context -> serve(context, null));
+    config.jetty.modifyServer(server -> server.setErrorHandler(this::onMalformed));
   }
 
   private void serve(Context context, @Nullable HttpRoute route) {
     running.incrementAndGet();
+    long start = ticker.nowNanos();
     // One for each address, so that a slow recipient does not take the room of others.
     String address =
         context.path() + (context.path().contains("/-") ? "?" + context.queryString() : "");
@@ -158,9 +169,7 @@ public final class HttpPort implements AutoCloseable {
     try (var body = new RequestBody(backlog)) {
       HttpToken token = authenticate(context);
       if (route == null) {
-        throw Code.NO_SUCH_ROUTE.expected(
-            "a route of /v1/openapi.json, with %2F for a slash in a name",
-            context.method() + " " + context.path());
+        throw noRoute(context);
       }
       admit(context, token, route);
       // A full node must still renew and release.
@@ -168,9 +177,7 @@ public final class HttpPort implements AutoCloseable {
         body.requireRoom();
       }
       Map<String, String> parameters = PortRequest.parametersOf(context, route);
-      route
-          .handler()
-          .answer(new PortRequest(context, token, parameters, body.read(context), backlog));
+      answer(route, new PortRequest(context, token, parameters, body.read(context), backlog));
     } catch (HttpFailure failure) {
       fail(context, route, failure);
     } catch (CannotKnowException e) {
@@ -186,14 +193,58 @@ public final class HttpPort implements AutoCloseable {
       if (running.decrementAndGet() == 0 && phase.get() == Phase.STOPPING) {
         idle.complete(null);
       }
+      if (route == null) {
+        meters.recordWithoutRoute(context.statusCode());
+      } else {
+        meters.record(route, context.statusCode(), ticker.nowNanos() - start);
+      }
+    }
+  }
+
+  private HttpFailure noRoute(Context context) {
+    String allowed =
+        routes.stream()
+            .filter(route -> route.hasPath(context.path()))
+            .flatMap(route -> route.methods().stream())
+            .map(HandlerType::name)
+            .sorted()
+            .collect(Collectors.joining(", "));
+    HttpFailure failure =
+        Code.NO_SUCH_ROUTE.expected(
+            "a route of /v1/openapi.json, with %2F for a slash in a name",
+            context.method() + " " + context.path());
+    if (allowed.isEmpty()) {
+      return failure;
+    }
+    context.header("Allow", allowed);
+    return failure.withStatus(405);
+  }
+
+  /** Continues the caller's trace, unless an agent that instruments Jetty has done so. */
+  private void answer(HttpRoute route, PortRequest request)
+      throws IOException, InterruptedException {
+    String parent = request.context().header("traceparent");
+    if (parent == null || !tracing.current().isEmpty()) {
+      route.handler().answer(request);
+      return;
+    }
+    try (var span = tracing.handling(route.method().name() + " " + route.path(), parent)) {
+      try {
+        route.handler().answer(request);
+      } catch (RuntimeException e) {
+        if (!(e instanceof HttpFailure failure && failure.status < 500)) {
+          span.fail(String.valueOf(e.getMessage()));
+        }
+        throw e;
+      }
     }
   }
 
   /** Jetty refuses some requests before any route, and would answer with HTML. */
-  private static boolean onMalformed(Request request, Response response, Callback done) {
+  private boolean onMalformed(Request request, Response response, Callback done) {
     Code code = response.getStatus() == 500 ? Code.UNKNOWN : Code.BAD_REQUEST;
     var failure = code.because(String.valueOf(request.getAttribute(ErrorHandler.ERROR_MESSAGE)));
-    response.setStatus(code.status);
+    meters.recordWithoutRoute(response.getStatus());
     response.getHeaders().put("Content-Type", "application/json");
     // Jetty closes it anyway, and a client that is not told would lose its next request.
     response.getHeaders().put("Connection", "close");
@@ -247,21 +298,20 @@ public final class HttpPort implements AutoCloseable {
     if (context.res().isCommitted()) {
       return;
     }
-    RequestBody.discard(
-        context, failure.code != Code.UNAUTHORIZED && failure.code != Code.TLS_REQUIRED);
-    switch (failure.code.status) {
+    RequestBody.discard(context, failure);
+    switch (failure.status) {
       case 401 -> context.header("WWW-Authenticate", "Bearer");
       case 503 -> context.header("Retry-After", "1");
       default -> {}
     }
     // An EventSource connects again after the end of a stream, but never after another status.
-    boolean isEvent = failure.code.status == 503 && LookupRoutes.asksForEvents(context, route);
+    boolean isEvent = failure.status == 503 && LookupRoutes.asksForEvents(context, route);
     try {
       byte[] bytes =
           isEvent
               ? LookupRoutes.refusalAsEvent(context, failure)
               : PortRequest.line(failure.body());
-      context.status(isEvent ? 200 : failure.code.status).res().setContentLength(bytes.length);
+      context.status(isEvent ? 200 : failure.status).res().setContentLength(bytes.length);
       context.res().getOutputStream().write(bytes);
     } catch (IOException _) {
       // The client has gone.

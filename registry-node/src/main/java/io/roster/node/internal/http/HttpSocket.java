@@ -138,6 +138,7 @@ public final class HttpSocket {
   private ServerConnector connector(Server server, HttpConfiguration http) {
     // Otherwise a token that differs only in case from the connection's last one is read as that.
     http.setHeaderCacheCaseSensitive(true);
+    http.addCustomizer(new RoutingCheck());
     var plain = new HttpConnectionFactory(http);
     var connector =
         new ServerConnector(

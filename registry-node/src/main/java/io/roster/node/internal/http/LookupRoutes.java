@@ -104,6 +104,10 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
     try (NameFeed feed = PortRequest.valid(() -> directory.watch(prefix(request), token.stems()))) {
       RegistryReply.Changes changes = next(feed, token);
       beginEvents(request.context());
+      if (request.context().method().equals(HandlerType.HEAD)) {
+        request.write(""); // sends the headers without a length
+        return;
+      }
       request.write(event("snapshot", Map.of()));
       try {
         for (boolean wasSynced = false; ; changes = next(feed, token)) {

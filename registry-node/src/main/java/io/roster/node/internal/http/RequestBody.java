@@ -1,18 +1,21 @@
 package io.roster.node.internal.http;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.base.Throwables;
 import com.google.common.io.ByteStreams;
 import io.javalin.http.Context;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.net.internal.input.UserText;
 import io.roster.node.internal.http.HttpFailure.Code;
 import java.io.IOException;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /** The body of one request, which counts in the node's budget until it is closed. */
 final class RequestBody implements AutoCloseable {
 
   static final int BYTES_MAX = 1 << 20;
+  private static final int STALLED = 408;
   private static final int DISCARDED_MAX = 8 * BYTES_MAX;
 
   /** The bytes, their text, the message and its encoding. */
@@ -50,7 +53,10 @@ final class RequestBody implements AutoCloseable {
       count((long) COPIES * bytes.length + (long) VALUE_BYTES * BEFORE_VALUE.countIn(text));
       return text;
     } catch (IOException e) {
-      throw Code.BAD_REQUEST.expected("a whole body", e);
+      HttpFailure failure = Code.BAD_REQUEST.expected("a whole body", e);
+      throw Throwables.getRootCause(e) instanceof TimeoutException
+          ? failure.withStatus(STALLED)
+          : failure;
     }
   }
 
@@ -62,11 +68,13 @@ final class RequestBody implements AutoCloseable {
    * Ends the body of a refused request. Many clients read no response until they have sent it all,
    * and Jetty closes a connection with an unread body without saying so.
    */
-  static void discard(Context context, boolean hasToken) {
+  static void discard(Context context, HttpFailure failure) {
     if (!isPresent(context)) {
       return;
     }
+    boolean hasToken = failure.code != Code.UNAUTHORIZED && failure.code != Code.TLS_REQUIRED;
     if (hasToken
+        && failure.status != STALLED
         && context.header("Expect") == null
         && context.req().getContentLengthLong() <= DISCARDED_MAX) {
       try {

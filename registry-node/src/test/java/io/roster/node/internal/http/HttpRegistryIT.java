@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Sets;
 import com.google.common.io.Closer;
@@ -357,7 +358,7 @@ class HttpRegistryIT {
                   Ascii.toLowerCase(it.method().name())
                       + it.path()
                       + PortRequest.JSON.toJson(it.verbs())
-                      + it.query())
+                      + Iterables.concat(it.query(), groups("\\{(id|name|group)}", it.path())))
           .containsExactlyInAnyOrderElementsOf(described);
     }
     assertThat(at(file, "#/components/schemas/Failure/properties/code/enum"))
@@ -365,6 +366,18 @@ class HttpRegistryIT {
     assertThat(groups("\"(#/.*?)\"", file.toString()))
         .isNotEmpty()
         .allMatch(reference -> at(file, reference).isJsonObject());
+  }
+
+  @Test
+  void the_openapi_file_has_servers_and_a_name_for_each_type_that_a_generator_creates() {
+    JsonObject file = user.send("GET /v1/openapi.json").json();
+    var schemas = file.getAsJsonObject("components").remove("schemas").getAsJsonObject();
+    schemas
+        .asMap()
+        .forEach((name, schema) -> file.add(name, schema.getAsJsonObject().get("properties")));
+
+    assertThat(file.getAsJsonArray("servers")).isNotEmpty();
+    assertThat(file.toString()).doesNotContain("\"properties\"");
   }
 
   private static List<String> parameters(JsonObject file, JsonElement operation, String place) {

@@ -30,7 +30,9 @@ public enum Requirement {
 
   PGBOUNCER("install PgBouncer, which need not run"),
 
-  POSTGRES("install the PostgreSQL server, which need not run");
+  POSTGRES("install the PostgreSQL server, which need not run"),
+
+  NGINX("install nginx, which need not run, and put it on the PATH");
 
   /** The environment variable that lists the mandatory requirements, separated by commas. */
   public static final String VARIABLE = "ROSTER_REQUIRE";
@@ -50,6 +52,7 @@ public enum Requirement {
       case PROMTOOL -> missingProgram("promtool");
       case SYSTEMD -> missingProgram("systemd-analyze");
       case PGBOUNCER -> LocalPgBouncer.missing();
+      case NGINX -> missingProgram("nginx");
       case POSTGRES -> LocalPostgres.missing();
     };
   }
