@@ -159,9 +159,9 @@ class DocsTest {
         });
   }
 
-  /** The script .ci/examples runs the example projects. */
+  /** The scripts .ci/examples and .ci/tutorial run the example projects. */
   private static boolean isExecuted(String file) {
-    return file.contains("src/test/java") || file.matches("examples/(shop|auctions)/.*");
+    return file.contains("src/test/java") || file.matches("examples/(shop|auctions|greeter)/.*");
   }
 
   /** Skips build output and hidden directories, which may change during the test. */
