@@ -14,9 +14,12 @@ import io.roster.net.client.NameEntry;
 import io.roster.net.client.NameWatch;
 import io.roster.net.client.RosterClient;
 import io.roster.net.options.Cookie;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryRequest;
 import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.internal.registry.RegistryService;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -93,6 +96,22 @@ class ClientRegistryIT {
     assertThatIllegalStateException()
         .isThrownBy(() -> waiter.unlock("leader"))
         .withMessageContaining("has ended");
+  }
+
+  @Test
+  void a_leaving_node_hands_over_a_lease_without_waiting_for_its_renewal() throws Exception {
+    var a = start("a", "*");
+    var b = start("b", "*");
+    var registry = RegistryService.of(a.system());
+    var opened = (RegistryReply.Opened) registry.open(Duration.ofHours(1).toMillis()).get();
+    var acquire = new RegistryRequest.Acquire(opened.lease(), "service", false, Map.of(), 0, 0);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> registry.submit(acquire).get() instanceof RegistryReply.Granted);
+
+    a.leave();
+
+    assertThat(b.names().whereis("service").orElseThrow().node()).isEqualTo(b.id());
   }
 
   @Test

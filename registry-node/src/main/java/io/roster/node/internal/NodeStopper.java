@@ -70,7 +70,7 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
   private void drain() {
     var drained = parts.fleet().drainToLeave();
     var clientsGone = parts.clients().leave();
-    parts.services().registry().close(); // watches and waits would keep their clients here
+    parts.services().registry().endWatchesAndWaits(); // they would keep their clients here
     // Replies to the clients of this node pass through it, also from workers on other nodes.
     if (!await(CompletableFuture.allOf(drained, clientsGone), options.drainTimeout())) {
       // The remaining workers still need time to store their states.

@@ -131,7 +131,7 @@ public final class HttpPort implements AutoCloseable {
   /** Refuses further requests. Completes when the others have their responses. */
   public CompletableFuture<?> leave() {
     phase.set(Phase.STOPPING);
-    registry.close(); // ends the watches and waits
+    registry.endWatchesAndWaits();
     if (running.get() == 0) {
       idle.complete(null);
     }

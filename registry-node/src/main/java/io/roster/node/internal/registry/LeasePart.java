@@ -188,6 +188,10 @@ final class LeasePart {
     }
   }
 
+  void endWaits() {
+    host.send(new ClientLeaseInput.EndWaits());
+  }
+
   /** Blocks for at most {@code timeout}. The leases that have not moved by then fail over. */
   void leave(Duration timeout) {
     Set<NodeId> unfit =

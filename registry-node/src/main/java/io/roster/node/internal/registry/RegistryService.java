@@ -153,6 +153,12 @@ public final class RegistryService implements AutoCloseable {
     return directory;
   }
 
+  /** The first step of a leave. The node goes on serving its leases. */
+  public void endWatchesAndWaits() {
+    directory.close();
+    leases.endWaits();
+  }
+
   /**
    * Ends the watches and waits, and moves this node's leases to others. Blocks for at most {@code
    * timeout}.

@@ -58,4 +58,7 @@ public sealed interface ClientLeaseInput {
 
   /** Ends the waits, and offers this node's leases to the others, last to the {@code unfit}. */
   record Leave(Set<NodeId> unfit) implements ClientLeaseInput {}
+
+  /** Ends the waits that came through this node, which is about to leave. */
+  record EndWaits() implements ClientLeaseInput {}
 }

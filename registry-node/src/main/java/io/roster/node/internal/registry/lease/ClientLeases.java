@@ -194,6 +194,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       case ClientLeaseInput.Exited(Pid process, ExitReason reason) ->
           hosted.exited(process, reason);
       case ClientLeaseInput.Freed(ProcessName name) -> waits.freed(name);
+      case ClientLeaseInput.EndWaits() -> waits.leave();
       case ClientLeaseInput.Leave(Set<NodeId> unfit) -> {
         waits.leave();
         moves.leave(unfit);
