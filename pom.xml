@@ -89,6 +89,7 @@
       -XX:+UseG1GC
       -XX:InitialRAMPercentage=100
       -XX:MaxHeapFreeRatio=100
+      -XX:MaxGCPauseMillis=15
       -XX:MetaspaceSize=256m
       -XX:+ExitOnOutOfMemoryError
     </roster.jvm.node>

@@ -91,7 +91,7 @@ use_cache() {
   if ! cache_is_usable; then
     case "$1 ${2:-}" in
       # These measure nodes that start under load, and a training beside them would disturb that.
-      'drill workers' | 'drill bank' | 'bench workers')
+      'drill workers' | 'drill bank' | 'bench workers' | 'bench names')
         mkdir -p "${cache%/*}" 2>/dev/null && [ -w "${cache%/*}" ] || return 0
         echo "roster: preparing fast starts of nodes in ${cache%/*} (about 30 s, once)" >&2
         train || return 0

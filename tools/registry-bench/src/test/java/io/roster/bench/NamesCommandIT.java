@@ -6,7 +6,6 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import io.roster.node.cli.Main;
 import io.roster.node.cli.RosterCommand;
-import io.roster.testkit.cluster.JvmLaunch;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -28,17 +27,17 @@ class NamesCommandIT {
   @Timeout(600)
   void a_quick_run_has_a_figure_in_every_row(@TempDir Path logs) {
     // The other groups fail if a registration times out, which depends on the machine.
-    var arguments = new ArrayList<>(List.of("--only=heap,growth,lookup,kill,join", "--names=1000"));
+    var arguments =
+        new ArrayList<>(List.of("--only=lists,heap,growth,lookup,kill,join", "--names=1000"));
     arguments.addAll(List.of("--quick", "--json", "--logs=" + logs));
     arguments.addAll(List.of("--jvm-option=-XX:TieredStopAtLevel=1", "--jvm-option=-Xmx256m"));
-    JvmLaunch.classCache().forEach(option -> arguments.add("--jvm-option=" + option));
 
     assertThat(run(arguments)).as(err::toString).isEqualTo(RosterCommand.OK);
 
     var result = JsonParser.parseString(out.toString().lines().toList().getLast());
     assertThat(result.getAsJsonObject().getAsJsonArray("rows").asList())
         .map(JsonElement::getAsJsonObject)
-        .hasSize(14)
+        .hasSize(18)
         .noneMatch(row -> row.get("ours").isJsonNull());
   }
 

@@ -35,6 +35,7 @@ public final class NamesBench {
           "-XX:+UseG1GC",
           "-XX:InitialRAMPercentage=100",
           "-XX:MaxHeapFreeRatio=100",
+          "-XX:MaxGCPauseMillis=15",
           "-XX:MetaspaceSize=256m",
           "-XX:+ExitOnOutOfMemoryError",
           JvmLaunch.NODE_LOGGING);

@@ -113,6 +113,7 @@ final class NamesCluster implements AutoCloseable {
         JvmLaunch.of(name, main.getName(), arguments)
             .withPlace(place)
             .withJvmOptions(List.of("-Xmx1536m")) // up to nine JVMs run at once
+            .withJvmOptions(main == NamesNode.class ? JvmLaunch.classCache() : List.of())
             .withJvmOptions(LiveHeap.jvmOptions(plan.logs().resolve(name + ".liveness")))
             .withJvmOptions(
                 plan.jvmOptions().stream().map(flag -> flag.replace("{node}", name)).toList());
