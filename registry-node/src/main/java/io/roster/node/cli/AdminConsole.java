@@ -31,9 +31,11 @@ final class AdminConsole {
   private static final int PORT = 7201;
   private static final String DEFAULT = "127.0.0.1:" + PORT;
 
-  /** These commands change the node that gets them, so they never go to a substitute. */
-  private static final Set<String> FOR_ONE_NODE =
-      Set.of("drain", "undrain", "connect", "disconnect");
+  /**
+   * Only these commands go to a substitute. Scripts rely on the others to fail while the node is
+   * down, and the substitute may belong to another cluster.
+   */
+  private static final Set<String> FOR_ANY_NODE = Set.of("names", "locks", "leases", "end");
 
   /** Longer than any timeout that a node accepts for a call. */
   private static final Duration POST_TIMEOUT = Duration.ofSeconds(65);
@@ -47,9 +49,7 @@ final class AdminConsole {
       names = "--admin",
       paramLabel = "HOST:PORT",
       description = {
-        "Admin port of the node. Default: ROSTER_ADMIN, or "
-            + DEFAULT
-            + ", or your next local node if that is down.",
+        "Admin port of the node. Default: ROSTER_ADMIN, or " + DEFAULT + ".",
         "https://HOST:PORT or http://HOST:PORT chooses the protocol. Default: http on this machine,"
             + " https elsewhere."
       })
@@ -80,9 +80,9 @@ final class AdminConsole {
     // A machine without IPv4 has only ::1.
     var first = new InetSocketAddress(IpAddresses.loopbacks().getFirst(), PORT);
     var chosen =
-        FOR_ONE_NODE.contains(spec.name())
-            ? first
-            : LocalAdminPorts.substituteFor(first).orElse(first);
+        FOR_ANY_NODE.contains(spec.name())
+            ? LocalAdminPorts.substituteFor(first).orElse(first)
+            : first;
     if (!chosen.equals(first)) {
       err().println("no node at " + HostPort.of(first) + ", using " + HostPort.of(chosen));
     }
