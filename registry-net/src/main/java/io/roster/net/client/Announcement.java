@@ -27,6 +27,9 @@ public final class Announcement implements AutoCloseable {
   private volatile Map<String, String> latest;
   private volatile @Nullable Registered registered;
 
+  /** While a request is on its way, the nodes may have other metadata than {@link #registered}. */
+  private volatile boolean isSending;
+
   Announcement(LeaseKeeper keeper, String name, Map<String, String> metadata) {
     this.keeper = keeper;
     this.name = name;
@@ -63,6 +66,9 @@ public final class Announcement implements AutoCloseable {
   }
 
   private boolean isUpToDate() {
+    if (isSending) {
+      return false;
+    }
     Registered now = registered;
     return now != null && now.metadata.equals(latest) && isRegistered();
   }
@@ -89,15 +95,19 @@ public final class Announcement implements AutoCloseable {
 
   private void register(Lease lease) throws InterruptedException {
     var sent = new AtomicReference<>(latest);
+    isSending = true;
     try {
       boolean isGranted = lease.register(name, () -> sent.updateAndGet(_ -> latest), Duration.ZERO);
       keeper.onSuccess();
       if (isGranted) {
         registered = new Registered(lease, sent.get());
-      } else {
+      }
+      isSending = false;
+      if (!isGranted) {
         Thread.sleep(TAKEN_RETRY);
       }
     } catch (IllegalStateException | IllegalArgumentException e) {
+      isSending = false;
       // A refused update must not cost the name, so the lease goes on.
       if (lease.isAlive()) {
         keeper.onFailure(e);

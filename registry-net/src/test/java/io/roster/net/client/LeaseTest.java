@@ -316,6 +316,25 @@ class LeaseTest {
   }
 
   @Test
+  void an_announcement_is_not_up_to_date_while_an_undone_update_is_on_its_way() throws Exception {
+    replies.put(Acquire.class, completedFuture(reply(new Granted(1))));
+    try (var announcement = registry().announce("x", Map.of("status", "down"))) {
+      assertThat(announcement.awaitRegistered(WAIT)).isTrue();
+      var late = new CompletableFuture<Result>();
+      replies.put(Acquire.class, late);
+      announcement.update(Map.of("status", "up"));
+      await().atMost(WAIT).until(() -> count(Acquire.class) == 2);
+
+      announcement.update(Map.of("status", "down"));
+
+      assertThat(announcement.awaitRegistered(Duration.ZERO)).isFalse();
+      late.complete(reply(new Granted(1)));
+      assertThat(announcement.awaitRegistered(WAIT)).isTrue();
+      assertThat(((Acquire) sent.getLast()).metadata()).containsEntry("status", "down");
+    }
+  }
+
+  @Test
   void an_announcement_and_an_election_wait_for_the_cluster() throws Exception {
     ClusterRegistry registry = registry();
     replies.put(Open.class, completedFuture(LOST));
