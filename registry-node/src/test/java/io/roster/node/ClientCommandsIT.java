@@ -160,6 +160,53 @@ class ClientCommandsIT {
     assertThat(node.locks().list()).hasSize(1);
   }
 
+  @Test
+  @Tag("slow")
+  void a_hangup_stops_the_command_and_its_other_process_groups_and_releases_the_lock()
+      throws Exception {
+    // Job control gives the child its own group, as timeout does.
+    String script = "set -m; trap 'exit 5' TERM; sleep 300 & echo $!; wait";
+    var lock = roster("lock", "--ttl=1h", "my/job", "--", "bash", "-c", script);
+    ProcessHandle grandchild = printedProcess(lock);
+
+    lock.signal("HUP");
+
+    assertThat(lock.exitCode()).isEqualTo(5);
+    awaitEnd(grandchild);
+    until(() -> node.locks().list().isEmpty());
+  }
+
+  @Test
+  @Tag("slow")
+  void a_leader_can_exit_its_jvm_although_a_shutdown_hook_closes_the_election() throws Exception {
+    programs.add(
+        NodeJvm.start(folder, ExitingLeader.class, HostPort.of(node.linkAddress()).toString()));
+
+    assertThat(programs.getLast().exitCode()).isEqualTo(3);
+    assertThat(node.locks().list()).hasSize(1);
+  }
+
+  static final class ExitingLeader {
+    private ExitingLeader() {}
+
+    public static void main(String[] args) throws InterruptedException {
+      var client = RosterClient.builder("shop", SECRET).addresses(args[0]).open();
+      var hasHook = new CountDownLatch(1);
+      var election =
+          client.elect(
+              "my/leader",
+              Map.of(),
+              Duration.ofHours(1),
+              _ -> {
+                hasHook.await();
+                System.exit(3);
+              });
+      Runtime.getRuntime().addShutdownHook(new Thread(election::close));
+      hasHook.countDown();
+      new CountDownLatch(1).await();
+    }
+  }
+
   static final class Exiting {
     private Exiting() {}
 

@@ -98,7 +98,8 @@ public final class Election implements AutoCloseable {
   /**
    * Stops campaigning, interrupts the code, and waits until that has returned and the lock is
    * released. An interrupt cuts the wait to two seconds. The code itself may call this method,
-   * which then returns at once.
+   * which then returns at once. It does not wait for code that has called {@code System.exit},
+   * whose lock expires.
    */
   @Override
   public void close() {

@@ -1,8 +1,10 @@
 package io.roster.net.client;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ final class LeaseKeeper {
   /** Between two leases, so that failures do not spin and another candidate gets its turn. */
   static final Duration PAUSE = Duration.ofSeconds(1);
 
+  private static final long EXIT_CHECK_MILLIS = 200;
   private static final Logger LOG = LoggerFactory.getLogger(LeaseKeeper.class);
 
   /** The use of one lease. {@link #stop} interrupts it. */
@@ -122,13 +125,31 @@ final class LeaseKeeper {
     if (Thread.currentThread().equals(thread) || calls.isOnIoThread()) {
       return;
     }
+    var done = new CountDownLatch(1);
+    var _ = stopped.thenRun(done::countDown);
     try {
-      stopped.get();
+      while (!done.await(EXIT_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
+        if (isExitingJvm()) {
+          return;
+        }
+      }
     } catch (InterruptedException e) {
       RegistryCalls.awaitClose(stopped);
       Thread.currentThread().interrupt();
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("invariant: a stop does not fail", e);
     }
+  }
+
+  /**
+   * A term that calls {@code System.exit} never returns. A shutdown hook that waited for it would
+   * keep the JVM alive, and the lease renewed, for good.
+   */
+  private boolean isExitingJvm() {
+    Thread running = thread;
+    return running != null
+        && Arrays.stream(running.getStackTrace())
+            .anyMatch(
+                frame ->
+                    frame.getClassName().equals(Runtime.class.getName())
+                        && frame.getMethodName().equals("exit"));
   }
 }

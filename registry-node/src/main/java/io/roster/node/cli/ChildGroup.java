@@ -47,6 +47,9 @@ final class ChildGroup {
   private final Process command;
   private boolean isTerminated;
 
+  /** As they were before SIGTERM. Some leave the group, as {@code timeout} does. */
+  private List<ProcessHandle> descendants = List.of();
+
   /** Starts the command. */
   ChildGroup(List<String> words, Map<String, String> variables) {
     // It would stop the renewals, but not the command.
@@ -101,7 +104,7 @@ final class ChildGroup {
     return false;
   }
 
-  /** Ends what is left of the group, and returns the command's exit code. */
+  /** Ends what is left of the group and the descendants, and returns the command's exit code. */
   int end(Duration grace) {
     var spent = Stopwatch.createStarted();
     terminate();
@@ -110,11 +113,21 @@ final class ChildGroup {
     }
     command.destroyForcibly();
     var _ = signal("KILL");
+    // Only now, so that no member of the group gets SIGTERM twice.
+    descendants.forEach(ProcessHandle::destroy);
+    while (descendants.stream().anyMatch(ProcessHandle::isAlive)
+        && spent.elapsed().compareTo(grace) < 0) {
+      Uninterruptibles.sleepUninterruptibly(POLL);
+    }
+    descendants.forEach(ProcessHandle::destroyForcibly);
     guard.destroyForcibly();
     return command.onExit().join().exitValue();
   }
 
   private void terminate() {
+    if (!isTerminated && command.isAlive()) {
+      descendants = command.descendants().toList();
+    }
     if (!isTerminated && !signal("TERM")) {
       command.destroy(); // it may not have its group yet
     }

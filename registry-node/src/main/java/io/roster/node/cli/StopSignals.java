@@ -6,6 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -36,7 +37,10 @@ final class StopSignals {
     handle("TERM", onSignal);
   }
 
-  /** Interrupts this thread at each signal. After the second, it has five seconds to exit. */
+  /**
+   * Interrupts this thread at each signal, and at the first SIGHUP. After the second signal, it has
+   * five seconds to exit.
+   */
   static void interruptOnStop() {
     Thread thread = Thread.currentThread();
     onStop(
@@ -44,6 +48,15 @@ final class StopSignals {
         () -> {
           thread.interrupt();
           Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(5));
+        });
+    // A terminal that closes can send two, which must not count as a second request.
+    var hasHungUp = new AtomicBoolean();
+    handle(
+        "HUP",
+        () -> {
+          if (!hasHungUp.getAndSet(true)) {
+            thread.interrupt();
+          }
         });
   }
 
