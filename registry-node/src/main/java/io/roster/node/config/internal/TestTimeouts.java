@@ -24,6 +24,11 @@ public final class TestTimeouts {
     return IS_ON ? Duration.ofSeconds(30) : usual;
   }
 
+  /** For the releases of a node that leaves. */
+  public static Duration release(Duration usual) {
+    return IS_ON ? Duration.ofSeconds(30) : usual;
+  }
+
   /** Passes this JVM's choice on to a child JVM. */
   public static String jvmOption() {
     return "-D" + PROPERTY + "=" + IS_ON;
