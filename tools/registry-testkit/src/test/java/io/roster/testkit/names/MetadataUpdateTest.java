@@ -2,15 +2,15 @@ package io.roster.testkit.names;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.node.names.internal.NamesMessage.Dispute;
-import io.roster.node.names.internal.NamesMessage.Contest;
-import io.roster.node.names.internal.NamesInput.Received;
-import io.roster.node.names.claim.Claim;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
+import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.NamesInput.Received;
+import io.roster.node.names.internal.NamesMessage.Contest;
+import io.roster.node.names.internal.NamesMessage.Dispute;
 import io.roster.testkit.sim.SeedRange;
 import java.util.List;
 import java.util.Map;
