@@ -77,6 +77,17 @@ class FormerOwnersTest {
   }
 
   @Test
+  void a_lost_question_about_a_doubted_claim_is_repeated() {
+    receive(C, new NamesMessage.Delta(0, List.of(hold(later), drop(later))));
+    receive(B, new NamesMessage.Delta(0, List.of(hold(earlier))));
+    table.tick(0);
+
+    var asked = List.of(new NamesMessage.Registered(NAME, earlier.id()));
+    assertThat(table.tick(1_000_000_000L))
+        .contains(new NamesEffect.Send(List.of(B), new NamesMessage.Verify(asked)));
+  }
+
+  @Test
   void a_late_reservation_does_not_bring_a_released_name_back() {
     receive(C, new NamesMessage.Delta(0, List.of(hold(later), drop(later))));
 

@@ -76,6 +76,30 @@ class NameTableCostTest {
   }
 
   @Test
+  void only_pending_registrations_count_towards_their_limit() {
+    List<NamesEffect> first = register(1);
+    for (int i = 2; i <= 200_000; i++) {
+      register(i);
+    }
+
+    assertThat(register(200_001)).noneMatch(NamesEffect.Submit.class::isInstance);
+    grant(first);
+    assertThat(register(200_002)).anyMatch(NamesEffect.Submit.class::isInstance);
+  }
+
+  @Test
+  void the_store_also_waits_on_the_node_that_sends_a_large_snapshot() {
+    for (int i = 1; i <= 5_000; i++) {
+      grant(register(i));
+    }
+    table.handle(new NamesInput.MemberUp(PEER), 0);
+
+    table.handle(new NamesInput.Received(PEER, new NamesMessage.Want(-1)), 0);
+
+    assertThat(table.busyUntilNanos()).isPresent();
+  }
+
+  @Test
   void a_burst_of_changes_shares_one_frame_that_precedes_the_replies() {
     for (int i = 1; i <= 100; i++) {
       grant(register(i));
