@@ -12,6 +12,7 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiCompatibilityChange;
+import japicmp.model.JApiConstructor;
 import japicmp.model.JApiMethod;
 import java.io.IOException;
 import java.lang.classfile.Attributes;
@@ -128,6 +129,9 @@ final class ApiBreaks {
     parts.add(Map.entry(" superclass", type.getSuperclass()));
     type.getInterfaces().forEach(it -> parts.add(Map.entry(" " + it.getFullyQualifiedName(), it)));
     for (var constructor : type.getConstructors()) {
+      if (wasHidden(constructor)) {
+        continue;
+      }
       parts.add(Map.entry(" constructor", constructor));
       constructor.getParameters().forEach(it -> parts.add(Map.entry(" constructor", it)));
     }
@@ -151,6 +155,14 @@ final class ApiBreaks {
       }
     }
     return changes;
+  }
+
+  /** japicmp can report the removal of a constructor that no program could call. */
+  private static boolean wasHidden(JApiConstructor constructor) {
+    return constructor
+        .getOldConstructor()
+        .filter(old -> (old.getModifiers() & (Modifier.PUBLIC | Modifier.PROTECTED)) == 0)
+        .isPresent();
   }
 
   /** japicmp takes it for an abstract method, although every use of its annotation stays valid. */

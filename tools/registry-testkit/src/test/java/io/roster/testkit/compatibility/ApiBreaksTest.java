@@ -37,6 +37,7 @@ class ApiBreaksTest {
           class T {}                           | final class T {}                                        | CLASS_NOW_NOT_EXTENDABLE
           class T implements Cloneable {}      | class T {}                                              | INTERFACE_REMOVED
           class T {}                           | class T { public T(int a) {} }                          | CONSTRUCTOR_REMOVED
+          class T { protected T(int a) {} }    | class T { protected T(long a) {} }                      | CONSTRUCTOR_REMOVED
           class T { public void m() {} }       | class T {}                                              | METHOD_REMOVED
           class T { protected void m() {} }    | class T {}                                              | METHOD_REMOVED
           class T { public void m() {} }       | class T { void m() {} }                                 | METHOD_LESS_ACCESSIBLE
@@ -68,6 +69,8 @@ class ApiBreaksTest {
           class T { Class<Long> m(Class<Long> a) { return a; } } | class T { Class<?> m(Class<?> a) { return a; } }
           interface T { void m(); }            | interface T { @Deprecated void m(); }
           class T {}                           | class T { public int a; public void m() {} } interface U { void m(); }
+          final class T { T(int a) {} }        | final class T { T(int a, int b) {} }
+          class T { T(int a) {} }              | class T { T(int a, int b) {} }
           class T { int a; void m() {} private T(int b) {} public T() {} } | class T {}
           class T { interface U { enum V { A } } } | class T { interface U { enum V { A, B } void m(); } }
           record T(int a) {}                   | record T(int a) { public T() { this(0); } public int b() { return a; } }
