@@ -44,7 +44,7 @@ public final class Election implements AutoCloseable {
   private final Leader leader;
   private final Object interrupts = new Object();
 
-  /** The lease of the running code, until that is told to stop. Cleared under the lock above. */
+  /** The lease of the running code, until it has to stop. Cleared under the lock above. */
   private volatile @Nullable Lease term;
 
   Election(LeaseKeeper keeper, String name, Map<String, String> metadata, Leader leader) {

@@ -48,7 +48,7 @@ public sealed interface RegistryRequest {
   record Poll(long watch, String prefix, boolean isFirst, AfterSnapshot then)
       implements RegistryRequest {}
 
-  /** What becomes of a watch after its snapshot. A node that gives no session knows only POLL. */
+  /** How a watch continues after its snapshot. A node that gives no session knows only POLL. */
   enum AfterSnapshot {
     POLL,
     END,

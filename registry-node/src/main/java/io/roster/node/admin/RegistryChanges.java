@@ -74,7 +74,7 @@ final class RegistryChanges
 
   @Override
   public void added(LeaseSummary lease) {
-    // A node hears of older leases when it joins.
+    // A node receives older leases when it joins.
     if (lease.origin().openedMillis() >= startMillis) {
       add("lease", holderOf(lease), "opened", "on " + lease.host().name());
     }

@@ -46,7 +46,7 @@ final class Watches {
     return () -> all.remove(listener);
   }
 
-  /** The listener hears of no locks. */
+  /** The listener gets no events of locks. */
   NameEvent.Subscription addToPrefix(String prefix, NameEvent.Listener listener) {
     return byPrefix.add(prefix, listener)::run;
   }

@@ -27,7 +27,7 @@ public final class LeaseDirectory implements LeaseSummary.Observer {
   private final AtomicLong adoptions = new AtomicLong();
   private volatile Listener listener = new Listener() {};
 
-  /** Hears of each change once, and must not block. */
+  /** Receives each change once, and must not block. */
   public interface Listener {
     /** The lease is new to this node. */
     default void added(LeaseSummary lease) {}

@@ -55,7 +55,7 @@ final class TableState {
     index.add(claim, nowNanos);
   }
 
-  /** Replaces the metadata of a local claim. Peers get the change before any caller hears of it. */
+  /** Replaces the metadata of a local claim. Peers get the change before any caller is notified. */
   void update(Claim claim, Map<String, String> metadata) {
     if (!claim.metadata().equals(metadata)) {
       hold(
