@@ -74,7 +74,7 @@ public interface WorkerRef<M> {
   default <R> CompletableFuture<R> callAsync(Function<ReplyTo<R>, ? extends M> request) {
     CompletableFuture<CallResult<R>> call = callAsync(request, ServerRef.DEFAULT_TIMEOUT);
     CompletableFuture<R> reply = new CompletableFuture<>();
-    var _ =
+    var unused =
         call.whenComplete(
             (result, error) -> {
               switch (result) {
@@ -84,7 +84,7 @@ public interface WorkerRef<M> {
                     reply.completeExceptionally(new CallException(failure));
               }
             });
-    var _ = reply.whenComplete((_, _) -> call.cancel(false));
+    var unusedFuture = reply.whenComplete((value, error) -> call.cancel(false));
     return reply;
   }
 
@@ -118,7 +118,7 @@ public interface WorkerRef<M> {
    * @throws io.roster.core.server.CallException if it could not be sent within five seconds
    */
   default void cast(M message) {
-    var _ = cast(message, ServerRef.DEFAULT_TIMEOUT).orElseThrow();
+    var unused = cast(message, ServerRef.DEFAULT_TIMEOUT).orElseThrow();
   }
 
   /** Like {@link #cast(Object)}, but returns a failure instead of throwing it. */

@@ -180,7 +180,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
       Class<? extends GenServer<S, M>> server,
       Function<WorkerContext, ? extends GenServer<S, M>> factory) {
     return WorkerType.<S, M, String>of(
-            alias, server, String.class, (worker, _) -> factory.apply(worker))
+            alias, server, String.class, (worker, argument) -> factory.apply(worker))
         .with(next -> next.idleTimeout = Optional.of(IDLE_TIMEOUT));
   }
 

@@ -31,7 +31,7 @@ final class NodeLifecycle implements SmartLifecycle {
   NodeLifecycle(RosterNode node, Duration readyWithin, ApplicationContext context) {
     this.node = node;
     this.readyWithin = readyWithin;
-    var _ =
+    var unused =
         CompletableFuture.anyOf(
                 node.replaced().thenApply(by -> by + " has replaced this node"),
                 node.refused().thenApply(why -> "the other nodes refuse this one: " + why),

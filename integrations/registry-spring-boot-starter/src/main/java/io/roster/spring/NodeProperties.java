@@ -40,7 +40,7 @@ final class NodeProperties {
           .text(RosterSettings.PORT)
           // Kubernetes sets ROSTER_PORT to a URL if a service is named roster.
           .filter(text -> !text.contains("://"))
-          .flatMap(_ -> settings.parse(RosterSettings.PORT, Quantities::wholeInt))
+          .flatMap(given -> settings.parse(RosterSettings.PORT, Quantities::wholeInt))
           .ifPresent(port -> values.putAll(OptionsReader.ports(RosterSettings.PORT, port)));
       defaults.forEach(
           (key, value) -> {

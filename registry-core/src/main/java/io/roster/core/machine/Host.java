@@ -91,7 +91,7 @@ public final class Host<I, E> {
       if (timerNanos <= now || (timerNanos < wakeNanos && wakeNanos < timerNanos + EARLY_NANOS)) {
         return;
       }
-      var _ = timer.cancel();
+      var unused = timer.cancel();
     }
     timerNanos = wakeNanos;
     timer =

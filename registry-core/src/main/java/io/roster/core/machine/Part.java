@@ -98,11 +98,11 @@ public final class Part implements Scheduler, AutoCloseable {
   public static Part start(ProcessSystem system, String name) {
     var part = new Part(system, name);
     var root = Root.of(system);
-    var _ =
+    var unused =
         root.supervisor()
             .startChild(name, () -> part.new NodePart(), child -> child.named(part.name));
 
-    system.whenExited(root.pid(), _ -> part.close());
+    system.whenExited(root.pid(), reason -> part.close());
     return part;
   }
 
@@ -145,7 +145,7 @@ public final class Part implements Scheduler, AutoCloseable {
         };
     var timer = scheduler.after(delay, () -> run(once));
     return () -> {
-      var _ = timer.cancel();
+      var unused = timer.cancel();
       return isPending.getAndSet(false);
     };
   }

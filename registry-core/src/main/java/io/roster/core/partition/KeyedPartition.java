@@ -27,7 +27,7 @@ record KeyedPartition(PartitionSupervisorRef partitions, Object key) implements 
   public Optional<Pid> whereis(ProcessName name) {
     try {
       return partitions.holderOf(key);
-    } catch (CallException _) {
+    } catch (CallException e) {
       return Optional.empty();
     }
   }

@@ -85,7 +85,7 @@ public final class PartitionSupervisorRef {
 
   /** The server for {@code key}, resolved at each use. Throws like {@link #partitionOf}. */
   public <M> ServerRef<M> ref(Object key) {
-    var _ = partitionOf(key);
+    var unused = partitionOf(key);
     return ServerRef.of(system, via(key));
   }
 

@@ -68,8 +68,10 @@ final class Partitions implements NameRegistry {
 
   private static int partitionOf(Object key, int present) {
     return switch (key) {
-      case Byte _, Short _, Integer _, Long _ ->
-          (int) Math.abs(((Number) key).longValue() % present);
+      case Byte number -> (int) Math.abs(number.longValue() % present);
+      case Short number -> (int) Math.abs(number.longValue() % present);
+      case Integer number -> (int) Math.abs(number.longValue() % present);
+      case Long number -> (int) Math.abs(number.longValue() % present);
       case BigInteger number -> number.abs().mod(BigInteger.valueOf(present)).intValue();
       default -> Math.floorMod(spread(key.hashCode()), present);
     };
@@ -122,20 +124,18 @@ final class Partitions implements NameRegistry {
   /** A partition may choose not to run, as at the supervisor's start. */
   private static boolean isSuccess(ChildResult started) {
     return switch (started) {
-      case ChildResult.Started _,
-          ChildResult.Ignored _,
-          ChildResult.Running _,
-          ChildResult.Restarting _ ->
-          true;
-      case ChildResult.StandingBy _,
-          ChildResult.Failed _,
-          ChildResult.AlreadyStarted _,
-          ChildResult.AlreadyPresent _,
-          ChildResult.Done _,
-          ChildResult.NotFound _,
-          ChildResult.MaxChildren _,
-          ChildResult.BadSpec _ ->
-          false;
+      case ChildResult.Started fresh -> true;
+      case ChildResult.Ignored ignored -> true;
+      case ChildResult.Running running -> true;
+      case ChildResult.Restarting restarting -> true;
+      case ChildResult.StandingBy standingBy -> false;
+      case ChildResult.Failed failed -> false;
+      case ChildResult.AlreadyStarted alreadyStarted -> false;
+      case ChildResult.AlreadyPresent alreadyPresent -> false;
+      case ChildResult.Done done -> false;
+      case ChildResult.NotFound notFound -> false;
+      case ChildResult.MaxChildren maxChildren -> false;
+      case ChildResult.BadSpec badSpec -> false;
     };
   }
 
@@ -143,11 +143,11 @@ final class Partitions implements NameRegistry {
   public Registration register(ProcessName name, Pid pid) {
     Pid holder =
         holders.compute(
-            name, (_, present) -> present != null && system.isAlive(present) ? present : pid);
+            name, (key, present) -> present != null && system.isAlive(present) ? present : pid);
     if (!holder.equals(pid)) {
       return new Registration.AlreadyRegistered(name, holder);
     }
-    boolean alive = system.onExit(pid, (dead, _) -> holders.remove(name, dead));
+    boolean alive = system.onExit(pid, (dead, reason) -> holders.remove(name, dead));
     if (!alive) {
       holders.remove(name, pid);
       return new Registration.NotAlive(name, pid);

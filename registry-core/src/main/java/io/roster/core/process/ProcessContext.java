@@ -64,11 +64,11 @@ public interface ProcessContext {
    * @throws IllegalStateException in a server, or outside the process's own thread
    */
   default Object receive() {
-    return receive(_ -> true);
+    return receive(message -> true);
   }
 
   default Optional<Object> receive(Duration timeout) {
-    return receive(_ -> true, timeout);
+    return receive(message -> true, timeout);
   }
 
   /** Takes the oldest message of {@code type} and leaves the others queued. */

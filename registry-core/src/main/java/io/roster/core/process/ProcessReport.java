@@ -33,8 +33,11 @@ public sealed interface ProcessReport extends Report {
   @Override
   default Severity severity() {
     return switch (this) {
-      case Crashed _, Zombie _, CallbackFailed _ -> Severity.ERROR;
-      case MailboxFull _, UnexpectedMessage _ -> Severity.WARNING;
+      case Crashed crashed -> Severity.ERROR;
+      case Zombie zombie -> Severity.ERROR;
+      case CallbackFailed callbackFailed -> Severity.ERROR;
+      case MailboxFull mailboxFull -> Severity.WARNING;
+      case UnexpectedMessage unexpected -> Severity.WARNING;
     };
   }
 
@@ -43,7 +46,9 @@ public sealed interface ProcessReport extends Report {
     return switch (this) {
       case Crashed crash -> Optional.of(crash.thrown());
       case CallbackFailed failure -> Optional.of(failure.thrown());
-      case Zombie _, MailboxFull _, UnexpectedMessage _ -> Optional.empty();
+      case Zombie zombie -> Optional.empty();
+      case MailboxFull mailboxFull -> Optional.empty();
+      case UnexpectedMessage unexpected -> Optional.empty();
     };
   }
 }

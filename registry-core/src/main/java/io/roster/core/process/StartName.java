@@ -38,10 +38,10 @@ public sealed interface StartName {
 
   private static <H> Optional<StartResult<H>> refusal(Registration registration) {
     return switch (registration) {
-      case Registration.Registered _ -> Optional.empty();
-      case Registration.AlreadyRegistered(_, Pid owner) ->
+      case Registration.Registered registered -> Optional.empty();
+      case Registration.AlreadyRegistered(var name, Pid owner) ->
           Optional.of(new StartResult.AlreadyStarted<>(owner));
-      case Registration.NotAlive(var name, Pid _) ->
+      case Registration.NotAlive(var name, Pid pid) ->
           failed(
               new ExitReason.Crashed("name " + name + ": the process exited during registration"));
       case Registration.Refused(var name, String detail) ->

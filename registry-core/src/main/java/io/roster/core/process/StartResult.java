@@ -27,16 +27,19 @@ public sealed interface StartResult<H> {
   /** Returns the handle or throws {@link StartException}. */
   default H orElseThrow() {
     return switch (this) {
-      case Started<H>(Pid _, H handle) -> handle;
-      case Ignored<H> _, AlreadyStarted<H> _, Failed<H> _, TimedOut<H> _ ->
-          throw new StartException(this);
+      case Started<H>(Pid pid, H handle) -> handle;
+      case Ignored<H> ignored -> throw new StartException(this);
+      case AlreadyStarted<H> alreadyStarted -> throw new StartException(this);
+      case Failed<H> failed -> throw new StartException(this);
+      case TimedOut<H> timedOut -> throw new StartException(this);
     };
   }
 
   /** The failure as an exit reason; {@code Normal} for {@link Started} and {@link Ignored}. */
   default ExitReason reason() {
     return switch (this) {
-      case Started<H> _, Ignored<H> _ -> ExitReason.normal();
+      case Started<H> started -> ExitReason.normal();
+      case Ignored<H> ignored -> ExitReason.normal();
       case AlreadyStarted<H>(Pid pid) -> new ExitReason.Crashed("already started: " + pid);
       case Failed<H>(ExitReason reason) -> reason;
       case TimedOut<H>(Duration waited) ->

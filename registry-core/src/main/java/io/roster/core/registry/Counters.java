@@ -42,14 +42,14 @@ public final class Counters<K> {
     var numbers =
         byPid.compute(
             pid,
-            (_, present) -> {
+            (sameKey, present) -> {
               if (present == null && !system.onExit(pid, hook)) {
                 return null;
               }
               ConcurrentHashMap<K, Long> of = present == null ? new ConcurrentHashMap<>() : present;
               int more = of.containsKey(key) ? 0 : 1;
               after[0] = of.merge(key, amount, Long::sum);
-              sums.merge(key, new Sum(amount, 1), (sum, _) -> sum.plus(amount, more));
+              sums.merge(key, new Sum(amount, 1), (sum, initial) -> sum.plus(amount, more));
               return of;
             });
     return numbers == null ? OptionalLong.empty() : OptionalLong.of(after[0]);
@@ -60,7 +60,7 @@ public final class Counters<K> {
     boolean[] existed = {false};
     byPid.computeIfPresent(
         pid,
-        (_, of) -> {
+        (sameKey, of) -> {
           Long number = of.remove(key);
           if (number != null) {
             existed[0] = true;
@@ -78,14 +78,14 @@ public final class Counters<K> {
   private void release(Pid pid, ExitReason reason) {
     byPid.computeIfPresent(
         pid,
-        (_, of) -> {
+        (key, of) -> {
           of.forEach(this::subtract);
           return null;
         });
   }
 
   private void subtract(K key, long number) {
-    sums.computeIfPresent(key, (_, sum) -> sum.parts == 1 ? null : sum.plus(-number, -1));
+    sums.computeIfPresent(key, (sameKey, sum) -> sum.parts == 1 ? null : sum.plus(-number, -1));
   }
 
   public long value(K key, Pid pid) {

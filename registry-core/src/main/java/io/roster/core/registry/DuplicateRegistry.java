@@ -44,7 +44,7 @@ public final class DuplicateRegistry<K, V> {
   private DuplicateRegistry(ProcessSystem system, int partitions) {
     this.system = system;
     this.partitions = new Holders[partitions];
-    Arrays.setAll(this.partitions, _ -> new Holders<K, V>());
+    Arrays.setAll(this.partitions, index -> new Holders<K, V>());
     keysByPid = new HeldKeys<>(system, this::drop);
     listeners = new RegistryListeners<>(system);
     locks = new KeyLocks<>(system);
@@ -184,7 +184,7 @@ public final class DuplicateRegistry<K, V> {
   public long size() {
     long[] size = {0};
     for (Holders<K, V> partition : partitions) {
-      partition.forEach((_, of) -> of.forEach((_, values) -> size[0] += values.size()));
+      partition.forEach((key, of) -> of.forEach((pid, values) -> size[0] += values.size()));
     }
     return size[0];
   }
@@ -232,7 +232,7 @@ public final class DuplicateRegistry<K, V> {
     for (Holders<K, V> partition : partitions) {
       partition.forEach(
           key,
-          (pid, _) -> {
+          (pid, values) -> {
             if (!pid.equals(except)) {
               ProcessRuntime.of(system).onUnseen(system.send(pid, message));
               sent[0]++;

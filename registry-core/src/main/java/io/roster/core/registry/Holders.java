@@ -21,7 +21,7 @@ final class Holders<K, V> {
   void add(K key, Pid pid, V value) {
     holders.compute(
         key,
-        (_, present) -> {
+        (sameKey, present) -> {
           ConcurrentHashMap<Pid, List<V>> of =
               present == null ? new ConcurrentHashMap<>() : present;
           of.merge(pid, List.of(value), Holders::joined);
@@ -40,7 +40,7 @@ final class Holders<K, V> {
     int[] taken = {0};
     holders.computeIfPresent(
         key,
-        (_, of) -> {
+        (sameKey, of) -> {
           List<V> values = of.remove(pid);
           taken[0] = values == null ? 0 : values.size();
           return of.isEmpty() ? null : of;
@@ -53,10 +53,10 @@ final class Holders<K, V> {
     int[] taken = {0};
     holders.computeIfPresent(
         key,
-        (_, of) -> {
+        (sameKey, of) -> {
           of.computeIfPresent(
               pid,
-              (_, values) -> {
+              (holder, values) -> {
                 List<V> kept = values.stream().filter(unwanted.negate()).toList();
                 taken[0] = values.size() - kept.size();
                 return kept.isEmpty() ? null : kept;

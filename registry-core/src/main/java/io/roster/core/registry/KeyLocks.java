@@ -26,7 +26,7 @@ final class KeyLocks<K> {
     KeyLock held =
         locks.compute(
             key,
-            (_, present) -> {
+            (sameKey, present) -> {
               KeyLock lock = present == null ? new KeyLock() : present;
               lock.users++;
               return lock;
@@ -41,7 +41,7 @@ final class KeyLocks<K> {
     } catch (InterruptedException e) {
       throw system.interrupted("waiting for the lock of " + key);
     } finally {
-      locks.computeIfPresent(key, (_, lock) -> --lock.users == 0 ? null : lock);
+      locks.computeIfPresent(key, (sameKey, lock) -> --lock.users == 0 ? null : lock);
     }
   }
 }

@@ -42,7 +42,7 @@ final class KeyWaiters<K> {
       Gate gate =
           gates.compute(
               key,
-              (_, present) -> {
+              (sameKey, present) -> {
                 Gate at = present == null ? new Gate() : present;
                 at.waiters++;
                 return at;
@@ -57,7 +57,7 @@ final class KeyWaiters<K> {
       } catch (InterruptedException e) {
         throw system.interrupted("waiting for " + key);
       } finally {
-        gates.computeIfPresent(key, (_, at) -> at == gate && --at.waiters == 0 ? null : at);
+        gates.computeIfPresent(key, (sameKey, at) -> at == gate && --at.waiters == 0 ? null : at);
       }
     }
   }

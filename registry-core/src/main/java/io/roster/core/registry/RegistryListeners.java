@@ -25,7 +25,7 @@ final class RegistryListeners<K, V> {
 
   RegistryListeners(ProcessSystem system) {
     this.system = system;
-    Arrays.setAll(locks, _ -> new ReentrantLock());
+    Arrays.setAll(locks, index -> new ReentrantLock());
   }
 
   void listen(RegistryListener<K, V> listener) {

@@ -148,7 +148,7 @@ public final class UniqueRegistry<K, V> {
 
   /** Releases {@code key}. Returns false if {@code pid} does not hold it. */
   public boolean unregister(K key, Pid pid) {
-    return unregister(key, pid, _ -> true);
+    return unregister(key, pid, value -> true);
   }
 
   /** Releases {@code key} only if its value matches. */

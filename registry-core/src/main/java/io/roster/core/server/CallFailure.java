@@ -65,10 +65,18 @@ public sealed interface CallFailure {
   /** Whether the request certainly did not run. If false, it may have run or may still run. */
   default boolean certainlyNotRun() {
     return switch (this) {
-      case NoSuchName _, Overloaded _, TooLarge _, NotEncodable _, CallingSelf _, NotSent _ -> true;
-      case ServerDown(var _, ExitReason reason) ->
+      case NoSuchName noSuchName -> true;
+      case Overloaded overloaded -> true;
+      case TooLarge tooLarge -> true;
+      case NotEncodable notEncodable -> true;
+      case CallingSelf callingSelf -> true;
+      case NotSent notSent -> true;
+      case ServerDown(var server, ExitReason reason) ->
           reason instanceof ExitReason.NoProcess || reason instanceof ExitReason.StateUnreachable;
-      case ConnectionLost _, TimedOut _, Cancelled _, Unknown _ -> false;
+      case ConnectionLost lost -> false;
+      case TimedOut timedOut -> false;
+      case Cancelled cancelled -> false;
+      case Unknown unknown -> false;
     };
   }
 

@@ -112,9 +112,9 @@ final class ServerReactor<S, M> implements Reactor {
     return switch (item) {
       case Signal.Down(var monitor, var object, var reason) ->
           signal(new ServerSignal.Down(monitor, object, reason));
-      case Signal.Exit(Pid from, ExitReason reason, boolean _) ->
+      case Signal.Exit(Pid from, ExitReason reason, boolean byLink) ->
           signal(new ServerSignal.Exit(from, reason));
-      case IdleTimer.Fired _ -> Reaction.CONTINUE;
+      case IdleTimer.Fired fired -> Reaction.CONTINUE;
       default ->
           messageType.isInstance(item)
               ? apply(server.handle(message(item), currentState()), "handle", item)
@@ -197,7 +197,7 @@ final class ServerReactor<S, M> implements Reactor {
   @Override
   public void ended(ExitReason reason) {
     StartResult<ServerRef<M>> result = refusal;
-    var _ = completeStart(result == null ? new StartResult.Failed<>(reason) : result);
+    var unused = completeStart(result == null ? new StartResult.Failed<>(reason) : result);
   }
 
   /** Returns whether the result was accepted. */

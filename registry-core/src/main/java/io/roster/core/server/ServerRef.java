@@ -76,7 +76,8 @@ public final class ServerRef<M> {
                   case Pid pid -> Optional.of(pid);
                   case Named named when named.node().equals(system.node().name()) ->
                       system.whereis(named.name());
-                  case Named _, Alias _ -> Optional.empty();
+                  case Named named -> Optional.empty();
+                  case Alias alias -> Optional.empty();
                 });
   }
 

@@ -92,17 +92,17 @@ public sealed interface ExitReason {
   /** Whether a transient child stays stopped after this exit. */
   default boolean isExpected() {
     return switch (this) {
-      case Normal _, Shutdown _ -> true;
-      case Killed _,
-          Crashed _,
-          NoProcess _,
-          NoConnection _,
-          Moved _,
-          NodeLeaving _,
-          QuorumLost _,
-          NameConflict _,
-          StateUnreachable _ ->
-          false;
+      case Normal normal -> true;
+      case Shutdown shutdown -> true;
+      case Killed killed -> false;
+      case Crashed crashed -> false;
+      case NoProcess noProcess -> false;
+      case NoConnection noConnection -> false;
+      case Moved moved -> false;
+      case NodeLeaving leaving -> false;
+      case QuorumLost quorumLost -> false;
+      case NameConflict conflict -> false;
+      case StateUnreachable unreachable -> false;
     };
   }
 
@@ -112,15 +112,17 @@ public sealed interface ExitReason {
    */
   default boolean isRelinquished() {
     return switch (this) {
-      case Moved _, NodeLeaving _, QuorumLost _, NameConflict _ -> true;
-      case Normal _,
-          Shutdown _,
-          Killed _,
-          Crashed _,
-          NoProcess _,
-          NoConnection _,
-          StateUnreachable _ ->
-          false;
+      case Moved moved -> true;
+      case NodeLeaving leaving -> true;
+      case QuorumLost quorumLost -> true;
+      case NameConflict conflict -> true;
+      case Normal normal -> false;
+      case Shutdown shutdown -> false;
+      case Killed killed -> false;
+      case Crashed crashed -> false;
+      case NoProcess noProcess -> false;
+      case NoConnection noConnection -> false;
+      case StateUnreachable unreachable -> false;
     };
   }
 }

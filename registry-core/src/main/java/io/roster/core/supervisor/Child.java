@@ -118,7 +118,8 @@ final class Child {
   @Nullable Pid startedMeanwhile() {
     return status == ChildInfo.Status.STARTING
             && start != null
-            && start.outcome().orElse(null) instanceof StartResult.Started<?>(Pid started, _)
+            && start.outcome().orElse(null)
+                instanceof StartResult.Started<?>(Pid started, var handle)
         ? started
         : null;
   }

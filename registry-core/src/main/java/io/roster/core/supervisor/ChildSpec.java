@@ -60,7 +60,7 @@ public record ChildSpec(
     try {
       first = start.get();
       supervises = first.isSupervisor();
-    } catch (Throwable _) { // the start reports it
+    } catch (Throwable e) { // the start reports it
       return worker(id, start);
     }
     var unused = new AtomicReference<@Nullable Startable<?>>(first);

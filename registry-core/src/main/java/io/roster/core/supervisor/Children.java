@@ -199,7 +199,7 @@ final class Children {
       if (child.failedRestart().isPresent()) {
         onFailure.accept(child);
       } else {
-        var _ = refresh(child);
+        var unused = refresh(child);
       }
     }
   }

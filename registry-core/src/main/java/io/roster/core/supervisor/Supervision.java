@@ -178,7 +178,7 @@ record Supervision(
   /** Runs on the child's thread, so it must not access the state of {@code child}. */
   private void publishStart(
       Child child, long turn, List<ReplyTo<ChildResult>> waiting, StartResult<?> result) {
-    if (result instanceof StartResult.Started<?>(Pid pid, _)) {
+    if (result instanceof StartResult.Started<?>(Pid pid, var handle)) {
       var started = new ChildResult.Started(pid);
       if (!waiting.isEmpty()) {
         waiting.forEach(replyTo -> replyTo.reply(started));
@@ -211,12 +211,12 @@ record Supervision(
   void recordStart(Child child, StartResult<?> result) {
     child
         .pid()
-        .filter(_ -> !(result instanceof StartResult.Started))
+        .filter(pid -> !(result instanceof StartResult.Started))
         .ifPresent(children::removePid);
     switch (result) {
-      case StartResult.Started<?>(Pid pid, _) -> children.runs(child, pid);
+      case StartResult.Started<?>(Pid pid, var handle) -> children.runs(child, pid);
       case StartResult.Ignored<?>() -> stopPermanently(child);
-      case StartResult.AlreadyStarted<?> _, StartResult.Failed<?> _, StartResult.TimedOut<?> _ -> {
+      default -> {
         if (waitsForName(child, result)) {
           standBy(child, holder(result));
         } else {
@@ -229,14 +229,13 @@ record Supervision(
   private static boolean waitsForName(Child child, StartResult<?> result) {
     return child.policy().standsBy()
         && switch (result) {
-          case StartResult.AlreadyStarted<?> _ -> true;
+          case StartResult.AlreadyStarted<?> alreadyStarted -> true;
           case StartResult.Failed<?>(ExitReason.Crashed crashed) ->
               crashed.detail() instanceof NameNotTaken;
-          case StartResult.Started<?> _,
-              StartResult.Ignored<?> _,
-              StartResult.Failed<?> _,
-              StartResult.TimedOut<?> _ ->
-              false;
+          case StartResult.Started<?> started -> false;
+          case StartResult.Ignored<?> ignored -> false;
+          case StartResult.Failed<?> failed -> false;
+          case StartResult.TimedOut<?> timedOut -> false;
         };
   }
 
@@ -248,9 +247,9 @@ record Supervision(
 
   static Optional<ExitReason> failureOf(Child child, StartResult<?> result) {
     return switch (result) {
-      case StartResult.Started<?> _, StartResult.Ignored<?> _ -> Optional.empty();
-      case StartResult.AlreadyStarted<?> _, StartResult.Failed<?> _, StartResult.TimedOut<?> _ ->
-          waitsForName(child, result) ? Optional.empty() : Optional.of(result.reason());
+      case StartResult.Started<?> started -> Optional.empty();
+      case StartResult.Ignored<?> ignored -> Optional.empty();
+      default -> waitsForName(child, result) ? Optional.empty() : Optional.of(result.reason());
     };
   }
 
@@ -259,11 +258,11 @@ record Supervision(
       return new ChildResult.StandingBy(holder(result));
     }
     return switch (result) {
-      case StartResult.Started<?>(Pid pid, _) -> new ChildResult.Started(pid);
+      case StartResult.Started<?>(Pid pid, var handle) -> new ChildResult.Started(pid);
       case StartResult.Ignored<?>() -> new ChildResult.Ignored();
       case StartResult.AlreadyStarted<?>(Pid pid) -> new ChildResult.AlreadyStarted(pid);
-      case StartResult.Failed<?> _, StartResult.TimedOut<?> _ ->
-          new ChildResult.Failed(result.reason());
+      case StartResult.Failed<?> failed -> new ChildResult.Failed(result.reason());
+      case StartResult.TimedOut<?> timedOut -> new ChildResult.Failed(result.reason());
     };
   }
 
@@ -433,7 +432,7 @@ record Supervision(
   }
 
   static Optional<Pid> winner(ExitReason reason) {
-    return reason instanceof ExitReason.NameConflict(_, Pid winner)
+    return reason instanceof ExitReason.NameConflict(var name, Pid winner)
         ? Optional.of(winner)
         : Optional.empty();
   }

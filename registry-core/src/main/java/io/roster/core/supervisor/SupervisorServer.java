@@ -102,12 +102,13 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
           Next.stop(reason, state);
       case ServerSignal.Exit(Pid from, ExitReason reason) ->
           next(state.exited(from, reason), state);
-      case ServerSignal.Down(Ref ref, Pid _, ExitReason reason) ->
+      case ServerSignal.Down(Ref ref, Pid pid, ExitReason reason) ->
           next(
               state.children().standingBy(ref).flatMap(child -> state.holderExited(child, reason)),
               state);
-      case ServerSignal.Down _, ServerSignal.IdleTimeout _ -> Next.proceed(state);
-      case ServerSignal.Stray _ -> Next.unhandled(state);
+      case ServerSignal.Down down -> Next.proceed(state);
+      case ServerSignal.IdleTimeout idleTimeout -> Next.proceed(state);
+      case ServerSignal.Stray stray -> Next.unhandled(state);
     };
   }
 

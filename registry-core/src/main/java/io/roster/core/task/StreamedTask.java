@@ -62,12 +62,12 @@ final class StreamedTask<I> implements ExitHook {
 
   private static boolean isAbandoned(Request.Outcome outcome) {
     return switch (outcome) {
-      case Request.Outcome.TimedOut _, Request.Outcome.Cancelled _ -> true;
-      case Request.Outcome.Replied _,
-          Request.Outcome.ServerEnded _,
-          Request.Outcome.Refused _,
-          Request.Outcome.NotSent _ ->
-          false;
+      case Request.Outcome.TimedOut timedOut -> true;
+      case Request.Outcome.Cancelled cancelled -> true;
+      case Request.Outcome.Replied replied -> false;
+      case Request.Outcome.ServerEnded ended -> false;
+      case Request.Outcome.Refused refused -> false;
+      case Request.Outcome.NotSent notSent -> false;
     };
   }
 

@@ -136,7 +136,7 @@ public final class Task<T extends @Nullable Object> {
     var pending = new HashSet<Task<T>>();
     for (Task<T> task : tasks) {
       if (!task.isAbandoned() && pending.add(task)) {
-        task.request.whenDone(_ -> completed.add(task));
+        task.request.whenDone(outcome -> completed.add(task));
       }
     }
     long startNanos = System.nanoTime();
@@ -186,7 +186,7 @@ public final class Task<T extends @Nullable Object> {
   public Optional<TaskResult<T>> ignore() {
     requireOwner();
     system.current().ifPresent(self -> self.unlink(pid));
-    request.whenDone(_ -> {}); // replaces the callback of thenCast
+    request.whenDone(outcome -> {}); // replaces the callback of thenCast
     request.timeOut(Duration.ZERO);
     Optional<TaskResult<T>> result =
         isAbandoned() ? Optional.empty() : request.outcome().map(Task::resultOf);
@@ -249,12 +249,13 @@ public final class Task<T extends @Nullable Object> {
   static <T extends @Nullable Object> TaskResult<T> resultOf(Request.Outcome outcome) {
     return switch (outcome) {
       case Request.Outcome.Replied(Object value) -> new TaskResult.Done<>((T) value);
-      case Request.Outcome.ServerEnded(_, ExitReason reason) -> new TaskResult.Exited<>(reason);
+      case Request.Outcome.ServerEnded(var server, ExitReason reason) ->
+          new TaskResult.Exited<>(reason);
       case Request.Outcome.TimedOut(Duration waited) -> new TaskResult.TimedOut<>(waited);
       case Request.Outcome.Refused(var why) ->
           new TaskResult.Exited<>(new ExitReason.Crashed("not started: " + why));
-      case Request.Outcome.Cancelled _, Request.Outcome.NotSent _ ->
-          new TaskResult.Exited<>(ExitReason.shutdown());
+      case Request.Outcome.Cancelled cancelled -> new TaskResult.Exited<>(ExitReason.shutdown());
+      case Request.Outcome.NotSent notSent -> new TaskResult.Exited<>(ExitReason.shutdown());
     };
   }
 }

@@ -16,7 +16,7 @@ record TaskProcess(Request request, TaskBody<? extends @Nullable Object> work, O
   }
 
   static TaskProcess of(Request request, Callable<? extends @Nullable Object> work) {
-    return new TaskProcess(request, _ -> work.call(), work);
+    return new TaskProcess(request, context -> work.call(), work);
   }
 
   @Override

@@ -18,7 +18,8 @@ public sealed interface TaskResult<T extends @Nullable Object> {
   default T orElseThrow() {
     return switch (this) {
       case Done<T>(T value) -> value;
-      case Exited<T> _, TimedOut<T> _ -> throw new TaskException(this);
+      case Exited<T> exited -> throw new TaskException(this);
+      case TimedOut<T> timedOut -> throw new TaskException(this);
     };
   }
 }

@@ -96,14 +96,14 @@ public final class TaskStream<I, T extends @Nullable Object>
     while (running.size() < options.concurrencyMax() && inputs.hasNext()) {
       I input = inputs.next();
       var task = new StreamedTask<I>(system, input, options.timeout());
-      task.whenEnded(options.ordered() ? _ -> {} : ended::add);
+      task.whenEnded(options.ordered() ? finished -> {} : ended::add);
       running.put(task, start(task));
     }
   }
 
   private Pid start(StreamedTask<I> task) {
     try {
-      var body = new TaskProcess(task.request(), _ -> run(task), work);
+      var body = new TaskProcess(task.request(), context -> run(task), work);
       return starter.start(task.request(), body, Boolean.TRUE.equals(isLinked));
     } catch (RuntimeException thrown) {
       // After an interrupt the task may still start.
@@ -150,7 +150,7 @@ public final class TaskStream<I, T extends @Nullable Object>
   /** A failed task keeps its link, which stops the reader. */
   private void unlink(Request.Outcome outcome, @Nullable Pid process) {
     boolean hasFailed =
-        outcome instanceof Request.Outcome.ServerEnded(_, ExitReason reason)
+        outcome instanceof Request.Outcome.ServerEnded(var server, ExitReason reason)
             && !(reason instanceof ExitReason.Normal);
     if (process != null && Boolean.TRUE.equals(isLinked) && !hasFailed) {
       system.current().ifPresent(self -> self.unlink(process));

@@ -29,7 +29,7 @@ public final class SystemTimers implements Timers, AutoCloseable {
     executor.setRemoveOnCancelPolicy(true);
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     // Silently drop timers after close().
-    executor.setRejectedExecutionHandler((_, _) -> {});
+    executor.setRejectedExecutionHandler((task, pool) -> {});
   }
 
   @Override

@@ -83,7 +83,7 @@ public final class Announcement implements AutoCloseable {
 
   /** Returns when the lease has ended. */
   void keepRegistered(Lease lease) throws InterruptedException {
-    var _ = lease.ended().thenRun(() -> wakeUp.offer(true));
+    var unused = lease.ended().thenRun(() -> wakeUp.offer(true));
     while (lease.isAlive() && !keeper.isStopping()) {
       if (isUpToDate()) {
         wakeUp.take();
@@ -97,7 +97,8 @@ public final class Announcement implements AutoCloseable {
     var sent = new AtomicReference<>(latest);
     isSending = true;
     try {
-      boolean isGranted = lease.register(name, () -> sent.updateAndGet(_ -> latest), Duration.ZERO);
+      boolean isGranted =
+          lease.register(name, () -> sent.updateAndGet(previous -> latest), Duration.ZERO);
       keeper.onSuccess();
       if (isGranted) {
         registered = new Registered(lease, sent.get());

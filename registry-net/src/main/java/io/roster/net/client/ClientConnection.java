@@ -314,7 +314,7 @@ final class ClientConnection implements AutoCloseable {
       } else if (recipient != null && dial.held.remove(recipient, 1)) {
         sendUnsent();
       } else if (recipient != null) {
-        dial.held.computeIfPresent(recipient, (_, count) -> count - 1);
+        dial.held.computeIfPresent(recipient, (key, count) -> count - 1);
       }
     }
   }

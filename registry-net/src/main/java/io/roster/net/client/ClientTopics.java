@@ -78,16 +78,19 @@ final class ClientTopics {
         topic,
         TopicListeners.CLIENT_TOPICS_MAX);
     topics.add(topic);
-    var _ = request(topic).thenAccept(confirmed::complete);
+    var unused = request(topic).thenAccept(confirmed::complete);
   }
 
   private static void await(String topic, CompletableFuture<Result> confirmed) {
     String failed = "cannot subscribe to " + topic + ": ";
     try {
       switch (confirmed.get(CONFIRM_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-        case Result.Delivered _ -> {}
-        case Result.Failure(CallFailure.NotSent _), Result.Failure(CallFailure.Unknown _) -> {
+        case Result.Delivered delivered -> {}
+        case Result.Failure(CallFailure.NotSent notSent) -> {
           // Not connected. The next connection subscribes.
+        }
+        case Result.Failure(CallFailure.Unknown unknown) -> {
+          // The connection was lost. The next connection subscribes.
         }
         case Result other -> throw new IllegalStateException(failed + RosterClient.problem(other));
       }
@@ -113,11 +116,11 @@ final class ClientTopics {
 
   private void update(String topic) {
     boolean isWanted = topics.contains(topic);
-    var _ =
+    var unused =
         request(topic)
             .thenAccept(
                 result -> {
-                  if (result instanceof Result.Failure(CallFailure.Overloaded _)) {
+                  if (result instanceof Result.Failure(CallFailure.Overloaded overloaded)) {
                     connection.after(RETRY_DELAY, () -> update(topic));
                   } else if (isWanted && result instanceof Result.Owner) {
                     listeners.warn(

@@ -43,7 +43,7 @@ record ClientWorkerRef<M>(RosterClient client, ProcessName worker, String declar
       return CompletableFuture.completedFuture(CallResult.failed(refusal));
     }
     var future = new CallerFuture<CallResult<R>>();
-    var _ = call.result().thenAccept(result -> future.complete(() -> client.replyOf(result)));
+    var unused = call.result().thenAccept(result -> future.complete(() -> client.replyOf(result)));
     return future.cancelling(call.cancel());
   }
 

@@ -78,7 +78,7 @@ public interface ClusterRegistry {
 
   /** Keeps a copy of {@link #names} in local memory. Returns at once, also without a cluster. */
   default LiveNames follow(String prefix) {
-    return follow(prefix, _ -> {});
+    return follow(prefix, names -> {});
   }
 
   /**

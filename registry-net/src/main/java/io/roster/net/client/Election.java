@@ -70,7 +70,7 @@ public final class Election implements AutoCloseable {
     Thread thread = Thread.currentThread();
     term = lease;
     try {
-      var _ = lease.endsWithin(MARGIN).thenRun(() -> depose(lease, thread));
+      var unused = lease.endsWithin(MARGIN).thenRun(() -> depose(lease, thread));
       if (isLeader()) {
         leader.lead(token);
       }
@@ -82,7 +82,7 @@ public final class Election implements AutoCloseable {
       synchronized (interrupts) {
         term = null;
       }
-      var _ = Thread.interrupted(); // must not reach the next term
+      var unused = Thread.interrupted(); // must not reach the next term
     }
   }
 

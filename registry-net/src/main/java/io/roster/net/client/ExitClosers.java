@@ -23,7 +23,7 @@ final class ExitClosers {
       hook = thread;
     }
     keepers.add(keeper);
-    var _ = keeper.stopped.thenRun(() -> remove(keeper));
+    var unused = keeper.stopped.thenRun(() -> remove(keeper));
   }
 
   private synchronized void remove(LeaseKeeper keeper) {

@@ -96,7 +96,7 @@ public final class Lease implements AutoCloseable {
     if (reply instanceof Opened && untilExpiry().compareTo(ttl.dividedBy(2)) >= 0) {
       return reply;
     }
-    var _ = sent.thenAccept(this::discard);
+    var unused = sent.thenAccept(this::discard);
     if (Thread.currentThread().isInterrupted()) {
       return new Failed(Problem.ENDED, "interrupted");
     }
@@ -108,7 +108,7 @@ public final class Lease implements AutoCloseable {
   /** Ends a lease that was opened too late to be used. */
   private void discard(RegistryReply reply) {
     if (reply instanceof Opened opened) {
-      var _ = calls.send(new Revoke(opened.lease()), RegistryCalls.TIMEOUT);
+      var unused = calls.send(new Revoke(opened.lease()), RegistryCalls.TIMEOUT);
     }
   }
 
@@ -174,7 +174,7 @@ public final class Lease implements AutoCloseable {
    */
   public boolean isAlive() {
     if (!ended.isDone() && !untilExpiry().isPositive()) {
-      var _ = end("no renewal was confirmed in time" + lastFailure);
+      var unused = end("no renewal was confirmed in time" + lastFailure);
     }
     return !ended.isDone();
   }
@@ -234,7 +234,7 @@ public final class Lease implements AutoCloseable {
 
   private CompletableFuture<?> end(Failed reason) {
     if (ended.complete(reason.detail())) {
-      var _ = revoked.thenRun(() -> calls.forget(this));
+      var unused = revoked.thenRun(() -> calls.forget(this));
       if (!revoked.isDone()) {
         revoke(ticker.nowNanos());
       }
@@ -244,7 +244,7 @@ public final class Lease implements AutoCloseable {
   }
 
   private void revoke(long endNanos) {
-    var _ =
+    var unused =
         calls
             .send(new Revoke(id), ttl)
             .thenAccept(
@@ -284,7 +284,7 @@ public final class Lease implements AutoCloseable {
 
   private void renew() {
     long sentNanos = ticker.nowNanos();
-    var _ =
+    var unused =
         calls
             .send(new Renew(id), Comparators.min(ttl, RegistryCalls.TIMEOUT))
             .thenAccept(
@@ -318,7 +318,7 @@ public final class Lease implements AutoCloseable {
 
   private void endIfTold(Failed failed) {
     if (failed.problem() == Problem.ENDED) {
-      var _ = end(failed);
+      var unused = end(failed);
     }
   }
 
@@ -330,14 +330,14 @@ public final class Lease implements AutoCloseable {
             millis -> new Acquire(id, name, isLock, metadata.get(), millis, generation.get()));
     if (isLock && wait.isPositive()) {
       waits.put(attempts, name);
-      var _ = attempts.result.thenRun(() -> waits.remove(attempts));
+      var unused = attempts.result.thenRun(() -> waits.remove(attempts));
     }
     return attempts.start();
   }
 
   private CompletableFuture<RegistryReply> release(String name, boolean isLock) {
     var attempts =
-        new Attempts(Duration.ZERO, _ -> new Release(id, name, isLock, generation.get()));
+        new Attempts(Duration.ZERO, waitMillis -> new Release(id, name, isLock, generation.get()));
     if (isLock && endWaits(name)) {
       // A wait may have been granted, or still be on its way.
       attempts.isInDoubt = true;
@@ -360,7 +360,7 @@ public final class Lease implements AutoCloseable {
     try {
       return checked(action, reply.get());
     } catch (InterruptedException e) {
-      var _ = end("a request was interrupted");
+      var unused = end("a request was interrupted");
       Thread.currentThread().interrupt();
       throw new IllegalStateException(
           "cannot " + action + ": interrupted, which ends the lease", e);
@@ -391,7 +391,7 @@ public final class Lease implements AutoCloseable {
 
     CompletableFuture<RegistryReply> start() {
       pending.add(this);
-      var _ = result.thenRun(() -> pending.remove(this));
+      var unused = result.thenRun(() -> pending.remove(this));
       try {
         send();
       } catch (IllegalArgumentException e) {
@@ -414,7 +414,7 @@ public final class Lease implements AutoCloseable {
               Math.max(0, Comparators.min(wait.minus(spent()), WAIT_MAX).toMillis()));
       // After the generation is read, so that a wait never has that of the release that ended it.
       if (!result.isDone()) {
-        var _ =
+        var unused =
             calls.send(request, RegistryCalls.TIMEOUT).thenAccept(reply -> onReply(request, reply));
       }
     }
@@ -444,7 +444,7 @@ public final class Lease implements AutoCloseable {
       if (hasTime && RegistryCalls.isTemporary(failed)) {
         calls.timers.after(RegistryCalls.RETRY, this::send);
       } else if (isInDoubt) {
-        var _ = end("the outcome of a request is unknown (" + failed.detail() + ")");
+        var unused = end("the outcome of a request is unknown (" + failed.detail() + ")");
       } else {
         result.complete(failed);
       }

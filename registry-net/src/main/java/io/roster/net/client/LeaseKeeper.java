@@ -121,12 +121,12 @@ final class LeaseKeeper {
 
   /** Stops, and waits unless the stop needs the calling thread. An interrupt shortens the wait. */
   void close() {
-    var _ = stop();
+    var unused = stop();
     if (Thread.currentThread().equals(thread) || calls.isOnIoThread()) {
       return;
     }
     var done = new CountDownLatch(1);
-    var _ = stopped.thenRun(done::countDown);
+    var unusedFuture = stopped.thenRun(done::countDown);
     try {
       while (!done.await(EXIT_CHECK_MILLIS, TimeUnit.MILLISECONDS)) {
         if (isExitingJvm()) {

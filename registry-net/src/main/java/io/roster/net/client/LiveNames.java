@@ -80,7 +80,7 @@ public final class LiveNames implements AutoCloseable {
       } catch (Throwable thrown) {
         LOG.warn("the listener of a copy of names failed", thrown);
       }
-      var _ = Thread.interrupted(); // must not reach the next call
+      var unused = Thread.interrupted(); // must not reach the next call
     }
   }
 

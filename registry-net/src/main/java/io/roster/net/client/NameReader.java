@@ -60,7 +60,7 @@ final class NameReader implements AutoCloseable {
         close();
         return reply;
       }
-      apply(part, _ -> {}, _ -> {});
+      apply(part, entry -> {}, name -> {});
       if (part.isSynced()) {
         onSynced(id, part.session());
         return part;
@@ -111,7 +111,7 @@ final class NameReader implements AutoCloseable {
     long id = watch.getAndSet(0);
     if (id != 0) {
       calls.polls.close(id);
-      var _ = calls.send(new RegistryRequest.Unwatch(id), RegistryCalls.TIMEOUT);
+      var unused = calls.send(new RegistryRequest.Unwatch(id), RegistryCalls.TIMEOUT);
     }
   }
 }

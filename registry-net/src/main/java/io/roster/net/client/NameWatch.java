@@ -48,7 +48,7 @@ public final class NameWatch implements AutoCloseable {
 
   /** Waits for the first snapshot, and throws if that fails. */
   void start() {
-    var _ = reader.snapshot();
+    var unused = reader.snapshot();
     startWith(() -> deliver(listener::onSnapshot, reader.entries()));
   }
 
@@ -94,7 +94,7 @@ public final class NameWatch implements AutoCloseable {
           LOG.warn("a watch is out of date, and keeps trying: {}", e.getMessage());
         }
         Uninterruptibles.sleepUninterruptibly(RETRY);
-        var _ = Thread.interrupted();
+        var unused = Thread.interrupted();
       }
     }
   }
@@ -116,7 +116,7 @@ public final class NameWatch implements AutoCloseable {
     } catch (Throwable thrown) {
       LOG.warn("the listener of the prefix \"{}\" failed", reader.prefix, thrown);
     }
-    var _ = Thread.interrupted(); // must not reach the next request
+    var unused = Thread.interrupted(); // must not reach the next request
   }
 
   /** Ends the watch. A call of the listener that has begun may still finish. */

@@ -160,7 +160,7 @@ final class NodeSearch {
         last.isEmpty() ? times.handshake() : SILENCE_MAX,
         attempt,
         () -> onLookedUp(attempt, last, "no reply from DNS"));
-    var _ =
+    var unused =
         lookups
             .start(attempt.address)
             .whenComplete(

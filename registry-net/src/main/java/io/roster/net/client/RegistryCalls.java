@@ -145,16 +145,16 @@ final class RegistryCalls {
 
   private Problem problemOf(CallFailure failure) {
     return switch (failure) {
-      case CallFailure.TooLarge _ -> Problem.INVALID;
-      case CallFailure.Overloaded _ -> Problem.FULL;
-      case CallFailure.NotSent _ ->
+      case CallFailure.TooLarge tooLarge -> Problem.INVALID;
+      case CallFailure.Overloaded overloaded -> Problem.FULL;
+      case CallFailure.NotSent notSent ->
           isClosed || refusal.get().isPresent() ? Problem.FORBIDDEN : Problem.UNAVAILABLE;
       default -> Problem.UNKNOWN;
     };
   }
 
   static boolean isTemporary(RegistryReply reply) {
-    return reply instanceof Failed(Problem problem, _)
+    return reply instanceof Failed(Problem problem, var detail)
         && (problem == Problem.UNAVAILABLE || problem == Problem.UNKNOWN);
   }
 
@@ -201,7 +201,7 @@ final class RegistryCalls {
   void track(Object resource, Supplier<CompletableFuture<?>> closer) {
     closers.put(resource, closer);
     if (isClosed) {
-      var _ = closer.get();
+      var unused = closer.get();
     }
   }
 
@@ -212,8 +212,8 @@ final class RegistryCalls {
   /** Waits briefly for a confirmation. A lease that a node has not ended by then expires. */
   static void awaitClose(CompletableFuture<?> request) {
     var done = new CountDownLatch(1);
-    var _ = request.thenRun(done::countDown);
-    var _ = Uninterruptibles.awaitUninterruptibly(done, Duration.ofSeconds(2));
+    var unused = request.thenRun(done::countDown);
+    var unusedResult = Uninterruptibles.awaitUninterruptibly(done, Duration.ofSeconds(2));
   }
 
   /** Ends the watches and leases. The result completes when no release is pending. */

@@ -252,7 +252,8 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
   /** Explains the response to a search or a subscription that has failed. */
   static String problem(Result result) {
     return switch (result) {
-      case Result.Owner _ -> OLD_NODE + ", which does not support this; upgrade all nodes first";
+      case Result.Owner owner ->
+          OLD_NODE + ", which does not support this; upgrade all nodes first";
       case Result.Failure(CallFailure.NotSent(String detail)) -> detail;
       case Result.Failure(CallFailure.Unknown(String detail)) -> detail;
       case Result.Failure(CallFailure failure) -> failure.toString();
@@ -344,7 +345,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
                           ? new CallResult.Replied<>(pid)
                           : failed(result)));
       if (!request.isAnswered()
-          || !(owner instanceof CallResult.Failed<Optional<Pid>>(CallFailure.NotSent _))) {
+          || !(owner instanceof CallResult.Failed<Optional<Pid>>(CallFailure.NotSent notSent))) {
         return owner;
       }
       moveOn.run();
@@ -409,7 +410,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
               to.recipient(), encoded.type(), encoded.value(), isCall, workerType);
       var request = connection.request(deliver, timeout, span.traceparent());
       return new Pending(
-          request.whenComplete((result, _) -> result.endSpan(span)), request::abandon);
+          request.whenComplete((result, error) -> result.endSpan(span)), request::abandon);
     } catch (CodecException e) {
       var failure = new CallFailure.NotEncodable(String.valueOf(e.getMessage()));
       return new Pending(CompletableFuture.completedFuture(new Result.Failure(failure)), () -> {});

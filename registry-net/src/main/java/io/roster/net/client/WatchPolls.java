@@ -43,7 +43,7 @@ final class WatchPolls {
         return;
       }
       isFirst = !sessions.containsKey(session);
-      sessions.computeIfAbsent(session, _ -> new HashSet<>()).add(watch);
+      sessions.computeIfAbsent(session, absent -> new HashSet<>()).add(watch);
     }
     if (isFirst) {
       poll(session);
@@ -57,7 +57,7 @@ final class WatchPolls {
   }
 
   private void poll(long session) {
-    var _ =
+    var unused =
         node.apply(new RegistryRequest.PollAll(session))
             .thenAccept(reply -> onReply(session, reply));
   }

@@ -178,7 +178,7 @@ final class AliasTable {
         ? known
         : codecs.computeIfAbsent(
             type,
-            _ -> {
+            absent -> {
               String where = type.getTypeName();
               return new TypeCodec(where, new CodecFactory(dynamic, added, true).body(type, where));
             });
@@ -212,7 +212,7 @@ final class AliasTable {
         ? null
         : arrays.computeIfAbsent(
             alias,
-            _ -> {
+            absent -> {
               var codec = new ArrayCodec(component.type(), component.body());
               var body = new WrapperCodec(new Shape.Single(codec));
               return new Entry(alias, component.type().arrayType(), body);

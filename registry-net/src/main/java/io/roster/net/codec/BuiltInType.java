@@ -95,8 +95,8 @@ enum BuiltInType implements StateLayout.Target {
   /** Null for a type that the user has defined. */
   static @Nullable BuiltInType of(ValueCodec codec) {
     return switch (codec) {
-      case DynamicCodec _ -> OBJECT;
-      case ProtobufCodec _ -> PROTOBUF_MESSAGE;
+      case DynamicCodec dynamic -> OBJECT;
+      case ProtobufCodec protobuf -> PROTOBUF_MESSAGE;
       case ConvertedCodec converted ->
           converted.isBuiltIn() ? BY_SOURCE.get(converted.type()) : null;
       default -> BY_SOURCE.get(codec);

@@ -58,7 +58,9 @@ final class Classes {
 
   private static boolean isAssignment(CodeElement element) {
     return switch (element) {
-      case LoadInstruction _, FieldInstruction _, ReturnInstruction _ -> true;
+      case LoadInstruction load -> true;
+      case FieldInstruction field -> true;
+      case ReturnInstruction instruction -> true;
       case InvokeInstruction call -> call.owner().asInternalName().equals("java/lang/Record");
       default -> !(element instanceof Instruction);
     };

@@ -36,7 +36,7 @@ record CollectionTraits(CollectionKind kind, Wrapper wrapper, @Nullable Comparat
    * state, until the user's code rebuilds the collection.
    */
   @SuppressWarnings("UnnecessaryLambda") // compared by identity
-  static final Comparator<Object> AS_STORED = (_, _) -> 1;
+  static final Comparator<Object> AS_STORED = (unusedLeft, unusedRight) -> 1;
 
   /** The comparators that can be encoded. The index is on the wire. */
   private static final List<@Nullable Comparator<?>> COMPARATORS =

@@ -61,7 +61,7 @@ final class ConvertedCodec implements ValueCodec {
       state.writeConstant(form, converted);
     }
     if (!isBuiltIn) {
-      var _ = fromForm(LocalValues.copyForLoadCheck(form, converted));
+      var unused = fromForm(LocalValues.copyForLoadCheck(form, converted));
       if (!state.losses().isEmpty()) {
         state.requireLoadCheck(); // the codec may rebuild the collection
       }

@@ -180,7 +180,7 @@ final class JdkValues {
 
   private static Locale toLocale(String text) {
     Locale locale = parseLocale(text);
-    var _ = textOf(locale); // what is received can be sent again
+    var unused = textOf(locale); // what is received can be sent again
     return locale;
   }
 

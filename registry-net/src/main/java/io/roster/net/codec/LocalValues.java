@@ -170,7 +170,7 @@ final class LocalValues implements LocalCodec<CodecException> {
     return known != null
         ? known
         : layouts.computeIfAbsent(
-            type, _ -> new LayoutCheck(type.getTypeName(), table.codecOf(type).body()));
+            type, absent -> new LayoutCheck(type.getTypeName(), table.codecOf(type).body()));
   }
 
   @Override

@@ -75,7 +75,7 @@ public final class MessageTypes {
   public Object decodeFromClient(Encoded message, ProcessSystem system) throws CodecException {
     // Alias ids start at one, so a reply to zero is dropped.
     Alias replyTo = message.replyTo().orElseGet(() -> new Alias(system.node(), 0));
-    return decode(message.type(), message.value(), _ -> ReplyTo.of(system, replyTo));
+    return decode(message.type(), message.value(), alias -> ReplyTo.of(system, replyTo));
   }
 
   /**
@@ -89,7 +89,7 @@ public final class MessageTypes {
 
   /** Throws unless {@code alias} is registered. */
   public void require(String alias) throws CodecException {
-    var _ = table.entryOf(alias);
+    var unused = table.entryOf(alias);
   }
 
   /**
@@ -127,7 +127,7 @@ public final class MessageTypes {
                 + " protobuf message, got: "
                 + type.getTypeName());
       }
-      var _ = new CodecFactory(new DynamicCodec(), added, false).body(type, alias);
+      var unused = new CodecFactory(new DynamicCodec(), added, false).body(type, alias);
       registered.put(alias, type);
       return this;
     }

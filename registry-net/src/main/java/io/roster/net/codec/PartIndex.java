@@ -30,7 +30,7 @@ final class PartIndex {
     for (StatePart.Child child : parent.children) {
       StatePart.Origin origin = child.part().origin;
       if (origin != null && origin.slot() != null) {
-        OfSlot parts = bySlot.computeIfAbsent(origin.slot(), _ -> new OfSlot());
+        OfSlot parts = bySlot.computeIfAbsent(origin.slot(), absent -> new OfSlot());
         parts.byValue.put(origin.value(), child.part());
         parts.unopened.add(child.part());
       }

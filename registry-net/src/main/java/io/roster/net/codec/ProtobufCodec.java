@@ -56,7 +56,7 @@ record ProtobufCodec(Parser<? extends MessageLite> parser, boolean isRecursive)
     ByteString bytes = out.isCanonical() ? withSortedMaps(message) : message.toByteString();
     if (isRecursive && out.state() == null) {
       try {
-        var _ = parser.parseFrom(bytes); // only the parser limits the depth
+        var unused = parser.parseFrom(bytes); // only the parser limits the depth
       } catch (InvalidProtocolBufferException e) {
         throw new CodecException(CodecException.Kind.LIMIT, String.valueOf(e.getMessage()), e);
       }

@@ -73,7 +73,7 @@ final class ReplyTypes {
           && isMessage(need.type())
           && !known.contains(need.type())
           && isEncodable(need.type())) {
-        usedBy.computeIfAbsent(need.type(), _ -> new LinkedHashSet<>()).add(need.alias());
+        usedBy.computeIfAbsent(need.type(), absent -> new LinkedHashSet<>()).add(need.alias());
       }
     }
     usedBy.forEach(
@@ -119,7 +119,8 @@ final class ReplyTypes {
 
   private boolean isEncodable(Class<?> type) {
     try {
-      var _ = new CodecFactory(new DynamicCodec(), added, false).body(type, type.getSimpleName());
+      var unused =
+          new CodecFactory(new DynamicCodec(), added, false).body(type, type.getSimpleName());
       return true;
     } catch (IllegalArgumentException e) {
       problems.put(type, String.valueOf(e.getMessage()));

@@ -25,7 +25,7 @@ public final class EventLoopScheduler implements Scheduler {
   public void execute(Runnable task) {
     try {
       loop.execute(() -> run(task));
-    } catch (RejectedExecutionException _) {
+    } catch (RejectedExecutionException e) {
       // The loop has shut down.
     }
   }
@@ -35,7 +35,7 @@ public final class EventLoopScheduler implements Scheduler {
     try {
       var timer = loop.schedule(() -> run(task), delay.toNanos(), TimeUnit.NANOSECONDS);
       return () -> timer.cancel(false);
-    } catch (RejectedExecutionException _) {
+    } catch (RejectedExecutionException e) {
       return () -> false;
     }
   }

@@ -31,7 +31,7 @@ public final class Unloading {
     }
     System.setProperty(NETTY_JFR, "false");
     try {
-      var _ = PlatformDependent.isWindows();
+      var unused = PlatformDependent.isWindows();
     } finally {
       System.clearProperty(NETTY_JFR);
     }
@@ -47,12 +47,13 @@ public final class Unloading {
     }
     var empty = new URLClassLoader(new URL[0], null);
     Class<?> type =
-        Proxy.newProxyInstance(empty, new Class<?>[] {Runnable.class}, (_, _, _) -> null)
+        Proxy.newProxyInstance(
+                empty, new Class<?>[] {Runnable.class}, (self, method, arguments) -> null)
             .getClass();
     MethodHandle getter = MethodHandles.empty(MethodType.methodType(type, type));
     try {
       for (String method : List.of("equals", "hashCode")) {
-        var _ =
+        var unused =
             ObjectMethods.bootstrap(
                 MethodHandles.publicLookup(),
                 method,

@@ -45,7 +45,7 @@ public final class Nodes {
 
   private final ProcessSystem system;
   private final Network network;
-  private final ExitHook exitHook = (pid, _) -> demonitor(pid);
+  private final ExitHook exitHook = (pid, reason) -> demonitor(pid);
 
   // Guarded by this, so that a monitor misses no event after its first list.
   private final Set<NodeId> connected = new TreeSet<>();
@@ -95,14 +95,15 @@ public final class Nodes {
   public PingResult ping(NodeName node, Duration timeout) {
     long start = System.nanoTime();
     return switch (Request.of(system).call(new Named(UNREGISTERED, node), true, timeout)) {
-      case Request.Outcome.ServerEnded _, Request.Outcome.Replied _ ->
+      case Request.Outcome.ServerEnded ended ->
           new PingResult.Pong(node, Duration.ofNanos(System.nanoTime() - start));
-      case Request.Outcome.Refused(SendResult.ConnectionLost _) -> new PingResult.NotConnected();
-      case Request.Outcome.Refused _,
-          Request.Outcome.NotSent _,
-          Request.Outcome.TimedOut _,
-          Request.Outcome.Cancelled _ ->
-          new PingResult.TimedOut();
+      case Request.Outcome.Replied replied ->
+          new PingResult.Pong(node, Duration.ofNanos(System.nanoTime() - start));
+      case Request.Outcome.Refused(SendResult.ConnectionLost lost) -> new PingResult.NotConnected();
+      case Request.Outcome.Refused refused -> new PingResult.TimedOut();
+      case Request.Outcome.NotSent notSent -> new PingResult.TimedOut();
+      case Request.Outcome.TimedOut timedOut -> new PingResult.TimedOut();
+      case Request.Outcome.Cancelled cancelled -> new PingResult.TimedOut();
     };
   }
 

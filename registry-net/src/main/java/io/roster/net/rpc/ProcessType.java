@@ -7,7 +7,7 @@ import io.roster.core.identity.ProcessName;
 public record ProcessType<A>(String name, Class<A> argument) {
 
   public ProcessType {
-    var _ = new ProcessName(name);
+    var unused = new ProcessName(name);
     argument = Primitives.wrap(argument);
   }
 }

@@ -11,7 +11,7 @@ import io.roster.core.identity.ProcessName;
 public record RemoteFunction<A, R>(String name, Class<A> argument, Class<R> result) {
 
   public RemoteFunction {
-    var _ = new ProcessName(name);
+    var unused = new ProcessName(name);
     argument = Primitives.wrap(argument);
     result = Primitives.wrap(result);
   }

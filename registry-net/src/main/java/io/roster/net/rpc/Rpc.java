@@ -57,7 +57,7 @@ public final class Rpc {
     exports.functions.forEach(rpc.payloads::check);
     exports.processes.forEach(rpc.payloads::check);
     if (!exports.functions.isEmpty() || !exports.processes.isEmpty()) {
-      var _ =
+      var unused =
           system.start(
               new RpcServer(system, rpc.payloads, exports),
               StartOptions.DEFAULT.withName(RpcServer.NAME));
@@ -104,7 +104,7 @@ public final class Rpc {
           Maps.transformEntries(
               pending, (node, reply) -> result(node, function.result(), reply.await(timeout))));
     } catch (CodecException e) {
-      return Maps.toMap(nodes, _ -> refused(e));
+      return Maps.toMap(nodes, node -> refused(e));
     }
   }
 
@@ -199,18 +199,19 @@ public final class Rpc {
   private static <R> RpcResult<R> failed(NodeName node, CallFailure failure) {
     return switch (failure) {
       case CallFailure.TimedOut(Duration waited) -> new RpcResult.TimedOut<>(waited);
-      case CallFailure.ServerDown(var _, ExitReason.Crashed lost) -> new RpcResult.Exited<>(lost);
-      case CallFailure.ConnectionLost _, CallFailure.Unknown _, CallFailure.ServerDown _ ->
-          new RpcResult.NodeDown<>(node);
-      case CallFailure.NoSuchName _ ->
+      case CallFailure.ServerDown(var server, ExitReason.Crashed lost) ->
+          new RpcResult.Exited<>(lost);
+      case CallFailure.ConnectionLost lost -> new RpcResult.NodeDown<>(node);
+      case CallFailure.Unknown unknown -> new RpcResult.NodeDown<>(node);
+      case CallFailure.ServerDown down -> new RpcResult.NodeDown<>(node);
+      case CallFailure.NoSuchName noSuchName ->
           new RpcResult.Refused<>("node " + node + " has no functions or process types");
-      case CallFailure.Overloaded _,
-          CallFailure.TooLarge _,
-          CallFailure.NotEncodable _,
-          CallFailure.CallingSelf _,
-          CallFailure.NotSent _,
-          CallFailure.Cancelled _ ->
-          new RpcResult.Refused<>(failure.toString());
+      case CallFailure.Overloaded overloaded -> new RpcResult.Refused<>(failure.toString());
+      case CallFailure.TooLarge tooLarge -> new RpcResult.Refused<>(failure.toString());
+      case CallFailure.NotEncodable notEncodable -> new RpcResult.Refused<>(failure.toString());
+      case CallFailure.CallingSelf callingSelf -> new RpcResult.Refused<>(failure.toString());
+      case CallFailure.NotSent notSent -> new RpcResult.Refused<>(failure.toString());
+      case CallFailure.Cancelled cancelled -> new RpcResult.Refused<>(failure.toString());
     };
   }
 }

@@ -51,7 +51,7 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
     switch (message) {
       case RpcMessage.Call call -> {
         if (!run(call.name(), call.argument(), call.replyTo()::reply)) {
-          var _ =
+          var unused =
               call.replyTo()
                   .reply(
                       new RpcMessage.Refused(
@@ -85,13 +85,13 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
     running.whenDone(
         outcome -> {
           charge.release();
-          if (outcome instanceof Request.Outcome.ServerEnded(var _, ExitReason reason)) {
+          if (outcome instanceof Request.Outcome.ServerEnded(var server, ExitReason reason)) {
             reply.accept(exited(reason));
           }
         });
     ProcessBody work =
-        _ -> {
-          try (var _ =
+        context -> {
+          try (var scope =
               traceparent.isEmpty() ? null : system.tracing().handling(name, traceparent)) {
             // Sent by this process, so the reply follows the function's messages to the caller.
             reply.accept(
@@ -105,7 +105,7 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
           running.cancel();
         };
     try {
-      var _ = running.spawn(work, false);
+      var unused = running.spawn(work, false);
     } catch (IllegalStateException e) {
       charge.release();
       reply.accept(new RpcMessage.Refused(String.valueOf(e.getMessage())));
@@ -120,7 +120,7 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
             exports.processes,
             start.name(),
             start.argument(),
-            (_, made) -> {
+            (export, made) -> {
               var options = StartOptions.DEFAULT.withInitTimeout(start.timeout());
               var result =
                   system.tryStart(
@@ -132,7 +132,7 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
               return new RpcMessage.Returned(payloads.encode(Pid.class, started.pid()));
             });
     // The new process is the sender, so the reply follows its link signal.
-    var _ =
+    var unused =
         SignalGateway.of(system)
             .deliver(sender.get(), start.replyTo().alias(), new Signal.Message(answer));
   }

@@ -151,7 +151,7 @@ public final class Certificates {
 
   /** The current certificate. */
   public synchronized X509Certificate certificate() {
-    var _ = context();
+    var unused = context();
     return loaded.chain.getFirst();
   }
 

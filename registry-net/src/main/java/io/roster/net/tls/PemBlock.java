@@ -67,7 +67,7 @@ record PemBlock(String label, String body, boolean isComplete) {
     }
     try {
       return Base64.getDecoder().decode(body.replaceAll("\\\\[rn]|[\\h\\v]", ""));
-    } catch (IllegalArgumentException _) {
+    } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(expected + "that is not Base64");
     }
   }

@@ -106,7 +106,7 @@ final class PemFiles {
           return new Identity(key, chain(owner, certificates));
         }
         found = "the key of another one";
-      } catch (GeneralSecurityException _) {
+      } catch (GeneralSecurityException e) {
         // The key may belong to the next certificate.
       }
     }
@@ -139,7 +139,7 @@ final class PemFiles {
    */
   private static byte[] toPkcs8(byte[] key, PublicKey owner) {
     var publicKey = ByteBuffer.wrap(owner.getEncoded());
-    var _ = readHeader(publicKey);
+    var unused = readHeader(publicKey);
     int start = publicKey.position();
     int length = readHeader(publicKey);
     byte[] algorithm = Arrays.copyOfRange(publicKey.array(), start, publicKey.position() + length);

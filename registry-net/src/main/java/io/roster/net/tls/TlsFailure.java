@@ -21,10 +21,10 @@ public final class TlsFailure {
   public static String text(SSLException failure) {
     Throwable root = Throwables.getRootCause(failure);
     return switch (root) {
-      case CertificateExpiredException _ -> "a certificate that has expired";
-      case CertificateNotYetValidException _ -> "a certificate that is not valid yet";
-      case CertificateException _ -> "a certificate for another use";
-      case GeneralSecurityException _ -> "a certificate of another authority";
+      case CertificateExpiredException e -> "a certificate that has expired";
+      case CertificateNotYetValidException e -> "a certificate that is not valid yet";
+      case CertificateException e -> "a certificate for another use";
+      case GeneralSecurityException e -> "a certificate of another authority";
       default -> text(String.valueOf(root.getMessage()));
     };
   }

@@ -37,7 +37,7 @@ public final class LoopbackNetwork implements AutoCloseable {
    */
   @Deprecated
   public Transport join(NodeId self) {
-    return join(self, sharedThread, _ -> false);
+    return join(self, sharedThread, frame -> false);
   }
 
   /** Adds a node that receives on {@code inbox} and loses the outgoing frames that match. */
@@ -150,7 +150,10 @@ public final class LoopbackNetwork implements AutoCloseable {
           return new Sent.NotConnected();
         }
         to.inbox.execute(
-            () -> to.handlers.getOrDefault(frame.feature(), (_, _) -> {}).onFrame(self, frame));
+            () ->
+                to.handlers
+                    .getOrDefault(frame.feature(), (sender, dropped) -> {})
+                    .onFrame(self, frame));
         return new Sent.Queued();
       }
     }

@@ -56,7 +56,7 @@ public final class ClientWire {
       case Operation.Cancel() -> proto.setCancel(Cancel.getDefaultInstance());
       case Operation.Listen(var topic, boolean isOn) when isOn ->
           proto.setWhereis(FALLBACK_NAME).setSubscribe(topic.value());
-      case Operation.Listen(var topic, _) ->
+      case Operation.Listen(var topic, var isOn) ->
           proto.setWhereis(FALLBACK_NAME).setUnsubscribe(topic.value());
       case Operation.Find find -> proto.setWhereis(FALLBACK_NAME).setFind(encode(find));
       case Operation.Registry(var bytes) -> proto.setWhereis(FALLBACK_NAME).setRegistry(bytes);
@@ -135,21 +135,22 @@ public final class ClientWire {
       case CallFailure.NoSuchName(var name) -> proto.setNoSuchName(name.value());
       case CallFailure.ServerDown(var server, ExitReason.NoProcess()) ->
           proto.setNoSuchProcess(String.valueOf(server));
-      case CallFailure.ServerDown(var _, ExitReason.StateUnreachable(var worker)) ->
+      case CallFailure.ServerDown(var server, ExitReason.StateUnreachable(var worker)) ->
           proto.setStateUnreachable(worker.value());
       case CallFailure.ServerDown(var server, ExitReason.Crashed crash) when server == null ->
           proto.setServerDown(crash.summary());
       case CallFailure.ServerDown(var server, var reason) ->
           proto.setServerDown(server + ": " + reason);
       case CallFailure.NotSent(String detail) -> proto.setNoConnection(detail);
-      case CallFailure.Overloaded(var _, long queued) -> proto.setOverloaded(queued);
+      case CallFailure.Overloaded(var server, long queued) -> proto.setOverloaded(queued);
       case CallFailure.TooLarge(long bytes, long bytesMax) ->
           proto.setTooLarge(TooLargeForClient.newBuilder().setBytes(bytes).setBytesMax(bytesMax));
       case CallFailure.NotEncodable(String detail) -> proto.setRefused(detail);
-      case CallFailure.CallingSelf _ -> proto.setRefused(failure.toString());
+      case CallFailure.CallingSelf callingSelf -> proto.setRefused(failure.toString());
       case CallFailure.ConnectionLost(var node) ->
           proto.setUnknown("the link to node " + node + " was lost");
-      case CallFailure.TimedOut _, CallFailure.Cancelled _ -> proto.setUnknown("no reply in time");
+      case CallFailure.TimedOut timedOut -> proto.setUnknown("no reply in time");
+      case CallFailure.Cancelled cancelled -> proto.setUnknown("no reply in time");
       case CallFailure.Unknown(String detail) -> proto.setUnknown(detail);
     };
   }

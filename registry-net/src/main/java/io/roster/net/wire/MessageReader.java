@@ -66,7 +66,7 @@ final class MessageReader {
     int nodeEnd = in.enter(io.roster.proto.identity.Alias.NODE_FIELD_NUMBER);
     String name = in.text(io.roster.proto.identity.NodeId.NAME_FIELD_NUMBER);
     long incarnation = in.fixed(io.roster.proto.identity.NodeId.INCARNATION_FIELD_NUMBER);
-    var _ = in.leave(nodeEnd);
+    var unused = in.leave(nodeEnd);
     long id = in.number(io.roster.proto.identity.Alias.ID_FIELD_NUMBER);
     return in.leave(end)
         ? Optional.of(new Alias(node(name, incarnation, peer), id))

@@ -83,9 +83,10 @@ final class MessageWriter {
 
   private static int size(Destination to) {
     return switch (to) {
-      case Pid(var _, long serial) -> lengthDelimited(localSize(serial));
-      case Alias(var _, long id) -> lengthDelimited(localSize(id));
-      case Named(var name, var _) -> computeStringSize(SignalFrame.NAME_FIELD_NUMBER, name.value());
+      case Pid(var node, long serial) -> lengthDelimited(localSize(serial));
+      case Alias(var node, long id) -> lengthDelimited(localSize(id));
+      case Named(var name, var node) ->
+          computeStringSize(SignalFrame.NAME_FIELD_NUMBER, name.value());
     };
   }
 
@@ -94,7 +95,8 @@ final class MessageWriter {
       case Pid(NodeId node, long serial) ->
           writeLocal(out, SignalFrame.PID_FIELD_NUMBER, node, serial);
       case Alias(NodeId node, long id) -> writeLocal(out, SignalFrame.ALIAS_FIELD_NUMBER, node, id);
-      case Named(var name, var _) -> out.writeString(SignalFrame.NAME_FIELD_NUMBER, name.value());
+      case Named(var name, var node) ->
+          out.writeString(SignalFrame.NAME_FIELD_NUMBER, name.value());
     }
   }
 

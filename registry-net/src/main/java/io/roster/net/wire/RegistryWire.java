@@ -50,7 +50,7 @@ public final class RegistryWire<T> {
       return type.cast(
           codec.decode(
               bytes,
-              _ -> {
+              alias -> {
                 throw new IllegalStateException("invariant: no reply handles");
               }));
     } catch (CodecException e) {

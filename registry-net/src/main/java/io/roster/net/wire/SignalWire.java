@@ -31,7 +31,8 @@ public final class SignalWire {
         SignalFrame.newBuilder().setFrom(envelope.from()).setTraceparent(envelope.traceparent());
     envelope.to().ifPresent(to -> putDestination(frame, to));
     switch (envelope.content()) {
-      case Content.Body _ -> throw new IllegalStateException("invariant: it was written above");
+      case Content.Body written ->
+          throw new IllegalStateException("invariant: it was written above");
       case Content.Plain(Signal signal) -> putSignal(frame, signal);
       case Content.Refusal refusal -> frame.setRefusal(encode(refusal));
     }
@@ -44,13 +45,13 @@ public final class SignalWire {
           frame.setPid(Local.newBuilder().setIncarnation(node.incarnation()).setId(serial));
       case Alias(NodeId node, long id) ->
           frame.setAlias(Local.newBuilder().setIncarnation(node.incarnation()).setId(id));
-      case Named(var name, var _) -> frame.setName(name.value());
+      case Named(var name, var node) -> frame.setName(name.value());
     }
   }
 
   private static void putSignal(SignalFrame.Builder frame, Signal signal) {
     switch (signal) {
-      case Signal.Message _ ->
+      case Signal.Message message ->
           throw new IllegalArgumentException("a message must be encoded as a body");
       case Signal.Exit(Pid from, var reason, boolean byLink) ->
           frame.setExit(exit(from, reason).setByLink(byLink));
@@ -104,12 +105,11 @@ public final class SignalWire {
           proto.setOverloaded(queued).setFullPid(IdentityWire.toProto(pid));
       case SendResult.Overloaded(Named name, long queued) ->
           proto.setOverloaded(queued).setFullName(encode(name));
-      case SendResult.Overloaded(var _, long queued) -> proto.setOverloaded(queued);
+      case SendResult.Overloaded(var destination, long queued) -> proto.setOverloaded(queued);
       case SendResult.TooLarge(long bytes, long bytesMax) ->
           proto.setTooLarge(
               io.roster.proto.signals.TooLarge.newBuilder().setBytes(bytes).setBytesMax(bytesMax));
-      case SendResult.Delivered _, SendResult.NoSuchProcess _, SendResult.ConnectionLost _ ->
-          throw new IllegalArgumentException("expected a refusal, got: " + refusal.why());
+      default -> throw new IllegalArgumentException("expected a refusal, got: " + refusal.why());
     }
     return proto.build();
   }

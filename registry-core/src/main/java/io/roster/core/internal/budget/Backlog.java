@@ -149,7 +149,7 @@ public final class Backlog implements AutoCloseable {
     budget.count(toOverdraft, true);
     if (isListed != (bytes() > FIRST_BYTES_MAX)) {
       isListed = !isListed;
-      var _ = isListed ? budget.listed.add(this) : budget.listed.remove(this);
+      var unused = isListed ? budget.listed.add(this) : budget.listed.remove(this);
     }
     if (bytes() == 0) {
       onEmpty.accept(this);

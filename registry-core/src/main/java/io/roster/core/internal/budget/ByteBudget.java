@@ -87,7 +87,7 @@ public final class ByteBudget {
    * @param name called only for operators, on any thread
    */
   public Backlog open(String kind, Supplier<String> name) {
-    return new Backlog(this, kind, name, _ -> {});
+    return new Backlog(this, kind, name, backlog -> {});
   }
 
   /** The backlog with this name, which exists while it is not empty. Charge it at once. */
@@ -157,7 +157,8 @@ public final class ByteBudget {
   /** Logs each {@code event}, which must be a constant, at most once in ten seconds. */
   public void warn(String event, Supplier<String> subject) {
     long now = System.nanoTime();
-    AtomicLong logged = loggedNanos.computeIfAbsent(event, _ -> new AtomicLong(now - LOG_NANOS));
+    AtomicLong logged =
+        loggedNanos.computeIfAbsent(event, absent -> new AtomicLong(now - LOG_NANOS));
     long last = logged.get();
     if (now - last >= LOG_NANOS && logged.compareAndSet(last, now)) {
       LOG.warn("{}: overloaded: {} {}", node, event, subject.get());

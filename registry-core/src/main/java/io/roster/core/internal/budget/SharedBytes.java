@@ -21,7 +21,7 @@ final class SharedBytes {
   void hold(Weight weight, boolean isOverdraft) {
     byKey.compute(
         weight.key(),
-        (_, held) -> {
+        (key, held) -> {
           if (held != null) {
             return held.plus(1);
           }
@@ -33,7 +33,7 @@ final class SharedBytes {
   void release(Weight weight) {
     byKey.computeIfPresent(
         weight.key(),
-        (_, held) -> {
+        (key, held) -> {
           if (held.holders > 1) {
             return held.plus(-1);
           }

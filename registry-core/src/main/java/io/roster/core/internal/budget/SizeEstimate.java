@@ -49,7 +49,7 @@ final class SizeEstimate {
     long found;
     try {
       found = visit(message, 0);
-    } catch (IllegalAccessException | RuntimeException | LinkageError _) {
+    } catch (IllegalAccessException | RuntimeException | LinkageError e) {
       found = bulkBytes; // such as a collection that another thread changes
     }
     bytes = found + OBJECT_BYTES;
@@ -97,7 +97,7 @@ final class SizeEstimate {
       case byte[] array -> array.length;
       case CharSequence text -> text.length();
       case BigInteger number -> number.bitLength() / Byte.SIZE;
-      case Number _ -> 0;
+      case Number number -> 0;
       case Collection<?> all -> elementsOf(all, depth);
       case Map<?, ?> map -> elementsOf(map.entrySet(), depth);
       case Map.Entry<?, ?> entry when visits > 0 ->
@@ -105,9 +105,12 @@ final class SizeEstimate {
       case Optional<?> optional when visits > 0 -> visit(optional.orElse(null), depth);
       case ByteBuffer buffer -> buffer.capacity();
       case BitSet bits -> bits.size() / Byte.SIZE;
-      case long[] _, double[] _ -> 8L * Array.getLength(value);
-      case int[] _, float[] _ -> 4L * Array.getLength(value);
-      case char[] _, short[] _ -> 2L * Array.getLength(value);
+      case long[] longs -> 8L * Array.getLength(value);
+      case double[] doubles -> 8L * Array.getLength(value);
+      case int[] ints -> 4L * Array.getLength(value);
+      case float[] floats -> 4L * Array.getLength(value);
+      case char[] chars -> 2L * Array.getLength(value);
+      case short[] shorts -> 2L * Array.getLength(value);
       case boolean[] array -> array.length;
       default -> 0;
     };

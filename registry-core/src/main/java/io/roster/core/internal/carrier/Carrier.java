@@ -149,7 +149,7 @@ final class Carrier extends Thread {
   private void pollIo() {
     var io = pool.io();
     if (io != null) {
-      var _ = io.poll();
+      var unused = io.poll();
     }
   }
 

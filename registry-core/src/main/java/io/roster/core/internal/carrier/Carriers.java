@@ -258,7 +258,7 @@ public final class Carriers implements Executor {
     } else if (++neglectedChecks < NEGLECTED_CHECKS_MAX) {
       wakeOne();
     } else {
-      var _ = installed.poll();
+      var unused = installed.poll();
       wakeOne();
     }
   }
@@ -267,7 +267,7 @@ public final class Carriers implements Executor {
   void handOverIo(Carrier carrier) {
     var installed = io;
     if (installed != null) {
-      var _ = installed.await(() -> false);
+      var unused = installed.await(() -> false);
       // The I/O may have queued tasks on the stopping carrier.
       for (Runnable task = carrier.poll(); task != null; task = carrier.poll()) {
         executeAnywhere(task);
@@ -331,7 +331,7 @@ public final class Carriers implements Executor {
     active.incrementAndGet();
     try {
       carrier.start();
-    } catch (OutOfMemoryError _) {
+    } catch (OutOfMemoryError e) {
       // The operating system allows no more threads. The next check tries again.
       carriers.remove(carrier);
       active.decrementAndGet();

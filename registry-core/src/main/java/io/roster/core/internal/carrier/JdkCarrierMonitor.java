@@ -42,7 +42,7 @@ final class JdkCarrierMonitor {
 
   /** The timers may outlive the first process system, so they must not get its class loader. */
   private static Timers sharedTimers() {
-    try (var _ = new ContextLoader(ClassLoader.getSystemClassLoader()).enter()) {
+    try (var scope = new ContextLoader(ClassLoader.getSystemClassLoader()).enter()) {
       return new SystemTimers("carriers@jvm");
     }
   }
@@ -86,7 +86,7 @@ final class JdkCarrierMonitor {
 
     private void scheduleNext() {
       Duration delay = idleChecks < IDLE_CHECKS ? ScalingRule.CHECK_INTERVAL : IDLE_INTERVAL;
-      var _ = timers.after(delay, this::check);
+      var unused = timers.after(delay, this::check);
     }
 
     private synchronized void check() {

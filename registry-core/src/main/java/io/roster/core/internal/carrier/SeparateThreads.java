@@ -46,7 +46,7 @@ public final class SeparateThreads {
               0,
               CARRIERS_MAX,
               1,
-              _ -> true,
+              pool -> true,
               IDLE_SECONDS,
               TimeUnit.SECONDS));
     } catch (ReflectiveOperationException e) {

@@ -19,9 +19,9 @@ final class VirtualThreads {
           MethodHandles.privateLookupIn(Thread.class, MethodHandles.lookup())
               .findStatic(
                   Thread.class, "currentCarrierThread", MethodType.methodType(Thread.class));
-      var _ = builder(Runnable::run);
+      var unused = builder(Runnable::run);
       return found;
-    } catch (ReflectiveOperationException | RuntimeException _) {
+    } catch (ReflectiveOperationException | RuntimeException e) {
       return null;
     }
   }

@@ -44,7 +44,7 @@ public final class CompactMap<K, V> {
 
   public List<K> keys() {
     var keys = new ArrayList<K>();
-    forEach((key, _) -> keys.add(key));
+    forEach((key, value) -> keys.add(key));
     return List.copyOf(keys);
   }
 

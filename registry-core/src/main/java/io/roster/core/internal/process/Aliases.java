@@ -24,7 +24,7 @@ final class Aliases {
   /** Returns the target of {@code alias}, and removes the alias if it is single-use. */
   Optional<Object> take(Alias alias) {
     Object target = targets.get(alias);
-    if (target instanceof ToProcess(ProcessCell _, boolean once) && once) {
+    if (target instanceof ToProcess(ProcessCell cell, boolean once) && once) {
       return targets.remove(alias, target) ? Optional.of(target) : Optional.empty();
     }
     return Optional.ofNullable(target);
@@ -35,7 +35,7 @@ final class Aliases {
   }
 
   Optional<ProcessCell> owner(Alias alias) {
-    return targets.get(alias) instanceof ToProcess(ProcessCell cell, boolean _) && cell.isAlive()
+    return targets.get(alias) instanceof ToProcess(ProcessCell cell, boolean once) && cell.isAlive()
         ? Optional.of(cell)
         : Optional.empty();
   }
@@ -50,7 +50,7 @@ final class Aliases {
           boolean waits =
               switch (target) {
                 case Request request -> !request.isDone();
-                case ToProcess(ProcessCell cell, boolean _) -> cell.isAlive();
+                case ToProcess(ProcessCell cell, boolean once) -> cell.isAlive();
                 default -> false;
               };
           if (!waits) {

@@ -45,11 +45,11 @@ final class Audit {
     if (cell.hasAlarmSet()) {
       alarms++;
     }
-    check(cell, "link", Relations::links, (peer, _) -> isLinked(peer, cell));
+    check(cell, "link", Relations::links, (peer, present) -> isLinked(peer, cell));
     check(cell, "monitor", Relations::monitors, Audit::isMonitored);
     check(cell, "watcher", Relations::watchers, Audit::isWaiting);
-    check(cell, "name", Relations::names, (name, _) -> system.names.isHeldBy(name, cell));
-    check(cell, "alias", Relations::aliases, (alias, _) -> system.aliases.isActive(alias));
+    check(cell, "name", Relations::names, (name, present) -> system.names.isHeldBy(name, cell));
+    check(cell, "alias", Relations::aliases, (alias, present) -> system.aliases.isActive(alias));
     long timers = system.timedSends.countLeaked(cell.pid());
     if (timers > 0) {
       report(cell, "retains " + timers + " finished timers");
@@ -83,7 +83,7 @@ final class Audit {
   private static boolean isWaiting(Object key, Object watcher) {
     return switch (watcher) {
       case Request request -> !request.isDone();
-      case Watcher(ProcessCell local, var _, var _) when local != null ->
+      case Watcher(ProcessCell local, var object, var isCall) when local != null ->
           key instanceof Ref ref && local.withRelations(it -> it.monitors().containsKey(ref));
       default -> true;
     };

@@ -166,7 +166,7 @@ final class Exits {
     system.processes.remove(pid, cell);
     cell.stopAlarm();
     if (hasRelations) {
-      relations.links().forEach((other, _) -> breakLink(pid, other, reason, pending));
+      relations.links().forEach((other, present) -> breakLink(pid, other, reason, pending));
       relations.watchers().forEach((key, watcher) -> notifyWatcher(cell, key, watcher, reason));
       relations.monitors().forEach((ref, target) -> stopWatching(ref, target, pid));
     }
@@ -186,12 +186,12 @@ final class Exits {
 
   private void free(ProcessCell cell, ExitReason reason, Relations relations) {
     Pid pid = cell.pid();
-    relations.names().forEach((name, _) -> system.names.release(name, cell));
+    relations.names().forEach((name, present) -> system.names.release(name, cell));
     relations
         .hooks()
-        .forEach((hook, _) -> system.guarded("exit hook", () -> hook.onExit(pid, reason)));
+        .forEach((hook, present) -> system.guarded("exit hook", () -> hook.onExit(pid, reason)));
     relations.held().forEach((in, keys) -> system.guarded("keys", () -> in.release(pid, keys)));
-    relations.aliases().forEach((alias, _) -> system.aliases.remove(alias));
+    relations.aliases().forEach((alias, present) -> system.aliases.remove(alias));
   }
 
   private void breakLink(Pid from, Pid other, ExitReason reason, Cascade pending) {
@@ -239,9 +239,9 @@ final class Exits {
   private void notifyWatcher(ProcessCell cell, Object key, Object watcher, ExitReason reason) {
     switch (watcher) {
       case Request request -> request.serverEnded(cell.pid(), reason);
-      case Watcher(ProcessCell local, Destination _, boolean _) when local != null ->
+      case Watcher(ProcessCell local, Destination object, boolean isCall) when local != null ->
           system.linker.monitorFired(local, (Ref) key, reason);
-      case Watcher(ProcessCell _, Destination object, boolean _) ->
+      case Watcher(ProcessCell absent, Destination object, boolean isCall) ->
           system.gateway.sendDown(cell.pid(), new Signal.Down((Ref) key, object, reason));
       default -> throw new IllegalStateException("invariant: unknown watcher " + watcher);
     }
@@ -279,7 +279,11 @@ final class Exits {
     for (Object item : queued) {
       switch (item) {
         case Request request -> request.follow(to);
-        case Signal.Down _, Signal.Exit _, Signal.Stop _, SystemTask _, MonitorEvent _ -> {}
+        case Signal.Down down -> {}
+        case Signal.Exit exit -> {}
+        case Signal.Stop stop -> {}
+        case SystemTask systemTask -> {}
+        case MonitorEvent monitorEvent -> {}
         // The monitor ends with this process; the caller then monitors the new one.
         case Signal.Message call -> forward(cell, to, call.withMonitor(null));
         case Boundary.Own own -> forward(cell, to, own.body());
@@ -309,13 +313,13 @@ final class Exits {
         zombies.remove(cell);
         return;
       }
-      var _ = system.timers().after(ZOMBIE_GRACE, () -> reportZombie(cell, label));
+      var unused = system.timers().after(ZOMBIE_GRACE, () -> reportZombie(cell, label));
     }
   }
 
   private void reportZombie(ProcessCell cell, Optional<Object> label) {
     cell.thread()
-        .filter(_ -> zombies.contains(cell))
+        .filter(thread -> zombies.contains(cell))
         .ifPresent(
             thread ->
                 system.report(
@@ -333,8 +337,8 @@ final class Exits {
   static ExitReason reasonFor(ProcessCell cell, Throwable thrown) {
     return switch (thrown) {
       case ProcessExit exit -> exit.reason();
-      case ProcessExited _ when !cell.isAlive() -> ExitReason.killed();
-      case InterruptedException _ -> ExitReason.killed();
+      case ProcessExited processExited when !cell.isAlive() -> ExitReason.killed();
+      case InterruptedException e -> ExitReason.killed();
       default -> crash(cell, thrown);
     };
   }
@@ -353,7 +357,7 @@ final class Exits {
   private static @Nullable Object detailOf(Throwable thrown) {
     try {
       return thrown instanceof CrashDetail typed ? typed.detail() : null;
-    } catch (RuntimeException _) {
+    } catch (RuntimeException e) {
       // A broken detail must not hide the crash.
       return null;
     }
@@ -362,7 +366,7 @@ final class Exits {
   /** The exit that completed a {@link Request#watch}, if any. */
   static Optional<ExitReason> reasonOf(Request.Outcome outcome) {
     return switch (outcome) {
-      case Request.Outcome.ServerEnded(_, ExitReason reason) -> Optional.of(reason);
+      case Request.Outcome.ServerEnded(var server, ExitReason reason) -> Optional.of(reason);
       case Request.Outcome.Refused(SendResult.ConnectionLost(NodeName lost)) ->
           Optional.of(new ExitReason.NoConnection(lost));
       default -> Optional.empty();

@@ -114,7 +114,7 @@ public final class FailureLog {
   private void flushLater() {
     if (!hasTimer) {
       hasTimer = true;
-      var _ = timers.after(INTERVAL, this::flush);
+      var unused = timers.after(INTERVAL, this::flush);
     }
   }
 

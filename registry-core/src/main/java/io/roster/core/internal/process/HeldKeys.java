@@ -54,6 +54,6 @@ public final class HeldKeys<K> {
 
   @SuppressWarnings("unchecked") // only this object stores the keys
   void release(Pid pid, CompactMap<Object, Boolean> keys) {
-    keys.forEach((key, _) -> clear.accept((K) key, pid));
+    keys.forEach((key, present) -> clear.accept((K) key, pid));
   }
 }

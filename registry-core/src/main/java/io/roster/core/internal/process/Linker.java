@@ -38,7 +38,7 @@ final class Linker {
       return;
     }
     // Continue even if this process is dead, so that the other gets its exit signal.
-    var _ = cell.addLink(other);
+    var unused = cell.addLink(other);
     if (!system.isHere(other)) {
       system.remoteLinks.link(cell, other);
       return;

@@ -79,13 +79,13 @@ record LocalContext(ProcessCell cell) implements ProcessContext {
     cell.requireAlive();
     return switch (cell.runner()) {
       case PlainRunner plain when cell.runsOn(Thread.currentThread()) -> plain;
-      case PlainRunner _ ->
+      case PlainRunner plain ->
           throw new IllegalStateException(
               "expected receive on the thread of process "
                   + pid()
                   + ", got: "
                   + Thread.currentThread());
-      case ReactorRunner _ ->
+      case ReactorRunner reactor ->
           throw new IllegalStateException(
               "expected receive in a plain process, got: the server " + pid());
     };
@@ -131,7 +131,7 @@ record LocalContext(ProcessCell cell) implements ProcessContext {
       return outcome;
     } finally {
       if (!started && cell.isAlive()) {
-        var _ = demonitorAndFlush(ref);
+        var unused = demonitorAndFlush(ref);
       }
     }
   }
@@ -176,10 +176,10 @@ record LocalContext(ProcessCell cell) implements ProcessContext {
     if (!active) {
       Predicate<Object> its =
           item -> item instanceof Signal.Down down && down.ref().equals(monitor);
-      var _ =
+      var unused =
           switch (cell.runner()) {
             case PlainRunner plain -> plain.drop(cell, its);
-            case ReactorRunner _ -> cell.mailbox().remove(its);
+            case ReactorRunner reactor -> cell.mailbox().remove(its);
           };
     }
     return active;
@@ -202,7 +202,7 @@ record LocalContext(ProcessCell cell) implements ProcessContext {
           .request(new Alias(caller.node(), caller.id()))
           .ifPresent(asked -> asked.serverEnded(pid(), reason));
     } else {
-      var _ = system().gateway.failCall(caller, reason);
+      var unused = system().gateway.failCall(caller, reason);
     }
   }
 

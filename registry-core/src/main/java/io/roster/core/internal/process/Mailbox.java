@@ -154,7 +154,7 @@ final class Mailbox {
     for (Node at = awaitNext(head); at.body != CLOSED; at = awaitNext(at)) {
       Charge charge = takeCharge(at);
       if (at.body != null && wanted.test(at.body)) {
-        var _ = other.offerWeighed(at.body, charge, true);
+        var unused = other.offerWeighed(at.body, charge, true);
       } else if (charge != null) {
         charge.release();
       }

@@ -65,7 +65,7 @@ final class MailboxBacklog {
     if (sampler.stride() >= TIMED_STRIDE && !hasTimer) {
       hasTimer = true;
       owner.system().backlogTimers.increment();
-      var _ = owner.system().waits.after(SKIP_MAX, this::endSkipping);
+      var unused = owner.system().waits.after(SKIP_MAX, this::endSkipping);
     }
     return mailbox.offerWeighed(item, charge, mustTake);
   }

@@ -75,7 +75,7 @@ final class PlainRunner implements Runner {
     start.of(cell.pid(), options);
     ExitWatch exit = system.watchExit(cell.pid());
     exit.whenExited(reason -> start.complete(new StartResult.Failed<>(reason)));
-    start.whenDone(_ -> exit.cancel());
+    start.whenDone(result -> exit.cancel());
     prepare.accept(cell);
     system.runPlain(cell);
     return start;

@@ -506,7 +506,7 @@ final class ProcessCell implements Schedulable {
         return;
       }
     }
-    var _ = linkBroken(other.pid, reason);
+    var unused = linkBroken(other.pid, reason);
   }
 
   /** Retargets a monitor by name. Returns empty for other monitors and removed ones. */
@@ -530,7 +530,7 @@ final class ProcessCell implements Schedulable {
   }
 
   void removeWatcher(Object key) {
-    var _ = withRelations(it -> it.watchers().remove(key) != null);
+    var unused = withRelations(it -> it.watchers().remove(key) != null);
   }
 
   // The following methods check a relation and append its message atomically. So no message arrives

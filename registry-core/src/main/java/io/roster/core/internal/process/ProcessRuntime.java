@@ -164,7 +164,7 @@ public final class ProcessRuntime implements ProcessSystem {
 
   @Override
   public PendingStart<Pid> startAsync(ProcessBody body, StartOptions options) {
-    return PlainRunner.start(this, body, options, _ -> {});
+    return PlainRunner.start(this, body, options, cell -> {});
   }
 
   /** Starts a reactor. Only a process may ask for a link. */
@@ -276,7 +276,7 @@ public final class ProcessRuntime implements ProcessSystem {
     if (isHere(to)) {
       find(to).ifPresent(cell -> exits.signal(cell, from, reason));
     } else {
-      var _ = router.route(from, to, new Signal.Exit(from, reason, false));
+      var unused = router.route(from, to, new Signal.Exit(from, reason, false));
     }
   }
 
@@ -299,7 +299,7 @@ public final class ProcessRuntime implements ProcessSystem {
     if (isHere(to)) {
       local.ifPresent(cell -> exits.stop(cell, stop));
     } else {
-      var _ = router.route(self, to, stop);
+      var unused = router.route(self, to, stop);
     }
     Optional<ExitReason> ended = end.awaitFor(timeout).flatMap(Exits::reasonOf);
     end.cancel();
@@ -468,9 +468,9 @@ public final class ProcessRuntime implements ProcessSystem {
 
   boolean isHere(Destination to) {
     return switch (to) {
-      case Pid(NodeId of, long _) -> of.name().equals(node.name());
-      case Alias(NodeId of, long _) -> of.name().equals(node.name());
-      case Named(ProcessName _, NodeName of) -> of.equals(node.name());
+      case Pid(NodeId of, long serial) -> of.name().equals(node.name());
+      case Alias(NodeId of, long id) -> of.name().equals(node.name());
+      case Named(ProcessName name, NodeName of) -> of.equals(node.name());
     };
   }
 
@@ -481,7 +481,9 @@ public final class ProcessRuntime implements ProcessSystem {
         yield cell != null && cell.isAlive() ? Optional.of(cell) : Optional.empty();
       }
       case Named(ProcessName name, NodeName of) when of.equals(node.name()) -> names.find(name);
-      case Pid _, Named _, Alias _ -> Optional.empty();
+      case Pid pid -> Optional.empty();
+      case Named named -> Optional.empty();
+      case Alias alias -> Optional.empty();
     };
   }
 
@@ -590,9 +592,9 @@ public final class ProcessRuntime implements ProcessSystem {
 
   @Override
   public void guarded(String description, Runnable callback) {
-    try (var _ = loader.enter()) {
+    try (var scope = loader.enter()) {
       ThreadContext.runOutsideProcess(callback);
-    } catch (ProcessExited _) {
+    } catch (ProcessExited e) {
       // The process that registered the callback has exited.
     } catch (RuntimeException thrown) {
       if (!"reporter".equals(description)) {

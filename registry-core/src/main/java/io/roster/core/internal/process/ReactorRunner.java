@@ -278,10 +278,12 @@ final class ReactorRunner implements Runner {
     SendResult why = cell.refuseLate(cell.pid());
     if (call instanceof Request request) {
       request.refuse(new Request.Outcome.Refused(why));
-    } else if (call instanceof Signal.Message(_, _, Ref(NodeId node, long id), _)) {
+    } else if (call
+        instanceof
+        Signal.Message(var body, var deadlineNanos, Ref(NodeId node, long id), var traceparent)) {
       var caller = new Alias(node, id);
       if (system.isHere(caller)) {
-        var _ = system.gateway.refuse(caller, why);
+        var unused = system.gateway.refuse(caller, why);
       } else {
         system.router.refuse(cell.pid(), caller, why);
       }
@@ -294,7 +296,8 @@ final class ReactorRunner implements Runner {
       case Signal.Message call -> handleCall(cell, call);
       case Signal.Exit exit when cell.isParent(exit.from()) || exit.from().equals(partner) ->
           perform(cell, () -> new Reaction.Stop(exit.reason()));
-      case Signal.Stop(Pid _, ExitReason reason) -> perform(cell, () -> new Reaction.Stop(reason));
+      case Signal.Stop(Pid from, ExitReason reason) ->
+          perform(cell, () -> new Reaction.Stop(reason));
       case MonitorEvent event ->
           event.isFlushed() || perform(cell, () -> react(cell, event.body()));
       case SystemTask task -> {

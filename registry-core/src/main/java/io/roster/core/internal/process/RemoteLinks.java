@@ -43,7 +43,7 @@ final class RemoteLinks {
 
   RemoteLinks(ProcessRuntime system) {
     this.system = system;
-    Arrays.setAll(locks, _ -> new ReentrantLock());
+    Arrays.setAll(locks, index -> new ReentrantLock());
   }
 
   /** Sends a link that {@code cell} has already recorded. */
@@ -70,7 +70,7 @@ final class RemoteLinks {
   void unlink(ProcessCell cell, Pid remote) {
     Pid local = cell.pid();
     var ends = new Ends(local, remote);
-    var _ =
+    var unused =
         locked(
             ends,
             () -> {
@@ -89,7 +89,7 @@ final class RemoteLinks {
   /** Removes the link of a dead local process and sends its exit signal. */
   void broken(Pid local, Pid remote, ExitReason reason) {
     forget(local, remote);
-    var _ = trySend(local, remote, new Signal.Exit(local, reason, true));
+    var unused = trySend(local, remote, new Signal.Exit(local, reason, true));
   }
 
   void forget(Pid local, Pid remote) {
@@ -126,7 +126,7 @@ final class RemoteLinks {
   /** Acknowledges the unlink even if the local process is dead. */
   void unlinkArrived(Pid remote, Pid local, long id) {
     var ends = new Ends(local, remote);
-    var _ =
+    var unused =
         locked(
             ends,
             () -> {
@@ -174,7 +174,7 @@ final class RemoteLinks {
   private void add(Ends ends) {
     linked.compute(
         ends.remote.node(),
-        (_, present) -> {
+        (key, present) -> {
           Set<Ends> all = present == null ? ConcurrentHashMap.newKeySet() : present;
           all.add(ends);
           return all;
@@ -184,7 +184,7 @@ final class RemoteLinks {
   private void remove(Ends ends) {
     linked.computeIfPresent(
         ends.remote.node(),
-        (_, all) -> {
+        (key, all) -> {
           all.remove(ends);
           return all.isEmpty() ? null : all;
         });

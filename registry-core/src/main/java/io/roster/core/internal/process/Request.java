@@ -246,7 +246,7 @@ public final class Request {
 
   /** Puts the request into the mailbox of a local process. */
   public void deliver(Pid to, Object message) {
-    var _ = resend(to, message);
+    var unused = resend(to, message);
   }
 
   /**
@@ -284,12 +284,11 @@ public final class Request {
   private Outcome afterHandler(Outcome result) {
     boolean saysNotRun =
         switch (result) {
-          case Outcome.NotSent _ -> true;
+          case Outcome.NotSent notSent -> true;
           case Outcome.Replied(FailureReply failure) -> !failure.hasRun();
           case Outcome.Refused(SendResult why) -> !(why instanceof SendResult.ConnectionLost);
-          case Outcome.ServerEnded(_, ExitReason.NoProcess _),
-              Outcome.ServerEnded(_, ExitReason.StateUnreachable _) ->
-              true;
+          case Outcome.ServerEnded(var server, ExitReason.NoProcess noProcess) -> true;
+          case Outcome.ServerEnded(var server, ExitReason.StateUnreachable unreachable) -> true;
           default -> false;
         };
     String detail = "replaced after its handler had run, before its state was stored";
@@ -448,7 +447,7 @@ public final class Request {
             system.linker.link(cell, linkedTo);
           }
         };
-    return (_, options) -> PlainRunner.start(system, body, options, prepare);
+    return (sameSystem, options) -> PlainRunner.start(system, body, options, prepare);
   }
 
   /** A task that does not reply. It may outlive the caller, so it retains only the caller's pid. */

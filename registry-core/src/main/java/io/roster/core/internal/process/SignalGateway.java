@@ -63,7 +63,8 @@ public final class SignalGateway {
           system.remoteLinks.unlinkArrived(peer, pid, id);
       case Signal.Unlinked(Pid peer, long id) when to instanceof Pid pid ->
           system.remoteLinks.unlinkedArrived(peer, pid, id);
-      case Signal.Unlink _, Signal.Unlinked _ -> {}
+      case Signal.Unlink unlink -> {}
+      case Signal.Unlinked unlinked -> {}
       case Signal.Demonitor(Ref ref) -> demonitor(ref);
       case Signal.Down down -> deliver(down);
     }
@@ -92,7 +93,7 @@ public final class SignalGateway {
 
   /** Queues a message that the host of a local process sends to it. It never yields either. */
   public void inform(Pid to, Object message) {
-    var _ = system.sender.sendAtOnce(to, to, message, false, ProcessCell.WEIGHTLESS);
+    var unused = system.sender.sendAtOnce(to, to, message, false, ProcessCell.WEIGHTLESS);
   }
 
   /** Ends a local process with {@code reason}, even if it traps exits. */
@@ -110,7 +111,7 @@ public final class SignalGateway {
    * Successor}.
    */
   public void acceptCall(Ref monitor, Destination to) {
-    var _ = acceptMonitor(monitor, to, true);
+    var unused = acceptMonitor(monitor, to, true);
   }
 
   /** Delivers a message that had this size on the network; zero if it is local. */
@@ -234,7 +235,7 @@ public final class SignalGateway {
 
   void sendDown(Pid from, Signal.Down down) {
     incoming.remove(down.ref());
-    var _ = system.router.route(from, down.ref().node().name(), down);
+    var unused = system.router.route(from, down.ref().node().name(), down);
   }
 
   private void down(Ref ref, ExitReason reason) {
@@ -252,7 +253,7 @@ public final class SignalGateway {
   void unwatch(Ref ref, Pid from) {
     Outgoing monitor = outgoing.remove(ref);
     if (monitor != null) {
-      var _ = system.router.route(from, monitor.to, new Signal.Demonitor(ref));
+      var unused = system.router.route(from, monitor.to, new Signal.Demonitor(ref));
     }
   }
 
@@ -269,7 +270,7 @@ public final class SignalGateway {
       outgoing.remove(ref);
     } else if (!outgoing.containsKey(ref)) {
       // A concurrent Demonitor may have been sent before the Monitor.
-      var _ = system.router.route(from, to, new Signal.Demonitor(ref));
+      var unused = system.router.route(from, to, new Signal.Demonitor(ref));
     }
     return sent;
   }
@@ -297,7 +298,7 @@ public final class SignalGateway {
   }
 
   private static boolean leadsTo(Destination to, NodeId node) {
-    return to instanceof Pid(NodeId of, long _)
+    return to instanceof Pid(NodeId of, long serial)
         ? of.equals(node)
         : to.nodeName().equals(node.name());
   }

@@ -95,7 +95,7 @@ public final class StartPromise<H> implements PendingStart<H> {
    */
   public boolean complete(StartResult<H> outcome) {
     while (state.get() instanceof Open<H> open) {
-      if (outcome instanceof StartResult.Started<H>(Pid started, H _)) {
+      if (outcome instanceof StartResult.Started<H>(Pid started, H handle)) {
         ProcessCell cell = system.find(started).orElse(null);
         if (open.overdue || cell == null) {
           return false;
@@ -198,7 +198,7 @@ public final class StartPromise<H> implements PendingStart<H> {
   private Optional<StartResult<H>> awaitUntil(long end) {
     if (outcome().isEmpty()) {
       Thread waiting = Thread.currentThread();
-      whenDone(_ -> LockSupport.unpark(waiting));
+      whenDone(result -> LockSupport.unpark(waiting));
     }
     while (true) {
       if (state.get() instanceof Done<H>(StartResult<H> outcome)) {

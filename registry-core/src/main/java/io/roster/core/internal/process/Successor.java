@@ -48,7 +48,11 @@ record Successor(ProcessCell cell, Predicate<Ref> isCall) {
 
   private static boolean isInherited(Object item) {
     return switch (item) {
-      case Signal.Down _, Signal.Exit _, Signal.Stop _, SystemTask _, MonitorEvent _ -> false;
+      case Signal.Down down -> false;
+      case Signal.Exit exit -> false;
+      case Signal.Stop stop -> false;
+      case SystemTask systemTask -> false;
+      case MonitorEvent monitorEvent -> false;
       default -> true;
     };
   }

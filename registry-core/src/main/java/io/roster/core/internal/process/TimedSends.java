@@ -22,7 +22,7 @@ final class TimedSends {
 
   TimedSends(ProcessRuntime system) {
     this.system = system;
-    byTarget = new HeldKeys<>(system, (timed, _) -> timed.cancel());
+    byTarget = new HeldKeys<>(system, (timed, pid) -> timed.cancel());
   }
 
   TimedSend prepare(Pid from, Destination to, Object message) {

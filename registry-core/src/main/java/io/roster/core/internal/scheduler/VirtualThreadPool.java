@@ -205,7 +205,7 @@ final class VirtualThreadPool implements AutoCloseable {
           || !WAKING.compareAndSet(VirtualThreadPool.this, false, true)) {
         return null;
       }
-      var _ = spin.await(queue::peek, 1);
+      var unused = spin.await(queue::peek, 1);
       waking = false;
       return queue.poll();
     }

@@ -18,9 +18,9 @@ public final class CallerFuture<T> {
 
   /** Returns the future. {@code cancel} runs if the application cancels it or times it out. */
   public CompletableFuture<T> cancelling(Runnable cancel) {
-    var _ =
+    var unused =
         future.whenComplete(
-            (_, error) -> {
+            (value, error) -> {
               if (error != null) {
                 cancel.run();
               }
@@ -31,7 +31,7 @@ public final class CallerFuture<T> {
   /** Does not wait. {@code result} runs on the new thread. */
   public void complete(Supplier<T> result) {
     if (!future.isDone()) {
-      var _ = future.completeAsync(result, this::start);
+      var unused = future.completeAsync(result, this::start);
     }
   }
 

@@ -88,7 +88,7 @@ public final class OnceCalls {
       this.build = build;
       this.timeout = Comparators.max(Duration.ZERO, timeout);
       deadlineMillis = clock.millis() + Comparators.min(this.timeout, OnceCall.SPAN_MAX).toMillis();
-      pending.compute(worker, (_, others) -> join(others == null ? new TreeSet<>() : others));
+      pending.compute(worker, (sameKey, others) -> join(others == null ? new TreeSet<>() : others));
     }
 
     /** The number is taken in here, so that no floor passes a call that has yet to join. */
@@ -106,7 +106,7 @@ public final class OnceCalls {
     /** The worker may forget the call from now on. */
     void end() {
       pending.computeIfPresent(
-          worker, (_, all) -> all.remove(number) && all.isEmpty() ? null : all);
+          worker, (key, all) -> all.remove(number) && all.isEmpty() ? null : all);
     }
 
     Duration rest() {
@@ -148,7 +148,7 @@ public final class OnceCalls {
             encoded.type(),
             encoded.value(),
             to -> ReplyTo.of(system, to.equals(before) ? next : to));
-      } catch (CodecException _) {
+      } catch (CodecException e) {
         return build.apply(ReplyTo.of(system, next)); // it can only reach a worker of this node
       }
     }
@@ -176,11 +176,13 @@ public final class OnceCalls {
 
     private boolean isWorthRepeating(CallFailure failure) {
       return switch (failure) {
-        case CallFailure.ServerDown(_, ExitReason.StateUnreachable _), CallFailure.Overloaded _ ->
+        case CallFailure.ServerDown(var server, ExitReason.StateUnreachable unreachable) ->
             mayHaveRun;
-        case CallFailure.ServerDown _, CallFailure.ConnectionLost _ -> true;
-        case CallFailure.Unknown _ -> FailureCode.of(failure) != FailureCode.REPLY_UNUSABLE;
-        case CallFailure.NotSent _ ->
+        case CallFailure.Overloaded overloaded -> mayHaveRun;
+        case CallFailure.ServerDown down -> true;
+        case CallFailure.ConnectionLost lost -> true;
+        case CallFailure.Unknown unknown -> FailureCode.of(failure) != FailureCode.REPLY_UNUSABLE;
+        case CallFailure.NotSent notSent ->
             mayHaveRun || (isClient && FailureCode.of(failure) == FailureCode.NODE_UNAVAILABLE);
         default -> false;
       };
@@ -189,8 +191,8 @@ public final class OnceCalls {
     CallResult<R> giveUp(CallFailure failure) {
       return CallResult.failed(
           switch (failure) {
-            case CallFailure.TimedOut _ -> new CallFailure.TimedOut(timeout);
-            case CallFailure _ when mayHaveRun && failure.certainlyNotRun() ->
+            case CallFailure.TimedOut timedOut -> new CallFailure.TimedOut(timeout);
+            case CallFailure any when mayHaveRun && failure.certainlyNotRun() ->
                 new CallFailure.Unknown("an earlier attempt may have run; the last got " + failure);
             default -> failure;
           });

@@ -53,7 +53,7 @@ record OnceRef<M>(WorkerRef<Object> plain, OnceCalls calls, String key) implemen
         }
         Thread.sleep(series.pause());
       }
-    } catch (InterruptedException _) {
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return series.giveUp(new CallFailure.NotSent("interrupted"));
     } finally {
@@ -82,9 +82,9 @@ record OnceRef<M>(WorkerRef<Object> plain, OnceCalls calls, String key) implemen
 
     Pending(OnceCalls.Series<R> series) {
       this.series = series;
-      var _ =
+      var unused =
           future.exceptionally(
-              _ -> {
+              error -> {
                 cancel();
                 return CallResult.failed(new CallFailure.Cancelled());
               });
@@ -93,7 +93,7 @@ record OnceRef<M>(WorkerRef<Object> plain, OnceCalls calls, String key) implemen
     void attempt() {
       var attempt = plain.<R>callAsync(series::attempt, series.rest());
       current = attempt;
-      var _ = attempt.thenAccept(this::onResult);
+      var unused = attempt.thenAccept(this::onResult);
       if (future.isCompletedExceptionally()) {
         cancel();
       }
@@ -118,7 +118,7 @@ record OnceRef<M>(WorkerRef<Object> plain, OnceCalls calls, String key) implemen
       Executor later =
           CompletableFuture.delayedExecutor(
               series.pause().toNanos(), TimeUnit.NANOSECONDS, Thread::startVirtualThread);
-      var _ = CompletableFuture.runAsync(this::repeat, later).exceptionally(this::fail);
+      var unused = CompletableFuture.runAsync(this::repeat, later).exceptionally(this::fail);
     }
 
     private void repeat() {

@@ -79,7 +79,7 @@ public final class HostLookups<N> {
     var lookups = names.stream().map(this::start).toList();
     var done = new CountDownLatch(lookups.size());
     for (var lookup : lookups) {
-      var _ = lookup.whenComplete((_, _) -> done.countDown());
+      var unused = lookup.whenComplete((addresses, error) -> done.countDown());
     }
     boolean isEnough = false;
     while (!isEnough) {

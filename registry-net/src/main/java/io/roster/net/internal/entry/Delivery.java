@@ -102,7 +102,7 @@ final class Delivery {
       var anywhere = Optional.of(Pid.outside(system.node()));
       return message.isCall()
           ? CompletableFuture.completedFuture(anywhere)
-          : byName.wake(remaining()).thenApply(CallResult::orElseThrow).thenApply(_ -> anywhere);
+          : byName.wake(remaining()).thenApply(CallResult::orElseThrow).thenApply(pid -> anywhere);
     }
     if (!message.workerType().isEmpty()) {
       return node.names.resolveDeclared(name, message.workerType(), gone, remaining());
@@ -116,7 +116,7 @@ final class Delivery {
     var future = lookUp(name, gone).toCompletableFuture();
     // A pending lookup completes on the thread of another part. Do not forward on that thread.
     Executor executor = future.isDone() ? Runnable::run : node.part;
-    var _ =
+    var unused =
         future.whenCompleteAsync(
             (owner, error) -> {
               if (error != null) {
@@ -227,7 +227,7 @@ final class Delivery {
   }
 
   private void onFailure(Destination to, CallFailure failure, boolean wasSent) {
-    if (failure instanceof CallFailure.ServerDown(var _, ExitReason.NoProcess())
+    if (failure instanceof CallFailure.ServerDown(var server, ExitReason.NoProcess())
         || (failure instanceof CallFailure.NoSuchName && route == null)) {
       retry(to);
     } else if (!wasSent && failure instanceof CallFailure.ConnectionLost(var peer)) {

@@ -101,7 +101,7 @@ public final class Quantities {
     if (text.matches("[+-]?p.*")) {
       try {
         return Comparators.max(LONGEST.negated(), Comparators.min(Duration.parse(text), LONGEST));
-      } catch (DateTimeParseException _) {
+      } catch (DateTimeParseException e) {
         throw refusal(DURATION + ", without weeks, months or years", value);
       }
     }

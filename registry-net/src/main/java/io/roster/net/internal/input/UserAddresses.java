@@ -26,7 +26,7 @@ public final class UserAddresses {
     HostAndPort parsed;
     try {
       parsed = HostAndPort.fromString(NEEDLESS_BRACKETS.matcher(text).replaceFirst("$1"));
-    } catch (IllegalArgumentException _) {
+    } catch (IllegalArgumentException e) {
       Integer port = Ints.tryParse(text.substring(text.lastIndexOf(':') + 1));
       checkArgument(
           port == null || port <= PORT_MAX,

@@ -66,7 +66,7 @@ public final class UserText {
     var in = ByteBuffer.wrap(bytes);
     try {
       return withoutMark(charset.newDecoder().decode(in).toString());
-    } catch (CharacterCodingException _) {
+    } catch (CharacterCodingException e) {
       long line = (new String(bytes, 0, in.position(), charset) + ".").lines().count();
       String found =
           charset.equals(UTF_8)

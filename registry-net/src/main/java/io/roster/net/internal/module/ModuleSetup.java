@@ -68,7 +68,7 @@ public final class ModuleSetup implements ModuleContext {
     var missing = new LinkedHashMap<Class<?>, List<String>>();
     for (var worker : workers) {
       if (!types.isKnown(worker.messages())) {
-        missing.computeIfAbsent(worker.messages(), _ -> new ArrayList<>()).add(worker.alias());
+        missing.computeIfAbsent(worker.messages(), absent -> new ArrayList<>()).add(worker.alias());
       }
     }
     missing.forEach(

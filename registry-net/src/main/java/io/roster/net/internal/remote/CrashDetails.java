@@ -34,7 +34,7 @@ record CrashDetails(ProcessSystem system, MessageTypes types) {
           new Signal.Stop(from, withDetail(crashed, change));
       case Signal.Down(var ref, var object, ExitReason.Crashed crashed) ->
           new Signal.Down(ref, object, withDetail(crashed, change));
-      case Signal _ -> signal;
+      case Signal other -> signal;
     };
   }
 
@@ -52,7 +52,7 @@ record CrashDetails(ProcessSystem system, MessageTypes types) {
       return encoded.value().size() > BYTES_MAX
           ? null
           : new EncodedDetail(encoded.type(), encoded.value());
-    } catch (CodecException _) {
+    } catch (CodecException e) {
       return null;
     }
   }
@@ -62,7 +62,7 @@ record CrashDetails(ProcessSystem system, MessageTypes types) {
       return detail instanceof EncodedDetail(String type, var value)
           ? types.decode(type, value, alias -> ReplyTo.of(system, alias))
           : null;
-    } catch (CodecException _) {
+    } catch (CodecException e) {
       return null;
     }
   }

@@ -32,14 +32,14 @@ final class FullMailboxes {
     if (!sent.add(notice)) {
       return false;
     }
-    var _ = timers.after(PAUSE.dividedBy(2), () -> sent.remove(notice));
+    var unused = timers.after(PAUSE.dividedBy(2), () -> sent.remove(notice));
     return true;
   }
 
   /** Records a refusal from another node. */
   void refused(Overloaded why) {
     if (paused.put(why.destination(), why) == null) {
-      var _ = timers.after(PAUSE, () -> paused.remove(why.destination()));
+      var unused = timers.after(PAUSE, () -> paused.remove(why.destination()));
     }
   }
 

@@ -75,7 +75,7 @@ public final class RemoteSignals implements RemoteRouter {
     }
     var signals = new RemoteSignals(system, transport, types);
     signals.gateway.connect(signals);
-    transport.onLinks(Transport.LinkListener.of(_ -> {}, signals.gateway::nodeDown));
+    transport.onLinks(Transport.LinkListener.of(node -> {}, signals.gateway::nodeDown));
     transport.onFrames(Feature.SIGNALS, signals::onFrame);
     return signals;
   }
@@ -122,7 +122,7 @@ public final class RemoteSignals implements RemoteRouter {
   @Override
   public void refuse(Pid from, Alias call, SendResult why) {
     var refusal = new Content.Refusal(Optional.of(call), why, "", false);
-    var _ = send(from, call.nodeName(), Optional.empty(), refusal, true);
+    var unused = send(from, call.nodeName(), Optional.empty(), refusal, true);
   }
 
   private Content plain(Signal signal) {
@@ -185,7 +185,7 @@ public final class RemoteSignals implements RemoteRouter {
         || replyTo.filter(alias -> ref.equals(new Ref(alias.node(), alias.id()))).isPresent()) {
       return monitor;
     }
-    var _ = route(from, to, new Signal.Monitor(ref));
+    var unused = route(from, to, new Signal.Monitor(ref));
     return CallMonitor.NONE;
   }
 
@@ -196,7 +196,7 @@ public final class RemoteSignals implements RemoteRouter {
   /** If a reply cannot be sent, sends a refusal to the caller. */
   private void notifyCaller(Pid from, Destination to, SendResult why, String type) {
     if (to instanceof Alias alias) {
-      var _ =
+      var unused =
           send(
               from,
               alias.nodeName(),
@@ -251,7 +251,7 @@ public final class RemoteSignals implements RemoteRouter {
     if (signal instanceof Signal.Down down) {
       gateway.deliver(down);
     } else {
-      var _ = gateway.deliver(from, destination(envelope), signal);
+      var unused = gateway.deliver(from, destination(envelope), signal);
     }
   }
 
@@ -270,7 +270,7 @@ public final class RemoteSignals implements RemoteRouter {
     if (hasRun) {
       gateway.replyLost(caller, "the reply cannot be sent: " + why);
     } else {
-      var _ = gateway.refuse(caller, why);
+      var unused = gateway.refuse(caller, why);
     }
   }
 
@@ -308,11 +308,11 @@ public final class RemoteSignals implements RemoteRouter {
             .withMonitor(monitor)
             .withTrace(traceparent);
     switch (gateway.deliver(from, to, arrived, body.value().size())) {
-      case SendResult.Delivered _ -> {}
+      case SendResult.Delivered delivered -> {}
       // Dropped silently. A caller is notified by its monitor.
-      case SendResult.NoSuchProcess _ -> {}
+      case SendResult.NoSuchProcess noSuchProcess -> {}
       // The process has moved to an unreachable node. The message counts as lost in transit.
-      case SendResult.ConnectionLost _ -> {}
+      case SendResult.ConnectionLost lost -> {}
       case SendResult.Overloaded overloaded -> {
         if (monitor == null) {
           budget.onDropped(to);
@@ -349,7 +349,7 @@ public final class RemoteSignals implements RemoteRouter {
     }
     // The refusal of a cast may be dropped: a flood of casts must not close the link.
     boolean orBreak = body.replyTo().isPresent();
-    var _ =
+    var unused =
         send(
             Pid.outside(system.node()),
             node,

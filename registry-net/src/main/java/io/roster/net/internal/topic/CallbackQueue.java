@@ -116,7 +116,7 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
         listeners.warn(topic, "a callback threw an exception", e);
       }
       next.charge.release();
-      var _ = Thread.interrupted(); // must not reach the next callback
+      var unused = Thread.interrupted(); // must not reach the next callback
     }
   }
 

@@ -60,7 +60,7 @@ public final class TopicListeners implements AutoCloseable {
   /** See {@link io.roster.worker.Workers#subscribe}. */
   public <T> TopicSubscription subscribe(
       String topic, MessageTypes types, Class<T> type, Consumer<? super T> callback) {
-    var _ = new ProcessName(topic);
+    var unused = new ProcessName(topic);
     requireNonNull(callback, "expected a callback, got: null");
     checkState(!isClosed, "cannot subscribe to %s: %s is closed", topic, system.node().name());
     var queue = new CallbackQueue<>(this, topic, types, Primitives.wrap(type), callback);
@@ -76,7 +76,7 @@ public final class TopicListeners implements AutoCloseable {
   public void add(String topic, Listener listener) {
     byTopic.compute(
         topic,
-        (_, known) -> {
+        (key, known) -> {
           Set<Listener> all = known == null ? ConcurrentHashMap.newKeySet(1) : known;
           all.add(listener);
           return all;
@@ -84,7 +84,8 @@ public final class TopicListeners implements AutoCloseable {
   }
 
   public void remove(String topic, Listener listener) {
-    byTopic.computeIfPresent(topic, (_, all) -> all.remove(listener) && all.isEmpty() ? null : all);
+    byTopic.computeIfPresent(
+        topic, (key, all) -> all.remove(listener) && all.isEmpty() ? null : all);
   }
 
   public boolean has(String topic) {
@@ -111,7 +112,7 @@ public final class TopicListeners implements AutoCloseable {
   /** Logs each {@code problem}, which must be a constant, at most once in ten seconds. */
   public void warn(String topic, String problem, @Nullable Throwable cause) {
     if (warnings
-        .computeIfAbsent(problem, _ -> RateLimiter.create(WARNINGS_PER_SECOND))
+        .computeIfAbsent(problem, absent -> RateLimiter.create(WARNINGS_PER_SECOND))
         .tryAcquire()) {
       LOG.atWarn().setCause(cause).log("{}: topic {}: {}", system.node().name(), topic, problem);
     }

@@ -24,7 +24,7 @@ public final class Tracings {
           !provided.containsKey(api) && provided.get(Container.class) instanceof Container container
               ? container.find.apply(api)
               : Optional.ofNullable(provided.get(api)));
-    } catch (ClassNotFoundException _) {
+    } catch (ClassNotFoundException e) {
       return Tracing.NONE;
     }
   }

@@ -63,7 +63,7 @@ public final class KeyRotation {
   /** Adds a decryption key on every member. */
   public Outcome install(GossipKey key) {
     try {
-      var _ = own.ring().with(key);
+      var unused = own.ring().with(key);
     } catch (IllegalArgumentException e) {
       return new Refused(String.valueOf(e.getMessage()));
     }

@@ -177,6 +177,6 @@ final class DnsLookup implements AutoCloseable {
   @Override
   public void close() {
     resolver.close();
-    var _ = threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    var unused = threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 }

@@ -71,6 +71,6 @@ final class Contacts {
   }
 
   private Contact of(NodeName name) {
-    return byName.computeIfAbsent(name, _ -> new Contact());
+    return byName.computeIfAbsent(name, absent -> new Contact());
   }
 }

@@ -64,7 +64,7 @@ final class LocalMember {
     }
     context.leaving = true;
     var rumor = markLeft();
-    for (Member peer : context.table.pick(LEAVE_PEERS_MAX, _ -> true)) {
+    for (Member peer : context.table.pick(LEAVE_PEERS_MAX, member -> true)) {
       context.sendBare(peer.gossipAddress(), new Packet.RumorsOnly(), List.of(rumor));
     }
     boolean alone = context.table.upCount() == 1;

@@ -43,7 +43,7 @@ final class MemberTable {
   /** Members that are down but still in the ring. */
   private final Set<NodeName> departed = new HashSet<>();
 
-  private Consumer<NodeName> watcher = _ -> {};
+  private Consumer<NodeName> watcher = node -> {};
   private int ringSize;
   private int cursor;
   private int size;

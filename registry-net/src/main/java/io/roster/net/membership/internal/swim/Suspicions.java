@@ -110,7 +110,7 @@ final class Suspicions {
 
   private Optional<Suspicion> of(NodeId id) {
     return Optional.ofNullable(running.get(id.name()))
-        .filter(_ -> context.table.get(id).isPresent());
+        .filter(suspicion -> context.table.get(id).isPresent());
   }
 
   /** This node's own timer was late. Whatever starves it may starve the suspects too. */

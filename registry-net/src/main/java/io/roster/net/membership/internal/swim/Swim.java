@@ -247,11 +247,11 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
    * ping from another address may come from a twin: a process with the same name and incarnation.
    */
   private void receivedFromSelf(InetSocketAddress source, Packet.Body body) {
-    if (body instanceof Packet.Ping(_, Packet.AnyNode())) {
+    if (body instanceof Packet.Ping(var itsSequence, Packet.AnyNode())) {
       if (!source.equals(context.own().gossipAddress())) {
         sync.with(source);
       }
-    } else if (body instanceof Packet.Ping(long sequence, _)) {
+    } else if (body instanceof Packet.Ping(long sequence, var addressee)) {
       long late = selfPing.received(sequence);
       if (late > context.options.probeTimeout().toNanos()) {
         context.health.worse(1);

@@ -20,9 +20,9 @@ final class Conversation {
   static Conversation beganWith(StreamMessage first) {
     return new Conversation(
         switch (first) {
-          case StreamMessage.Probe _ -> Set.of(StreamMessage.Alive.class);
-          case StreamMessage.WhoIs _ -> Set.of(StreamMessage.ThisIs.class);
-          case StreamMessage.Compare _ ->
+          case StreamMessage.Probe probe -> Set.of(StreamMessage.Alive.class);
+          case StreamMessage.WhoIs whoIs -> Set.of(StreamMessage.ThisIs.class);
+          case StreamMessage.Compare compare ->
               Set.of(
                   StreamMessage.Same.class, StreamMessage.Versions.class, StreamMessage.Rows.class);
           default -> Set.of();

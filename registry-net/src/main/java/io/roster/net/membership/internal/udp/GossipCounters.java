@@ -38,10 +38,11 @@ final class GossipCounters {
 
   void onEvent(MemberEvent event) {
     switch (event) {
-      case MemberEvent.Suspected _ -> suspicions.increment();
-      case MemberEvent.Refuted _ -> refutations.increment();
-      case MemberEvent.Down _ -> ends.increment();
-      case MemberEvent.Up _, MemberEvent.Updated _ -> {}
+      case MemberEvent.Suspected suspected -> suspicions.increment();
+      case MemberEvent.Refuted refuted -> refutations.increment();
+      case MemberEvent.Down down -> ends.increment();
+      case MemberEvent.Up up -> {}
+      case MemberEvent.Updated updated -> {}
     }
   }
 

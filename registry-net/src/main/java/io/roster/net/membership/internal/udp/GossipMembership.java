@@ -126,7 +126,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
       membership.join();
       return membership;
     } catch (IOException | RuntimeException e) {
-      var _ = threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+      var unused = threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
       throw e;
     }
   }
@@ -189,7 +189,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
   @Override
   public void updateMetadata(UnaryOperator<NodeMetadata> change) {
     Supplier<NodeMetadata> next = () -> GossipSettings.validate(change.apply(self().metadata()));
-    var _ = next.get(); // throws to the caller; the gossip thread could only log
+    var unused = next.get(); // throws to the caller; the gossip thread could only log
     scheduler.execute(() -> step(new GossipInput.Publish(next.get())));
   }
 

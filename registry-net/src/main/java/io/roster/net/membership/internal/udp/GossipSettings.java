@@ -27,7 +27,7 @@ public final class GossipSettings {
   Optional<NodeMemory> memory = Optional.empty();
   Supplier<Keyring> nextKeys;
   Optional<Scheduler> background = Optional.empty();
-  Consumer<NodeId> onSuperseded = _ -> {};
+  Consumer<NodeId> onSuperseded = node -> {};
 
   private GossipSettings(NodeId self, String cluster, Keyring keyring, InetSocketAddress bind) {
     this.self = self;

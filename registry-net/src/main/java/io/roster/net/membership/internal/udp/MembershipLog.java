@@ -36,11 +36,11 @@ final class MembershipLog {
         suspectedAtNanos.remove(who);
         LOG.info("{}: {} {}", self, who, down.state() == MemberState.LEFT ? "has left" : "is dead");
       }
-      case MemberEvent.Suspected _ -> {
+      case MemberEvent.Suspected suspected -> {
         suspectedAtNanos.put(who, System.nanoTime());
         LOG.debug("{}: {} does not reply and is suspected to be dead", self, who);
       }
-      case MemberEvent.Refuted _ -> answered(who);
+      case MemberEvent.Refuted refuted -> answered(who);
       case MemberEvent.Updated(Member updated) -> LOG.debug("{}: now {}", self, updated);
     }
   }

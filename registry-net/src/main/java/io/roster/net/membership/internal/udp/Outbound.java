@@ -13,7 +13,7 @@ interface Outbound {
       new Outbound() {
         @Override
         public void send(Channel socket, DatagramPacket datagram) {
-          var _ = socket.writeAndFlush(datagram, socket.voidPromise());
+          var unused = socket.writeAndFlush(datagram, socket.voidPromise());
         }
 
         @Override

@@ -32,7 +32,7 @@ record SeedWatch(
     } catch (RuntimeException e) {
       LOG.warn("seed discovery failed, will retry", e);
     } finally {
-      var _ = scheduler.after(pause(seeds.isEmpty(), alone.getAsBoolean()), this);
+      var unused = scheduler.after(pause(seeds.isEmpty(), alone.getAsBoolean()), this);
     }
   }
 }

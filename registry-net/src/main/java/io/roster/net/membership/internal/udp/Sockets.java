@@ -64,8 +64,8 @@ record Sockets(Channel server, Channel datagrams) {
   }
 
   void close() {
-    var _ = datagrams.close();
-    var _ = server.close();
+    var unused = datagrams.close();
+    var unusedFuture = server.close();
   }
 
   private static Sockets bindBoth(

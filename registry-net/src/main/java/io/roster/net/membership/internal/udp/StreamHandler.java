@@ -72,7 +72,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
     pipeline.addLast(new ReadTimeoutHandler(port.timeout.toMillis(), TimeUnit.MILLISECONDS));
     // An outgoing stream also needs time to connect.
     setDeadline(pipeline.channel(), stream < 0 ? 1 : 2);
-    pipeline.channel().closeFuture().addListener(_ -> cancelDeadline());
+    pipeline.channel().closeFuture().addListener(closed -> cancelDeadline());
     pipeline.addLast(FRAMES, frames(UNAUTHENTICATED_FRAME_MAX));
     pipeline.addLast(this);
   }
@@ -96,7 +96,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
       byte[] challenge = port.ciphers.challenge();
       encryptor = port.ciphers.streamEncryptor(challenge, false);
       decryptor = port.ciphers.streamDecryptor(challenge, true);
-      var _ = write(ctx.channel(), challenge);
+      var unused = write(ctx.channel(), challenge);
     }
   }
 
@@ -145,7 +145,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
     } else if (!SocketErrors.isExternal(cause)) {
       LOG.error("cannot handle a gossip stream with {}", ctx.channel().remoteAddress(), cause);
     }
-    var _ = ctx.close();
+    var unused = ctx.close();
   }
 
   private void challenged(ChannelHandlerContext ctx, byte[] challenge) {
@@ -181,7 +181,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
               .eventLoop()
               .schedule(
                   () -> {
-                    var _ = channel.close();
+                    var unused = channel.close();
                   },
                   millis,
                   TimeUnit.MILLISECONDS);
@@ -219,7 +219,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
   private void reject(ChannelHandlerContext ctx, Rejection why) {
     ended = true;
     port.counters.reject(why);
-    var _ = ctx.close();
+    var unused = ctx.close();
   }
 
   private static ChannelFuture write(Channel channel, byte[] bytes) {

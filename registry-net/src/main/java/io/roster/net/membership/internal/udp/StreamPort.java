@@ -102,7 +102,7 @@ final class StreamPort {
   private void accept(Channel channel) {
     if (!(channel.remoteAddress() instanceof InetSocketAddress peer)
         || !makeRoom(peer.getAddress())) {
-      var _ = channel.close();
+      var unused = channel.close();
       return;
     }
     long stream = --lastAccepted;
@@ -110,7 +110,7 @@ final class StreamPort {
     counters.streamsAccepted.increment();
     channels.put(stream, channel);
     unauthenticated.add(stream, peer.getAddress());
-    channel.closeFuture().addListener(_ -> ended(stream));
+    channel.closeFuture().addListener(closed -> ended(stream));
     new StreamHandler(stream, this, null).install(channel.pipeline());
   }
 
@@ -132,7 +132,7 @@ final class StreamPort {
   void close(long stream) {
     var channel = channels.remove(stream);
     if (channel != null) {
-      var _ = channel.close();
+      var unused = channel.close();
     }
   }
 

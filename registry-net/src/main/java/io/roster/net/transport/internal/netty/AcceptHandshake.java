@@ -133,7 +133,7 @@ final class AcceptHandshake extends Handshake {
       refusals.add(host, reason, System.nanoTime());
       logRefusals(self, refusals);
     }
-    var _ =
+    var unused =
         write(channel, LinkWire.encode(new Refused(code, detail)))
             .addListener(ChannelFutureListener.CLOSE);
   }
@@ -150,14 +150,15 @@ final class AcceptHandshake extends Handshake {
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     switch (Causes.unwrap(cause)) {
-      case TlsDetector.Mismatch _ -> fail(context, RefusalCode.CERTIFICATE, Causes.text(cause));
+      case TlsDetector.Mismatch mismatch ->
+          fail(context, RefusalCode.CERTIFICATE, Causes.text(cause));
       case SSLException failure ->
           fail(
               context,
               RefusalCode.CERTIFICATE,
               "expected a valid certificate of the cluster's authority, got: "
                   + TlsFailure.text(failure));
-      case Throwable _ -> fail(context, RefusalCode.MALFORMED, Causes.text(cause));
+      case Throwable other -> fail(context, RefusalCode.MALFORMED, Causes.text(cause));
     }
   }
 }

@@ -99,13 +99,13 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
       return;
     }
     var carriers = Carriers.lease();
-    var _ = channel.closeFuture().addListener(_ -> carriers.close());
-    var _ = channel.deregister().addListener(_ -> register(channel, loop, then));
+    var unused = channel.closeFuture().addListener(closed -> carriers.close());
+    var unusedFuture = channel.deregister().addListener(done -> register(channel, loop, then));
   }
 
   private static void register(Channel channel, CarrierLoop loop, Runnable then) {
     var registered = new DefaultChannelPromise(channel, loop);
-    var _ = registered.addListener(_ -> then.run());
+    var unused = registered.addListener(done -> then.run());
     channel.unsafe().register(loop, registered);
   }
 

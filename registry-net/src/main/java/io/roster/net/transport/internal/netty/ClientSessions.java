@@ -110,7 +110,7 @@ final class ClientSessions {
           }
         },
         lane::sendHeartbeat,
-        _ -> {
+        reason -> {
           sessions.remove(session);
           guard(session, () -> listener.onClose(session));
         });

@@ -140,7 +140,7 @@ final class Connector {
   void relay(LaneConnection inbound, LinkEffect.Relay relay) {
     var target = relay.request().target();
     BiConsumer<RefusalCode, String> refuse =
-        (_, detail) ->
+        (code, detail) ->
             inbound.refuse(RefusalCode.NO_ROUTE, name + " cannot reach " + target + ": " + detail);
     var handler = Splice.onceActive(inbound.channel, inbound::accept);
     if (!relay.isLastHop()) {
@@ -156,7 +156,7 @@ final class Connector {
       ChannelHandler next,
       BiConsumer<RefusalCode, String> onFailed) {
     BiConsumer<LaneConnection, NodeId> onOpen =
-        (lane, _) -> {
+        (lane, node) -> {
           lane.channel.pipeline().replace(lane, "relayed", next);
           lane.channel.config().setAutoRead(true);
         };
@@ -176,7 +176,7 @@ final class Connector {
       Duration timeout,
       ChannelHandler handler,
       BiConsumer<RefusalCode, String> onFailed) {
-    var _ =
+    var unused =
         new Bootstrap()
             .group(group)
             .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
@@ -221,7 +221,7 @@ final class Connector {
   void close() {
     var stopped = loops.shutdownGracefully(0, 2, TimeUnit.SECONDS);
     if (Streams.stream(loops).noneMatch(loop -> loop.inEventLoop())) {
-      var _ = stopped.awaitUninterruptibly();
+      var unused = stopped.awaitUninterruptibly();
     }
   }
 }

@@ -107,7 +107,7 @@ final class DialHandshake extends Handshake {
 
   @Override
   void onFailure(Channel channel, RefusalCode code, String detail) {
-    var _ = channel.close();
+    var unused = channel.close();
     callbacks.onFailed.accept(code, detail);
   }
 

@@ -67,7 +67,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   private volatile long readNanos = System.nanoTime();
   private final Queue<Data> early = new ArrayDeque<>();
   private Reading reading = Reading.WAITING;
-  private Consumer<Data> onData = _ -> {};
+  private Consumer<Data> onData = data -> {};
   private Runnable onHeartbeat = () -> {};
   private volatile @Nullable String closeReason;
 
@@ -93,7 +93,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   void attach(Consumer<Data> onData, Runnable onHeartbeat, Consumer<String> onClosed) {
     this.onData = onData;
     this.onHeartbeat = onHeartbeat;
-    var _ = channel.closeFuture().addListener(_ -> reportClose(onClosed));
+    var unused = channel.closeFuture().addListener(closed -> reportClose(onClosed));
   }
 
   /** Makes the send buffer draw from a budget. Call it before {@link #attach}. */
@@ -131,7 +131,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     long nanos = interval.toNanos();
     var timer =
         channel.eventLoop().scheduleWithFixedDelay(task, nanos, nanos, TimeUnit.NANOSECONDS);
-    var _ = channel.closeFuture().addListener(_ -> timer.cancel(false));
+    var unused = channel.closeFuture().addListener(closed -> timer.cancel(false));
   }
 
   /** Starts to deliver frames, first those that arrived early. */
@@ -150,7 +150,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
 
   /** Stops delivering, writes the buffered frames and a {@code Goodbye}, and closes. */
   void close(String reason) {
-    var _ = stop(reason, false);
+    var unused = stop(reason, false);
   }
 
   /**
@@ -186,15 +186,15 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   void switchTo(LaneConnection next) {
     next.isWriter = false;
     next.buffer = buffer;
-    var _ = switched.thenRun(next::open);
+    var unused = switched.thenRun(next::open);
     execute(
         () -> {
           isWriter = false;
-          var _ =
+          var unusedFuture =
               Handshake.write(channel, LinkWire.encode(new LinkMessage.Switch()))
                   .addListener(
-                      _ -> {
-                        var _ = switched.thenRun(this::closeNow);
+                      done -> {
+                        var unusedClose = switched.thenRun(this::closeNow);
                       });
           next.isWriter = true;
           buffer.setWriter(next::drainSoon);
@@ -295,7 +295,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
 
   private int write(ByteBuf frames) {
     int bytes = frames.readableBytes();
-    var _ =
+    var unused =
         channel
             .write(frames)
             .addListener(
@@ -326,15 +326,16 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     buffer.add(LinkWire.encode(new Goodbye(reason)));
     buffer.close();
     boolean isEmpty = drain();
-    var _ = channel.eventLoop().schedule(this::closeNow, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+    var unused = channel.eventLoop().schedule(this::closeNow, LINGER_MILLIS, TimeUnit.MILLISECONDS);
     // The kernel still sends the contents of the socket buffer after the close.
     if (isEmpty && channel.isWritable()) {
-      var _ = channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+      var unusedFuture =
+          channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
     }
   }
 
   private void closeNow() {
-    var _ = channel.close();
+    var unused = channel.close();
   }
 
   @Override
@@ -357,7 +358,8 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
         closeReason = "the peer closed: " + reason;
         closeNow();
       }
-      case LinkMessage _ -> throw new WireException("expected data, got: a handshake message");
+      case LinkMessage linkMessage ->
+          throw new WireException("expected data, got: a handshake message");
     }
   }
 

@@ -90,7 +90,7 @@ final class LinkHost {
     if (!terminated.completeOnTimeout(false, CLOSE_SECONDS, TimeUnit.SECONDS).join()) {
       LOG.warn("{}: links did not close within {} s", self, CLOSE_SECONDS);
     }
-    var _ = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    var unused = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
   private void perform(LinkEffect effect) {
@@ -157,7 +157,7 @@ final class LinkHost {
         close.connections().stream()
             .map(connection -> lane(connection).stop(close.reason(), close.isAbort()))
             .toArray(CompletableFuture<?>[]::new);
-    var _ =
+    var unused =
         CompletableFuture.allOf(stopped).thenRun(() -> send(new LinkInput.Closed(close.link())));
   }
 

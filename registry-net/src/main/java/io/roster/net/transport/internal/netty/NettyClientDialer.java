@@ -66,7 +66,7 @@ public final class NettyClientDialer implements ClientDialer {
     private void heartbeat() {
       silentIntervals = lane.pollActivity() ? 0 : silentIntervals + 1;
       if (unanswered > times.missedHeartbeatsMax() && silentIntervals > 1) {
-        var _ = lane.stop("no reply to " + unanswered + " heartbeats", true);
+        var unused = lane.stop("no reply to " + unanswered + " heartbeats", true);
       } else {
         unanswered++;
         lane.sendHeartbeat();

@@ -101,19 +101,19 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   public void open() {
     server.config().setAutoRead(true);
     Runnable log = () -> AcceptHandshake.logRefusals(self, refusals);
-    var _ = server.eventLoop().scheduleWithFixedDelay(log, 1, 1, TimeUnit.MINUTES);
+    var unused = server.eventLoop().scheduleWithFixedDelay(log, 1, 1, TimeUnit.MINUTES);
   }
 
   private void onAccepted(Channel channel) {
     if (!(channel.remoteAddress() instanceof InetSocketAddress peer)) {
-      var _ = channel.close(); // The peer has already disconnected.
+      var unused = channel.close(); // The peer has already disconnected.
       return;
     }
     var evicted = handshakes.admit(channel, peer.getAddress(), HANDSHAKES_MAX);
     if (evicted.isPresent()) {
-      var _ = evicted.get().close();
+      var unused = evicted.get().close();
     }
-    var _ = channel.closeFuture().addListener(_ -> handshakes.remove(channel));
+    var unused = channel.closeFuture().addListener(closed -> handshakes.remove(channel));
     channel
         .pipeline()
         .addLast(
@@ -280,7 +280,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
       LOG.debug("{}: dropped a frame from {}: no handler for feature {}", self, from, feature);
       return;
     }
-    try (var _ = loader.enter()) {
+    try (var scope = loader.enter()) {
       handler.listener.onFrame(from, new Frame(handler.feature, data.payload()));
     } catch (RuntimeException e) {
       LOG.error("{}: failed to handle a {} frame from {}", self, handler.feature, from, e);
@@ -303,7 +303,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
     if (closed.getAndSet(true)) {
       return;
     }
-    var _ = server.close().awaitUninterruptibly();
+    var unused = server.close().awaitUninterruptibly();
     clients.close();
     links.shutdown();
     connector.close();

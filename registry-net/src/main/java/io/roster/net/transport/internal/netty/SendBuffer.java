@@ -101,7 +101,7 @@ final class SendBuffer {
         return;
       }
       makeRoom(frame);
-      var _ = append(size + FrameDecoder.LENGTH_BYTES, frame);
+      var unused = append(size + FrameDecoder.LENGTH_BYTES, frame);
     } finally {
       unlock();
     }

@@ -58,7 +58,7 @@ final class Splice extends ChannelInboundHandlerAdapter {
 
   private static void pass(Channel from, Channel to) {
     if (!from.isActive()) {
-      var _ = to.close();
+      var unused = to.close();
       return;
     }
     // Heartbeats are end to end. Keep-alive frees the relay if both ends have failed.
@@ -70,7 +70,7 @@ final class Splice extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
-    var _ = other.write(bytes, other.voidPromise());
+    var unused = other.write(bytes, other.voidPromise());
   }
 
   @Override
@@ -89,13 +89,14 @@ final class Splice extends ChannelInboundHandlerAdapter {
     if (event instanceof SslHandshakeCompletionEvent done
         && done.isSuccess()
         && !Certificates.isNode(context.pipeline().get(SslHandler.class).engine().getSession())) {
-      var _ = context.close();
+      var unused = context.close();
     }
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    var _ = other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    var unused =
+        other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
   }
 
   /** Forwards a reset, so that no data arrives after an abort. */
@@ -103,8 +104,8 @@ final class Splice extends ChannelInboundHandlerAdapter {
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (other.isOpen()) {
       other.config().setOption(ChannelOption.SO_LINGER, 0);
-      var _ = other.close();
+      var unused = other.close();
     }
-    var _ = context.close();
+    var unused = context.close();
   }
 }
