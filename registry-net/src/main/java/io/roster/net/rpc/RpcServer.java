@@ -72,6 +72,7 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
   /**
    * Returns false if the budget has no room for the process and the argument, encoded and decoded.
    */
+  @SuppressWarnings("try") // the scope only needs closing
   private boolean run(String name, byte[] argument, Consumer<Answer> reply) {
     Charge charge =
         ByteBudget.of(system)

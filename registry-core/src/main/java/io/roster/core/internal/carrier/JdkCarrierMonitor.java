@@ -41,6 +41,7 @@ final class JdkCarrierMonitor {
   }
 
   /** The timers may outlive the first process system, so they must not get its class loader. */
+  @SuppressWarnings("try") // the scope only needs closing
   private static Timers sharedTimers() {
     try (var scope = new ContextLoader(ClassLoader.getSystemClassLoader()).enter()) {
       return new SystemTimers("carriers@jvm");

@@ -591,6 +591,7 @@ public final class ProcessRuntime implements ProcessSystem {
   }
 
   @Override
+  @SuppressWarnings("try") // the scope only needs closing
   public void guarded(String description, Runnable callback) {
     try (var scope = loader.enter()) {
       ThreadContext.runOutsideProcess(callback);

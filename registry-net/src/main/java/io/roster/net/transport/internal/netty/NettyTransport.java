@@ -273,6 +273,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
     }
   }
 
+  @SuppressWarnings("try") // the scope only needs closing
   private void onData(NodeId from, Data data) {
     int feature = data.feature();
     var handler = feature >= 0 && feature < handlers.length() ? handlers.get(feature) : null;
