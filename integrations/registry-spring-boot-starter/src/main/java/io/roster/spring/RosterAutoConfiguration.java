@@ -11,9 +11,12 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Provides a {@code RosterClient} if {@code roster.client.addresses} is set, and otherwise a {@code
- * RosterNode}. Both install every bean that is a {@code RosterModule} or a {@code WorkerType}.
+ * RosterNode}. Both install every bean that is a {@code RosterModule} or a {@code WorkerType}. With
+ * {@code roster.cloud.enabled}, it also provides the registry and discovery of Spring Cloud.
  */
-@AutoConfiguration
+@AutoConfiguration(
+    beforeName =
+        "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration")
 @ConditionalOnProperty(name = "roster.enabled", matchIfMissing = true)
 @Import(RosterAutoConfiguration.NodeOrClient.class)
 public final class RosterAutoConfiguration {
@@ -30,14 +33,25 @@ public final class RosterAutoConfiguration {
       if (!settings.parse(RosterSettings.ENABLED, UserValues::isTrue).orElse(true)) {
         return new String[0];
       }
+      if (!settings.parse(RosterSettings.CLOUD_ENABLED, UserValues::isTrue).orElse(false)) {
+        return new String[] {nodeOrClient(settings)};
+      }
+      if (!ClassUtils.isPresent("org.springframework.cloud.client.ServiceInstance", loader)) {
+        throw new RosterStartupException(
+            "expected the dependency spring-cloud-commons for roster.cloud.enabled, got: none");
+      }
+      return new String[] {nodeOrClient(settings), "io.roster.spring.CloudBeans"};
+    }
+
+    private String nodeOrClient(RosterSettings settings) {
       if (!settings.list(RosterSettings.ADDRESSES).isEmpty()) {
-        return new String[] {"io.roster.spring.ClientBeans"};
+        return "io.roster.spring.ClientBeans";
       }
       if (!ClassUtils.isPresent("io.roster.node.RosterNode", loader)) {
         throw new RosterStartupException(
             "expected roster.client.addresses or the dependency registry-node, got: neither");
       }
-      return new String[] {"io.roster.spring.NodeBeans"};
+      return "io.roster.spring.NodeBeans";
     }
   }
 }

@@ -32,10 +32,27 @@ record RosterSettings(Environment environment) {
   static final String PORT = "roster.port";
   static final String READY_WITHIN = "roster.ready-within";
   static final String USE_DATA_SOURCE = "roster.use-data-source";
+  static final String CLOUD_ENABLED = "roster.cloud.enabled";
+  static final String CLOUD_HOST = "roster.cloud.host";
+  static final String CLOUD_PORT = "roster.cloud.port";
+  static final String CLOUD_INSTANCE = "roster.cloud.instance-id";
+  static final String CLOUD_METADATA = "roster.cloud.metadata";
+  static final String CLOUD_TTL = "roster.cloud.ttl";
 
   /** The keys that {@code reference.conf} does not have. */
   static final Set<String> STARTER_KEYS =
-      Set.of(ENABLED, ADDRESSES, PORT, READY_WITHIN, USE_DATA_SOURCE);
+      Set.of(
+          ENABLED,
+          ADDRESSES,
+          PORT,
+          READY_WITHIN,
+          USE_DATA_SOURCE,
+          CLOUD_ENABLED,
+          CLOUD_HOST,
+          CLOUD_PORT,
+          CLOUD_INSTANCE,
+          CLOUD_METADATA,
+          CLOUD_TTL);
 
   private static final Logger LOG = LoggerFactory.getLogger(RosterSettings.class);
   private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("roster");
@@ -61,11 +78,22 @@ record RosterSettings(Environment environment) {
     }
   }
 
-  /** In lower case, because M means minutes in Spring. */
   Duration readyWithin() {
-    return parse(
-            READY_WITHIN, text -> Quantities.duration(READY_WITHIN, text.toLowerCase(Locale.ROOT)))
-        .orElse(Duration.ofSeconds(60));
+    return duration(READY_WITHIN).orElse(Duration.ofSeconds(60));
+  }
+
+  Duration timeToLive() {
+    Duration ttl = duration(CLOUD_TTL).orElse(Duration.ofSeconds(15));
+    if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(Duration.ofHours(1)) > 0) {
+      throw new RosterStartupException(
+          "option %s: expected 1 s to 1 h, got: %s ms".formatted(CLOUD_TTL, ttl.toMillis()));
+    }
+    return ttl;
+  }
+
+  /** In lower case, because M means minutes in Spring. */
+  private Optional<Duration> duration(String key) {
+    return parse(key, text -> Quantities.duration(key, text.toLowerCase(Locale.ROOT)));
   }
 
   /** Only warns of system properties and environment variables: other programs may set them. */
@@ -79,7 +107,8 @@ record RosterSettings(Environment environment) {
       } else if (source instanceof IterableConfigurationPropertySource names) {
         for (var name : names.filter(PREFIX::isAncestorOf)) {
           var key = name.isLastElementIndexed() ? name.getParent() : name;
-          if (known.stream().map(ConfigurationPropertyName::of).anyMatch(key::equals)) {
+          if (known.stream().map(ConfigurationPropertyName::of).anyMatch(key::equals)
+              || ConfigurationPropertyName.of(CLOUD_METADATA).isAncestorOf(name)) {
             continue;
           }
           String advice = options.advice(key.toString());
@@ -105,7 +134,9 @@ record RosterSettings(Environment environment) {
     var unbound = new HashMap<String, String>();
     variables.forEach(
         (name, value) -> {
-          if (!names.contains(OptionNames.variable(name).replaceFirst("_\\d+_?$", ""))) {
+          String variable = OptionNames.variable(name);
+          if (!variable.startsWith(OptionNames.variable(CLOUD_METADATA) + "_")
+              && !names.contains(variable.replaceFirst("_\\d+_?$", ""))) {
             unbound.put(name, value.toString());
           }
         });

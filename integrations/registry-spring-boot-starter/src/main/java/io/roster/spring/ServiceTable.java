@@ -1,0 +1,154 @@
+package io.roster.spring;
+
+import io.roster.net.client.NameEntry;
+import io.roster.net.client.NameWatch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.cloud.client.DefaultServiceInstance;
+import org.springframework.cloud.client.ServiceInstance;
+
+/**
+ * The instances that take requests, as a watch reports them. Thread-safe.
+ *
+ * <p>After a stop of all nodes, a snapshot lacks the instances that have not announced themselves
+ * again. So an instance that a snapshot lacks stays for a time to live, whereas one that is
+ * unregistered goes at once. {@code LiveNames} does not tell these two apart.
+ *
+ * <p>Only time with a node counts. A second outage thus does not empty the table, and frequent
+ * reconnects do not keep a dead instance for good.
+ */
+final class ServiceTable implements NameWatch.Listener {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceTable.class);
+
+  private final long keepNanos;
+  private final LongSupplier nanoTime;
+  private final Runnable onUpdate;
+
+  /** By service, then by global name. No inner map is empty. */
+  private final Map<String, Map<String, DefaultServiceInstance>> services = new TreeMap<>();
+
+  /** The names that a snapshot lacked, and when each goes. The earliest is first. */
+  private final Map<String, Long> missingUntil = new LinkedHashMap<>();
+
+  private boolean isCurrent;
+  private long outdatedAt;
+  private long version;
+
+  /** {@code onUpdate} follows each snapshot and change, and must not block. */
+  ServiceTable(Duration timeToLive, LongSupplier nanoTime, Runnable onUpdate) {
+    this.keepNanos = timeToLive.toNanos();
+    this.nanoTime = nanoTime;
+    this.onUpdate = onUpdate;
+  }
+
+  synchronized List<String> services() {
+    expire();
+    return new ArrayList<>(services.keySet());
+  }
+
+  /** Returns copies, because Spring Cloud's instances are mutable. */
+  synchronized List<ServiceInstance> instances(String service) {
+    expire();
+    var copies = new ArrayList<ServiceInstance>();
+    for (var one : services.getOrDefault(service, Map.of()).values()) {
+      copies.add(
+          new DefaultServiceInstance(
+              one.getInstanceId(),
+              service,
+              one.getHost(),
+              one.getPort(),
+              one.isSecure(),
+              new HashMap<>(one.getMetadata())));
+    }
+    return copies;
+  }
+
+  /** Grows whenever the instances change. */
+  synchronized long version() {
+    expire();
+    return version;
+  }
+
+  @Override
+  public synchronized void onSnapshot(List<NameEntry> names) {
+    long now = nanoTime.getAsLong();
+    long outage = isCurrent ? 0 : now - outdatedAt;
+    isCurrent = true;
+    missingUntil.replaceAll((name, until) -> until + outage);
+    for (var instances : services.values()) {
+      instances.keySet().forEach(name -> missingUntil.putIfAbsent(name, now + keepNanos));
+    }
+    names.forEach(this::put);
+    onUpdate.run();
+  }
+
+  @Override
+  public synchronized void onRegistered(NameEntry entry) {
+    put(entry);
+    onUpdate.run();
+  }
+
+  @Override
+  public synchronized void onUnregistered(String name) {
+    remove(name);
+    onUpdate.run();
+  }
+
+  @Override
+  public synchronized void onOutdated() {
+    expire();
+    isCurrent = false;
+    outdatedAt = nanoTime.getAsLong();
+  }
+
+  private void put(NameEntry entry) {
+    String name = entry.name();
+    if (!ServiceNames.takesRequests(entry.metadata())) {
+      remove(name);
+      return;
+    }
+    try {
+      var instance = ServiceNames.instance(name, entry.metadata());
+      var instances = services.computeIfAbsent(instance.getServiceId(), service -> new TreeMap<>());
+      missingUntil.remove(name);
+      if (!instance.equals(instances.put(name, instance))) {
+        version++;
+      }
+    } catch (IllegalArgumentException e) {
+      // Another program wrote this text.
+      LOG.warn("discovery ignores {}", (name + ": " + e.getMessage()).replaceAll("\\p{C}", "?"));
+      remove(name);
+    }
+  }
+
+  private void remove(String name) {
+    missingUntil.remove(name);
+    String service = ServiceNames.service(name);
+    var instances = services.get(service);
+    if (instances != null && instances.remove(name) != null) {
+      version++;
+      if (instances.isEmpty()) {
+        services.remove(service);
+      }
+    }
+  }
+
+  private void expire() {
+    while (isCurrent && !missingUntil.isEmpty()) {
+      var earliest = missingUntil.entrySet().iterator().next();
+      if (earliest.getValue() - nanoTime.getAsLong() > 0) {
+        return;
+      }
+      remove(earliest.getKey());
+    }
+  }
+}
