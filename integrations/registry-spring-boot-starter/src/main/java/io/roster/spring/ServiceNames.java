@@ -26,7 +26,7 @@ final class ServiceNames {
       List.of("OUT_OF_SERVICE", "DOWN", "STARTING", "UNKNOWN");
 
   private static final Pattern HOST_PORT =
-      Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+]):(\\d{1,5})");
+      Pattern.compile("(?:https?://)?([\\w.-]+|\\[[\\p{XDigit}:.]+]):(\\d{1,5})/?");
 
   private ServiceNames() {}
 
@@ -90,7 +90,7 @@ final class ServiceNames {
     checkArgument(
         port >= 1
             && port <= 65_535
-            && (!address.startsWith("[") || InetAddresses.isUriInetAddress(parts.group(1))),
+            && (!address.contains("[") || InetAddresses.isUriInetAddress(parts.group(1))),
         "expected an address as host:port, got: %s",
         address);
     String path = name.substring(PREFIX.length());
@@ -99,7 +99,7 @@ final class ServiceNames {
         service,
         parts.group(1),
         port,
-        Boolean.parseBoolean(metadata.get(SECURE)),
+        address.startsWith("https://") || Boolean.parseBoolean(metadata.get(SECURE)),
         metadata);
   }
 }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -33,8 +34,9 @@ final class ServiceTable implements NameWatch.Listener {
   private final LongSupplier nanoTime;
   private final Runnable onUpdate;
 
-  /** By service, then by global name. No inner map is empty. */
-  private final Map<String, Map<String, DefaultServiceInstance>> services = new TreeMap<>();
+  /** By service, ignoring case as in a host name, then by global name. No inner map is empty. */
+  private final Map<String, Map<String, DefaultServiceInstance>> services =
+      new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
   /** The names that a snapshot lacked, and when each goes. The earliest is first. */
   private final Map<String, Long> missingUntil = new LinkedHashMap<>();
@@ -79,27 +81,22 @@ final class ServiceTable implements NameWatch.Listener {
   }
 
   @Override
-  public synchronized void onSnapshot(List<NameEntry> names) {
-    long now = nanoTime.getAsLong();
-    long outage = isCurrent ? 0 : now - outdatedAt;
-    isCurrent = true;
-    missingUntil.replaceAll((name, until) -> until + outage);
-    for (var instances : services.values()) {
-      instances.keySet().forEach(name -> missingUntil.putIfAbsent(name, now + keepNanos));
-    }
-    names.forEach(this::put);
+  public void onSnapshot(List<NameEntry> names) {
+    var snapshot = new HashMap<String, Optional<DefaultServiceInstance>>();
+    names.forEach(entry -> snapshot.put(entry.name(), instance(entry)));
+    merge(snapshot);
     onUpdate.run();
   }
 
   @Override
-  public synchronized void onRegistered(NameEntry entry) {
-    put(entry);
+  public void onRegistered(NameEntry entry) {
+    set(entry.name(), instance(entry));
     onUpdate.run();
   }
 
   @Override
-  public synchronized void onUnregistered(String name) {
-    remove(name);
+  public void onUnregistered(String name) {
+    set(name, Optional.empty());
     onUpdate.run();
   }
 
@@ -110,23 +107,39 @@ final class ServiceTable implements NameWatch.Listener {
     outdatedAt = nanoTime.getAsLong();
   }
 
-  private void put(NameEntry entry) {
-    String name = entry.name();
-    if (!ServiceNames.takesRequests(entry.metadata())) {
-      remove(name);
-      return;
-    }
+  /** Runs outside the monitor: before JDK 24, logging in it could block all virtual threads. */
+  private static Optional<DefaultServiceInstance> instance(NameEntry entry) {
     try {
-      var instance = ServiceNames.instance(name, entry.metadata());
-      var instances = services.computeIfAbsent(instance.getServiceId(), service -> new TreeMap<>());
-      missingUntil.remove(name);
-      if (!instance.equals(instances.put(name, instance))) {
-        version++;
-      }
+      return Optional.of(entry.metadata())
+          .filter(ServiceNames::takesRequests)
+          .map(metadata -> ServiceNames.instance(entry.name(), metadata));
     } catch (IllegalArgumentException e) {
-      // Another program wrote this text.
-      LOG.warn("discovery ignores {}", (name + ": " + e.getMessage()).replaceAll("\\p{C}", "?"));
-      remove(name);
+      String foreignText = entry.name() + ": " + e.getMessage();
+      LOG.warn("discovery ignores {}", foreignText.replaceAll("\\p{C}", "?"));
+      return Optional.empty();
+    }
+  }
+
+  private synchronized void merge(Map<String, Optional<DefaultServiceInstance>> snapshot) {
+    long now = nanoTime.getAsLong();
+    long outage = isCurrent ? 0 : now - outdatedAt;
+    isCurrent = true;
+    missingUntil.replaceAll((name, until) -> until + outage);
+    for (var instances : services.values()) {
+      instances.keySet().forEach(name -> missingUntil.putIfAbsent(name, now + keepNanos));
+    }
+    snapshot.forEach(this::set);
+  }
+
+  private synchronized void set(String name, Optional<DefaultServiceInstance> instance) {
+    instance.ifPresentOrElse(present -> put(name, present), () -> remove(name));
+  }
+
+  private void put(String name, DefaultServiceInstance instance) {
+    missingUntil.remove(name);
+    var instances = services.computeIfAbsent(instance.getServiceId(), service -> new TreeMap<>());
+    if (!instance.equals(instances.put(name, instance))) {
+      version++;
     }
   }
 

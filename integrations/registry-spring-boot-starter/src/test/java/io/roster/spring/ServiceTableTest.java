@@ -79,6 +79,7 @@ class ServiceTableTest {
   @CsvSource({
     "web/1, 10.0.0.7:80, false, 1 http://10.0.0.7:80",
     "web/eu/1, [::1]:443, true, eu/1 https://[::1]:443",
+    "WEB/1, https://a:443/, false, 1 https://a:443",
     "web, web_1:80, false, web http://web_1:80"
   })
   void a_name_from_another_program_is_an_instance(
