@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
 /**
@@ -22,7 +23,10 @@ final class WatchPolls {
   private final Function<RegistryRequest, CompletableFuture<RegistryReply>> node;
   private final Map<Long, WatchInbox> inboxes = new ConcurrentHashMap<>();
 
-  /** The watches of each session that has a pending poll. Guarded by this. */
+  /** Not a monitor: on Java 21, the wait for an inbox would keep its reader from a carrier. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  /** The watches of each session that has a pending poll. Guarded by the lock. */
   private final Map<Long, Set<Long>> sessions = new HashMap<>();
 
   WatchPolls(Function<RegistryRequest, CompletableFuture<RegistryReply>> node) {
@@ -38,22 +42,30 @@ final class WatchPolls {
 
   void follow(long watch, long session) {
     boolean isFirst;
-    synchronized (this) {
+    lock.lock();
+    try {
       if (!inboxes.containsKey(watch)) {
         return;
       }
       isFirst = !sessions.containsKey(session);
       sessions.computeIfAbsent(session, absent -> new HashSet<>()).add(watch);
+    } finally {
+      lock.unlock();
     }
     if (isFirst) {
       poll(session);
     }
   }
 
-  synchronized void close(long watch) {
-    sessions.values().forEach(watches -> watches.remove(watch));
-    deliver(watch, END);
-    inboxes.remove(watch);
+  void close(long watch) {
+    lock.lock();
+    try {
+      sessions.values().forEach(watches -> watches.remove(watch));
+      deliver(watch, END);
+      inboxes.remove(watch);
+    } finally {
+      lock.unlock();
+    }
   }
 
   private void poll(long session) {
@@ -77,14 +89,19 @@ final class WatchPolls {
     }
   }
 
-  private synchronized boolean goesOn(long session, RegistryReply reply) {
-    Set<Long> watches = sessions.getOrDefault(session, Set.of());
-    if (reply instanceof RegistryReply.OfWatches && !watches.isEmpty()) {
-      return true;
+  private boolean goesOn(long session, RegistryReply reply) {
+    lock.lock();
+    try {
+      Set<Long> watches = sessions.getOrDefault(session, Set.of());
+      if (reply instanceof RegistryReply.OfWatches && !watches.isEmpty()) {
+        return true;
+      }
+      watches.forEach(watch -> deliver(watch, END));
+      sessions.remove(session);
+      return false;
+    } finally {
+      lock.unlock();
     }
-    watches.forEach(watch -> deliver(watch, END));
-    sessions.remove(session);
-    return false;
   }
 
   private void deliver(long watch, RegistryReply reply) {

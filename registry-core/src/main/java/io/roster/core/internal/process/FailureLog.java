@@ -107,14 +107,15 @@ public final class FailureLog {
       repeats.unlogged++;
       repeats.example = text.length() > TEXT_MAX ? text.substring(0, TEXT_MAX) + "…" : text;
     }
-    flushLater();
+    flushLater(lines);
     return lines;
   }
 
-  private void flushLater() {
+  /** Setting a timer can block, which under a monitor would pin the carrier on Java 21. */
+  private void flushLater(List<Runnable> afterUnlock) {
     if (!hasTimer) {
       hasTimer = true;
-      var unused = timers.after(INTERVAL, this::flush);
+      afterUnlock.addFirst(() -> timers.after(INTERVAL, this::flush));
     }
   }
 
@@ -125,7 +126,7 @@ public final class FailureLog {
       hasTimer = false;
       kinds.forEach((kind, repeats) -> summarize(kind, repeats, lines));
       if (!lines.isEmpty()) {
-        flushLater();
+        flushLater(lines);
       }
     }
     lines.forEach(Runnable::run);
