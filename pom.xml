@@ -34,7 +34,11 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>25</maven.compiler.release>
+    <!-- The Java of the build, of nodes and of all tests. The main code of the client's modules has an older one. -->
+    <roster.java>25</roster.java>
+    <roster.java.client>21</roster.java.client>
+    <maven.compiler.release>${roster.java}</maven.compiler.release>
+    <maven.compiler.testRelease>${roster.java}</maven.compiler.testRelease>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -424,8 +428,8 @@
           <configuration>
             <rules>
               <requireJavaVersion>
-                <version>[${maven.compiler.release},)</version>
-                <message>expected Maven to run under a JDK ${maven.compiler.release} or newer, got: ${java.version}. Use ./mvnw, which finds an installed one.</message>
+                <version>[${roster.java},)</version>
+                <message>expected Maven to run under a JDK ${roster.java} or newer, got: ${java.version}. Use ./mvnw, which finds an installed one.</message>
               </requireJavaVersion>
               <requireMavenVersion>
                 <version>[3.9.6,)</version>
@@ -559,7 +563,7 @@
           <configuration>
             <java>
               <includes>
-                <include>src/*/java/**/*.java</include>
+                <include>src/*/java*/**/*.java</include>
               </includes>
               <googleJavaFormat>
                 <version>1.35.0</version>
@@ -732,7 +736,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:StringConcatToTextBlock:OFF -Xep:UnnamedVariable:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EscapedEntity:OFF</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:StringConcatToTextBlock:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EscapedEntity:OFF</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>

@@ -15,6 +15,7 @@
   <description>Protobuf definitions of the wire formats</description>
 
   <properties>
+    <maven.compiler.release>${roster.java.client}</maven.compiler.release>
     <roster.module>io.roster.proto</roster.module>
   </properties>
 

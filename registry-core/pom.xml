@@ -15,6 +15,7 @@
   <description>Processes, servers, supervisors, tasks and registries of one node</description>
 
   <properties>
+    <maven.compiler.release>${roster.java.client}</maven.compiler.release>
     <roster.module>io.roster.core</roster.module>
     <!-- Races in lock-free code appear only with the optimizing compiler. -->
     <roster.test.jit/>
@@ -54,6 +55,24 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The adapter that the interface Jdk loads on Java 25. -->
+            <id>java25</id>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <release>25</release>
+              <compileSourceRoots>
+                <compileSourceRoot>${project.basedir}/src/main/java25</compileSourceRoot>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>

@@ -15,6 +15,7 @@
   <description>Frames, links, gossip, remote signals and the client</description>
 
   <properties>
+    <maven.compiler.release>${roster.java.client}</maven.compiler.release>
     <roster.module>io.roster.net</roster.module>
   </properties>
 

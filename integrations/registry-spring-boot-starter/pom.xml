@@ -16,6 +16,7 @@
   <description>A node or a client in a Spring Boot application</description>
 
   <properties>
+    <maven.compiler.release>${roster.java.client}</maven.compiler.release>
     <roster.module>io.roster.spring</roster.module>
     <spring-boot.version>4.2.0</spring-boot.version>
   </properties>

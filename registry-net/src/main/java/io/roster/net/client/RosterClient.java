@@ -48,6 +48,7 @@ import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -496,8 +497,10 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
     /** An IPv6 address has many spellings. */
     private static String longForm(String host) {
       try {
-        return host.contains(":") ? InetAddress.ofLiteral(host).getHostAddress() : host;
-      } catch (IllegalArgumentException e) {
+        // What is in brackets is never looked up.
+        String literal = host.startsWith("[") ? host : "[" + host + "]";
+        return host.contains(":") ? InetAddress.getByName(literal).getHostAddress() : host;
+      } catch (UnknownHostException e) {
         return host; // the attempt to connect reports it
       }
     }

@@ -1,14 +1,8 @@
 package io.roster.net.codec;
 
 import com.google.common.primitives.Primitives;
+import io.roster.core.internal.jdk.Jdk;
 import java.io.IOException;
-import java.lang.classfile.ClassFile;
-import java.lang.classfile.CodeElement;
-import java.lang.classfile.Instruction;
-import java.lang.classfile.instruction.FieldInstruction;
-import java.lang.classfile.instruction.InvokeInstruction;
-import java.lang.classfile.instruction.LoadInstruction;
-import java.lang.classfile.instruction.ReturnInstruction;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
@@ -45,25 +39,10 @@ final class Classes {
     String canonical =
         MethodType.methodType(void.class, parameters.toArray(Class<?>[]::new)).descriptorString();
     try (var in = record.getResourceAsStream("/" + record.getName().replace('.', '/') + ".class")) {
-      return in == null
-          || ClassFile.of().parse(in.readAllBytes()).methods().stream()
-              .filter(method -> method.methodName().equalsString("<init>"))
-              .filter(method -> method.methodType().equalsString(canonical))
-              .flatMap(method -> method.code().orElseThrow().elementStream())
-              .anyMatch(element -> !isAssignment(element));
+      return in == null || !Jdk.CURRENT.onlyAssigns(in.readAllBytes(), canonical);
     } catch (IOException | RuntimeException e) {
       return true;
     }
-  }
-
-  private static boolean isAssignment(CodeElement element) {
-    return switch (element) {
-      case LoadInstruction load -> true;
-      case FieldInstruction field -> true;
-      case ReturnInstruction instruction -> true;
-      case InvokeInstruction call -> call.owner().asInternalName().equals("java/lang/Record");
-      default -> !(element instanceof Instruction);
-    };
   }
 
   /** Whether an instance of exactly this class has only final fields of immutable types. */

@@ -128,10 +128,12 @@ class ArrowsTest {
           Map.entry("naming", Set.of("identity")),
           Map.entry("process", API),
           Map.entry("internal.collection", Set.of("identity", "time")),
-          Map.entry("internal.carrier", Set.of("time")),
+          Map.entry("internal.jdk", Set.of()),
+          Map.entry("internal.carrier", Set.of("time", "internal.jdk")),
           Map.entry("internal.budget", API),
           Map.entry(
-              "internal.scheduler", Set.of("identity", "time", "process", "internal.carrier")),
+              "internal.scheduler",
+              Set.of("identity", "time", "process", "internal.carrier", "internal.jdk")),
           Map.entry(
               "internal.process",
               apiAnd(

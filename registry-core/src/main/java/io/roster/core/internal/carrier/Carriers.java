@@ -1,5 +1,6 @@
 package io.roster.core.internal.carrier;
 
+import io.roster.core.internal.jdk.Jdk;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -75,7 +76,7 @@ public final class Carriers implements Executor {
   }
 
   private static @Nullable Carriers create() {
-    if ("jdk".equals(System.getProperty("roster.carriers"))) {
+    if (!Jdk.IS_25_OR_NEWER || "jdk".equals(System.getProperty("roster.carriers"))) {
       return null;
     }
     if (!VirtualThreads.canBeScheduled()) {
@@ -105,7 +106,7 @@ public final class Carriers implements Executor {
   /** Keeps the threads of Roster's carriers, or the monitor of the JDK's, until it is closed. */
   public static CarrierHold lease() {
     if (INSTANCE == null) {
-      return JdkCarrierMonitor.ofJvm().acquire();
+      return JdkCarrierMonitor.acquireForJvm();
     }
     INSTANCE.leases.incrementAndGet();
     INSTANCE.restartIfStopped();

@@ -1,6 +1,7 @@
 package io.roster.core.internal.carrier;
 
 import io.roster.core.internal.carrier.ScalingRule.Check;
+import io.roster.core.internal.jdk.Jdk;
 import io.roster.core.time.SystemTimers;
 import io.roster.core.time.Ticker;
 import io.roster.core.time.Timers;
@@ -20,8 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class JdkCarrierMonitor {
 
-  private static final JdkCarrierMonitor OF_JVM =
-      new JdkCarrierMonitor(JdkCarriers.ofJvm(), Ticker.SYSTEM, JdkCarrierMonitor::sharedTimers);
+  private static final @Nullable JdkCarrierMonitor OF_JVM =
+      Jdk.CURRENT
+          .scheduler()
+          .map(JdkCarriers::of)
+          .map(jdk -> new JdkCarrierMonitor(jdk, Ticker.SYSTEM, JdkCarrierMonitor::sharedTimers))
+          .orElse(null);
 
   /** After this many checks with a free carrier, the monitor slows to {@link #IDLE_INTERVAL}. */
   static final int IDLE_CHECKS = 40;
@@ -48,8 +53,9 @@ final class JdkCarrierMonitor {
     }
   }
 
-  static JdkCarrierMonitor ofJvm() {
-    return OF_JVM;
+  /** Does nothing if the JDK's scheduler cannot be resized. */
+  static CarrierHold acquireForJvm() {
+    return OF_JVM == null ? new CarrierHold(() -> {}) : OF_JVM.acquire();
   }
 
   /** Runs the monitor until all leases are closed. */

@@ -1,9 +1,8 @@
 package io.roster.core.internal.carrier;
 
-import java.lang.management.ManagementFactory;
+import io.roster.core.internal.jdk.Jdk;
 import java.util.Arrays;
 import java.util.List;
-import jdk.management.VirtualThreadSchedulerMXBean;
 
 /** The JDK's virtual-thread scheduler. Tests replace it. */
 interface JdkCarriers {
@@ -27,14 +26,13 @@ interface JdkCarriers {
   /** Makes the scheduler use a raised number. It adds a carrier only when a task is submitted. */
   void grow();
 
-  static JdkCarriers ofJvm() {
-    var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+  static JdkCarriers of(Jdk.Scheduler scheduler) {
     var threads =
         Thread.ofVirtual().name("carriers@jvm").inheritInheritableThreadLocals(false).factory();
     return new JdkCarriers() {
       @Override
       public int number() {
-        return scheduler.getParallelism();
+        return scheduler.parallelism();
       }
 
       @Override
@@ -44,10 +42,7 @@ interface JdkCarriers {
 
       @Override
       public boolean hasFreeCarrier() {
-        int mounted = scheduler.getMountedVirtualThreadCount();
-        return mounted >= 0
-            && mounted < scheduler.getParallelism()
-            && scheduler.getQueuedVirtualThreadCount() == 0;
+        return scheduler.hasFreeCarrier();
       }
 
       @Override

@@ -1,15 +1,19 @@
 package io.roster.core.internal.carrier;
 
+import io.roster.core.internal.jdk.Jdk;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Reflective access to the JDK's scheduler hooks. Requires {@code java.lang} to be open. */
+/**
+ * Reflective access to the JDK's scheduler hooks. Requires {@code java.lang} to be open, and Java
+ * 25: on 21, a thread that waits for a monitor would block a carrier that also performs I/O.
+ */
 final class VirtualThreads {
 
-  private static final @Nullable MethodHandle CARRIER = find();
+  private static final @Nullable MethodHandle CARRIER = Jdk.IS_25_OR_NEWER ? find() : null;
 
   private VirtualThreads() {}
 

@@ -1,18 +1,19 @@
 package io.roster.core.internal.scheduler;
 
+import io.roster.core.internal.jdk.Jdk;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Records which process a thread is running. Bound once per thread and written only by that thread.
- * Threads that a process forks inherit it.
+ * From Java 25 on, threads that a process forks inherit it.
  */
 public class ThreadContext {
 
-  private static final ScopedValue<ThreadContext> CURRENT = ScopedValue.newInstance();
-
   /** The context outside processes. Never modified. */
   private static final ThreadContext NONE = new ThreadContext();
+
+  private static final Jdk.Scoped<ThreadContext> CURRENT = Jdk.CURRENT.scoped(NONE);
 
   private @Nullable Thread thread;
   private @Nullable Schedulable process;
@@ -21,13 +22,13 @@ public class ThreadContext {
   ThreadContext() {}
 
   public static @Nullable Schedulable currentProcess() {
-    return CURRENT.orElse(NONE).process;
+    return CURRENT.get().process;
   }
 
   public static void runOutsideProcess(Runnable code) {
-    ThreadContext context = CURRENT.orElse(NONE);
+    ThreadContext context = CURRENT.get();
     if (!Thread.currentThread().equals(context.thread)) {
-      ScopedValue.where(CURRENT, NONE).run(code);
+      CURRENT.runWith(NONE, code);
       return;
     }
     // Cheaper than a new binding.
@@ -44,7 +45,7 @@ public class ThreadContext {
   public static void unpark(Thread other) {
     // Only a thread on the JDK's scheduler spins, and needs to know.
     if (!Dispatcher.ON_CARRIERS) {
-      ThreadContext context = CURRENT.orElse(NONE);
+      ThreadContext context = CURRENT.get();
       if (Thread.currentThread().equals(context.thread)) {
         context.hasWoken = true;
       }
@@ -63,7 +64,7 @@ public class ThreadContext {
 
   final void bindWhile(Runnable code) {
     thread = Thread.currentThread();
-    ScopedValue.where(CURRENT, this).run(code);
+    CURRENT.runWith(this, code);
   }
 
   final void beginWork() {

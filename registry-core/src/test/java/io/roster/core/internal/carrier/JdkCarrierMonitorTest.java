@@ -225,8 +225,8 @@ class JdkCarrierMonitorTest {
 
   @Test
   void all_leases_share_one_thread() {
-    var first = JdkCarrierMonitor.ofJvm().acquire();
-    var second = JdkCarrierMonitor.ofJvm().acquire();
+    var first = JdkCarrierMonitor.acquireForJvm();
+    var second = JdkCarrierMonitor.acquireForJvm();
     assertThat(watchers()).isEqualTo(1);
 
     first.close();

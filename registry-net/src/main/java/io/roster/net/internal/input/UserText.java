@@ -2,8 +2,6 @@ package io.roster.net.internal.input;
 
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
-import static java.nio.charset.StandardCharsets.UTF_32BE;
-import static java.nio.charset.StandardCharsets.UTF_32LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.CharMatcher;
@@ -94,10 +92,10 @@ public final class UserText {
     }
     String start = HexFormat.of().formatHex(bytes, 0, Math.min(4, bytes.length));
     if (start.matches("0000feff|000000..")) {
-      return UTF_32BE;
+      return Charset.forName("UTF-32BE");
     }
     if (start.matches("fffe0000|..000000")) {
-      return UTF_32LE;
+      return Charset.forName("UTF-32LE");
     }
     if (start.matches("(feff|00..).*")) {
       return UTF_16BE;

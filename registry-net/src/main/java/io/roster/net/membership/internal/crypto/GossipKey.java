@@ -9,11 +9,11 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
-import javax.crypto.KDF;
+import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
  * A secret that all members share. {@link #toString} hides it. The key does not distinguish
@@ -111,16 +111,18 @@ public final class GossipKey {
     return Base64.getEncoder().encodeToString(secret);
   }
 
+  /** HKDF with SHA-256 (RFC 5869), whose first block is the whole key. */
   SecretKey subkey(byte[] salt) {
     try {
-      var spec =
-          HKDFParameterSpec.ofExtract()
-              .addIKM(secret)
-              .addSalt(salt)
-              .thenExpand("roster gossip seal 1".getBytes(StandardCharsets.US_ASCII), BYTES);
-      return KDF.getInstance("HKDF-SHA256").deriveKey("AES", spec);
+      var hmac = Mac.getInstance("HmacSHA256");
+      hmac.init(new SecretKeySpec(salt, hmac.getAlgorithm()));
+      byte[] extracted = hmac.doFinal(secret);
+      hmac.init(new SecretKeySpec(extracted, hmac.getAlgorithm()));
+      hmac.update("roster gossip seal 1".getBytes(StandardCharsets.US_ASCII));
+      hmac.update((byte) 1); // the number of the block
+      return new SecretKeySpec(hmac.doFinal(), "AES");
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("expected HKDF with SHA-256 in this JDK", e);
+      throw new IllegalStateException("expected HMAC with SHA-256 in this JDK", e);
     }
   }
 

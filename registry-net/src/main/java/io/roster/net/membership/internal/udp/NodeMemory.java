@@ -1,12 +1,12 @@
 package io.roster.net.membership.internal.udp;
 
+import com.google.common.net.InetAddresses;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.internal.crypto.Keyring;
 import io.roster.net.membership.internal.crypto.KeyringFile;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,7 +134,8 @@ public final class NodeMemory {
   private static void parse(String text, List<InetSocketAddress> into) {
     var parts = text.split(" ", 2);
     try {
-      into.add(new InetSocketAddress(InetAddress.ofLiteral(parts[0]), Integer.parseInt(parts[1])));
+      into.add(
+          new InetSocketAddress(InetAddresses.forString(parts[0]), Integer.parseInt(parts[1])));
     } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
       LOG.warn("expected an address and a port, got: {}", text);
     }
