@@ -32,7 +32,6 @@ jobs:
           distribution: temurin
           java-version: "25"
       - uses: mamba-org/setup-micromamba@v2
-        if: env.SCRIPT == '.ci/long'
       - name: Run the checks
         run: |
           git config --global --add safe.directory "$PWD"
