@@ -2,6 +2,7 @@ package io.roster.node.admin;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Lists;
 import com.google.gson.JsonObject;
 import io.roster.core.time.Ticker;
 import io.roster.node.admin.AdminRoutes.Request;
@@ -53,6 +54,19 @@ record ListPager<R>(Class<R> type, Function<R, String> name, Function<R, String>
         found.size() > page.size()
             ? Optional.of(query.next(key.apply(page.getLast()), query.limit()))
             : Optional.empty());
+  }
+
+  /**
+   * Like {@link #answer} for a list with a sorted index. It reads only up to the first row of the
+   * next page.
+   *
+   * @param rows those with the query's prefix behind its {@code after}, in order
+   */
+  ListPage<R> answerSorted(Request request, Iterator<R> rows) {
+    Ticker stopped = () -> 0; // fills the page, however long that takes
+    return ListQuery.isIn(request)
+        ? search(ListQuery.of(request), rows, ListQuery.NO_LIMIT, stopped)
+        : new ListPage<>(Lists.newArrayList(rows), Optional.empty());
   }
 
   /** For a short list whose order matters, such as newest first. The key is the row's number. */

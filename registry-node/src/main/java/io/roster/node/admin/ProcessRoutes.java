@@ -8,7 +8,11 @@ import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.time.Ticker;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.admin.NodeView.ProcessRow;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.Replica;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -27,11 +31,13 @@ record ProcessRoutes(LiveView view) {
 
   private Object names(Request request) {
     var query = ListQuery.of(request);
-    var rows = view.parts().names().streamClaims(query.prefix()).map(ListedName::of);
-    return ListQuery.isIn(request)
-        ? new ListPager<>(ListedName.class, ListedName::name)
-            .answer(request, rows.filter(row -> row.contains(query.text())))
-        : rows.sorted(Comparator.comparing(ListedName::name)).toList();
+    Iterator<Claim> claims =
+        query.prefix().startsWith(Claim.LOCK_PREFIX)
+            ? Collections.emptyIterator()
+            : Replica.of(view.parts().system()).claims(query.prefix(), query.after());
+    Iterator<ListedName> rows = Iterators.transform(claims, ListedName::of);
+    return new ListPager<>(ListedName.class, ListedName::name)
+        .answerSorted(request, Iterators.filter(rows, row -> row.contains(query.text())));
   }
 
   private Object processes(Request request) {

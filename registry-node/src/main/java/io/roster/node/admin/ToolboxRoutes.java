@@ -1,5 +1,6 @@
 package io.roster.node.admin;
 
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -14,6 +15,7 @@ import io.roster.node.groups.PublishResult;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.text.Words;
+import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.Replica;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
@@ -64,7 +66,7 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
     routes.get("/groups/{scope}/{group}", this::members);
     routes.get("/topics", list(TopicRow.class, TopicRow::topic, this::topics));
     routes.post("/topics/{topic}", this::publish);
-    routes.get("/locks", list(ListedLock.class, ListedLock::lock, this::locks));
+    routes.get("/locks", this::locks);
   }
 
   private static <R> AdminRoutes.Handler list(
@@ -90,10 +92,15 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
     return new ProcessTypeRow(type.name(), type.argument().getSimpleName());
   }
 
-  private Stream<ListedLock> locks() {
-    var table = Replica.of(parts.system()).table;
+  private Object locks(Request request) {
+    var query = ListQuery.of(request);
+    var replica = Replica.of(parts.system());
     var leases = parts.services().registry().leases();
-    return parts.names().lockClaims().stream().map(claim -> ListedLock.of(claim, table, leases));
+    String after = query.after().isEmpty() ? "" : Claim.LOCK_PREFIX + query.after();
+    var claims = replica.claims(Claim.LOCK_PREFIX + query.prefix(), after);
+    return new ListPager<>(ListedLock.class, ListedLock::lock)
+        .answerSorted(
+            request, Iterators.transform(claims, it -> ListedLock.of(it, replica.table, leases)));
   }
 
   private Object connect(Request request) {

@@ -69,6 +69,17 @@ class ListPagerTest {
   }
 
   @Test
+  void a_page_of_a_sorted_list_reads_only_one_row_more_than_it_returns() {
+    var rows = ROWS.listIterator();
+
+    var page = pager.answerSorted(request("limit=2"), rows);
+
+    assertThat(page.rows()).isEqualTo(ROWS.subList(0, 2));
+    assertThat(page.next()).hasValue("after=b&limit=2");
+    assertThat(rows.nextIndex()).isEqualTo(3);
+  }
+
+  @Test
   void a_full_last_page_has_no_link() {
     assertThat(pager.answer(request("limit=5"), ROWS.stream()).next()).isEmpty();
     assertThat(pager.answerInOrder(request("limit=5"), ROWS).next()).isEmpty();
