@@ -224,7 +224,11 @@ final class AliasTable {
     if (entry == null) {
       throw new CodecException(
           Kind.UNKNOWN_TYPE,
-          "expected a registered message type, got: " + message.getClass().getTypeName());
+          "expected a registered message type, got: "
+              + message.getClass().getTypeName()
+              + (message instanceof Enum || ReplyTypes.isMessage(message.getClass())
+                  ? ""
+                  : CodecFactory.OTHER_CLASSES));
     }
     return entry;
   }

@@ -61,6 +61,11 @@ import java.util.stream.Stream;
  */
 final class CodecFactory {
 
+  /** Ends the refusal of a class that is no record. */
+  static final String OTHER_CLASSES =
+      "; annotate a Kotlin data class with @JvmRecord, and register any other class, such as a"
+          + " bean, with ModuleContext.codec instead of ModuleContext.message";
+
   private static final int NUMBER_MAX = (1 << 29) - 1;
 
   /** Reserved by protobuf. */
@@ -195,7 +200,8 @@ final class CodecFactory {
         where
             + ": expected a record, a sealed interface of records, an enum, a generated protobuf"
             + " message, a built-in type or a class with a ModuleContext.codec, got: "
-            + type.getTypeName());
+            + type.getTypeName()
+            + OTHER_CLASSES);
   }
 
   private RecordCodec record(Class<?> type, Type full) {

@@ -125,7 +125,8 @@ public final class MessageTypes {
             alias
                 + ": expected a record, a sealed interface of records, an enum or a generated"
                 + " protobuf message, got: "
-                + type.getTypeName());
+                + type.getTypeName()
+                + CodecFactory.OTHER_CLASSES);
       }
       var unused = new CodecFactory(new DynamicCodec(), added, false).body(type, alias);
       registered.put(alias, type);

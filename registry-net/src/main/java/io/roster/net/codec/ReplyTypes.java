@@ -133,7 +133,7 @@ final class ReplyTypes {
     var warned = new HashSet<List<Type>>();
     for (Need need : needs) {
       if (!table.hasInstanceOf(need.type()) && warned.add(List.of(need.owner(), need.reply()))) {
-        String missing = need.type().getTypeName() + " has no codec; see ModuleContext.codec";
+        String missing = need.type().getTypeName() + " has no codec" + CodecFactory.OTHER_CLASSES;
         LOG.warn(
             "message {} ({}): its reply type {} cannot be encoded, so only a caller on the same"
                 + " node gets the reply: {}",

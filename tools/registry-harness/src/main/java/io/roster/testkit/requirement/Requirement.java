@@ -32,6 +32,10 @@ public enum Requirement {
 
   POSTGRES("install the PostgreSQL server, which need not run"),
 
+  PROMETHEUS("install Prometheus, which need not run, and put it on the PATH"),
+
+  KOTLIN("install Kotlin 2.3 or newer, so that it is on the PATH as kotlinc"),
+
   NGINX("install nginx, which need not run, and put it on the PATH");
 
   /** The environment variable that lists the mandatory requirements, separated by commas. */
@@ -52,6 +56,8 @@ public enum Requirement {
       case PROMTOOL -> missingProgram("promtool");
       case SYSTEMD -> missingProgram("systemd-analyze");
       case PGBOUNCER -> LocalPgBouncer.missing();
+      case PROMETHEUS -> missingProgram("prometheus");
+      case KOTLIN -> missingProgram("kotlinc");
       case NGINX -> missingProgram("nginx");
       case POSTGRES -> LocalPostgres.missing();
     };

@@ -50,7 +50,7 @@ class RequiresConditionTest {
   void a_misspelt_label_is_refused() {
     assertThatThrownBy(() -> Requirement.parse("netns,dokcer"))
         .hasMessage(
-            "expected ROSTER_REQUIRE to list some of netns, chromium, docker, promtool, systemd, pgbouncer, postgres, nginx, got: dokcer");
+            "expected ROSTER_REQUIRE to list some of netns, chromium, docker, promtool, systemd, pgbouncer, postgres, prometheus, kotlin, nginx, got: dokcer");
   }
 
   private static Optional<String> noDocker(Requirement requirement) {
