@@ -76,6 +76,7 @@ class MonitoringIT {
   @Requires(Requirement.PROMTOOL)
   void prometheus_accepts_the_configuration_and_the_alerts_fire_as_specified() throws Exception {
     Program.run("promtool", "check", "config", "--syntax-only", "monitoring/prometheus.yml");
+    Program.run("promtool", "check", "config", "--syntax-only", "monitoring/services.yml");
     Program.run("promtool", "test", "rules", "src/test/resources/alerts-test.yml");
   }
 

@@ -44,7 +44,7 @@ class ClusterRegistryTest {
   @Test
   void an_announcement_returns_after_a_loss_with_its_latest_metadata() throws Exception {
     // @start region=announce
-    Announcement billing = registry.announce("services/billing/1", Map.of("host", "10.0.0.7"));
+    Announcement billing = registry.announce("services/billing/1", Map.of("address", "web-7:80"));
     // @end
     assertThat(billing.awaitRegistered(WAIT)).isTrue();
     var first = a.names("").getFirst().owner();

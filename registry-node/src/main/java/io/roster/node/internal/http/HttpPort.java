@@ -77,10 +77,16 @@ public final class HttpPort implements AutoCloseable {
   private final AtomicInteger running = new AtomicInteger();
   private final CompletableFuture<Void> idle = new CompletableFuture<>();
   private volatile BooleanSupplier isReady = () -> false;
+  private volatile long readyNanos;
   private final Javalin javalin;
 
   /** Opens the port of the options. It refuses all requests until {@link #serveWhen}. */
   public HttpPort(NodeOptions options, ProcessSystem system, MessageRoutes messages)
+      throws IOException {
+    this(options, system, messages, PrometheusRoute.GRACE);
+  }
+
+  HttpPort(NodeOptions options, ProcessSystem system, MessageRoutes messages, Duration grace)
       throws IOException {
     this.options = options;
     bind = options.http().orElseThrow();
@@ -93,6 +99,7 @@ public final class HttpPort implements AutoCloseable {
     registry = RegistryService.of(system);
     routes.addAll(messages.routes());
     routes.addAll(new LookupRoutes(registry.directory(), tokens).routes());
+    routes.add(new PrometheusRoute(registry.directory(), this::sinceReady, grace).route());
     routes.addAll(
         new LeaseRoutes(registry, new JsonMessages(Map.of(), MessageTypes.standard())).routes());
     routes.add(
@@ -119,9 +126,14 @@ public final class HttpPort implements AutoCloseable {
 
   private Phase phase() {
     if (phase.get() == Phase.STARTING && isReady.getAsBoolean()) {
+      readyNanos = ticker.nowNanos();
       phase.compareAndSet(Phase.STARTING, Phase.SERVING);
     }
     return requireNonNull(phase.get());
+  }
+
+  private Duration sinceReady() {
+    return Duration.ofNanos(ticker.nowNanos() - readyNanos);
   }
 
   public InetSocketAddress address() {

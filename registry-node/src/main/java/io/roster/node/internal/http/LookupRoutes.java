@@ -87,7 +87,7 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
             Lists.transform(pids, pid -> new Member(pid.toString(), pid.nodeName().value()))));
   }
 
-  private static String prefix(PortRequest request) {
+  static String prefix(PortRequest request) {
     String prefix = request.query("prefix", "");
     if (!request.token().allowsSomeOf(prefix)) {
       throw Code.FORBIDDEN.expected(

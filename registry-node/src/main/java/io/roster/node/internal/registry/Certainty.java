@@ -78,6 +78,10 @@ final class Certainty {
             && quorum.isHeld());
   }
 
+  Duration sinceCaughtUp() {
+    return Duration.ofNanos(System.nanoTime() - caughtUpNanos);
+  }
+
   private boolean hasNamesOf(NodeId node) {
     return membership
             .member(node.name())

@@ -201,6 +201,11 @@ public final class NameDirectory {
         });
   }
 
+  /** The time since the node started, or last caught up after a loss of the quorum. */
+  public Duration sinceCaughtUp() {
+    return certainty.sinceCaughtUp();
+  }
+
   public int openWatches() {
     return feeds.size();
   }

@@ -25,6 +25,7 @@ import io.roster.node.internal.http.HttpFailure.Code;
 import io.roster.node.internal.http.HttpToken.Verb;
 import io.roster.node.internal.http.PortUser.Response;
 import io.roster.node.internal.json.JsonMessages;
+import io.roster.node.names.claim.Claim;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -260,11 +261,16 @@ class HttpRegistryIT {
 
   /** A second port of the node, which is never told that the node is ready. */
   private HttpPort startingPort() throws IOException {
+    return startingPort(Duration.ZERO);
+  }
+
+  private HttpPort startingPort(Duration grace) throws IOException {
     var messages = new JsonMessages(Map.of(), MessageTypes.standard());
     return new HttpPort(
         options("a"),
         node.system(),
-        new MessageRoutes(node.system(), (NodeFleet) node.fleet(), _ -> false, messages));
+        new MessageRoutes(node.system(), (NodeFleet) node.fleet(), _ -> false, messages),
+        grace);
   }
 
   @Test
@@ -282,6 +288,60 @@ class HttpRegistryIT {
     }
     assertThat(stranger.send("HEAD /v1/names").status()).isEqualTo(401);
     stranger.send("GET /members").isRefusal(401, "unauthorized");
+  }
+
+  @Test
+  void admin_pages_of_names_and_locks_continue_behind_their_key_and_within_their_prefix() {
+    PortUser holder = holder(user);
+    for (String kind : List.of("names", "locks")) {
+      for (String name : List.of("zo9", "zp3", "zp1", "zp2", "zq0")) {
+        acquire(holder, kind + "/" + name);
+      }
+
+      assertThat(adminPage(kind + "?prefix=zp&limit=2&after=a")).containsExactly("zp1", "zp2");
+      assertThat(adminPage(kind + "?prefix=zp&limit=2&after=zp2")).containsExactly("zp3");
+      assertThat(adminPage(kind + "?filter=zp3&limit=1")).containsExactly("zp3");
+      assertThat(adminPage(kind)).containsSequence("zo9", "zp1", "zp2", "zp3", "zq0");
+    }
+    assertThat(adminPage("names?prefix=" + Claim.LOCK_PREFIX)).isEmpty();
+  }
+
+  private List<String> adminPage(String query) {
+    Response page = PortUser.of(client, node.adminAddress()).send("GET /" + query);
+    assertThat(page.status()).isEqualTo(200);
+    return groups("\"(?:name|lock)\": ?\"(.*?)\"", page.text());
+  }
+
+  @Test
+  void prometheus_gets_the_targets_that_its_token_allows() throws Exception {
+    for (String name : List.of("sd.a", "sd.b")) {
+      holder(user).send("PUT /v1/names/" + name, "{metadata:{address:'h:1'}}").get("fencingToken");
+    }
+    try (var port = startingPort(Duration.ZERO)) {
+      port.serveWhen(() -> true);
+      var reader =
+          new PortUser(
+              client,
+              "http://" + HostPort.of(port.address()),
+              userOf("sd.a", List.of(Verb.FIND)).headers());
+
+      assertThat(reader.send("GET /v1/prometheus?prefix=sd.").text().replace('"', '\''))
+          .isEqualTo(
+              "[{'targets':['h:1'],'labels':{'__meta_roster_name':'sd.a','address':'h:1'}}]");
+      assertThat(reader.send("GET /v1/prometheus?prefix=sd.ab").text()).isEqualTo("[]");
+      reader.send("GET /v1/prometheus?prefix=sd.b").isRefusal(403, "forbidden");
+    }
+  }
+
+  @Test
+  void a_node_that_has_just_started_gives_prometheus_no_list() throws Exception {
+    try (var port = startingPort(Duration.ofHours(1))) {
+      port.serveWhen(() -> true);
+      var reader = new PortUser(client, "http://" + HostPort.of(port.address()), user.headers());
+
+      assertThat(reader.send("GET /v1/names").status()).isEqualTo(200);
+      reader.send("GET /v1/prometheus").isRefusal(503, "unavailable");
+    }
   }
 
   @Test
