@@ -1,5 +1,6 @@
 package io.roster.spring;
 
+import io.roster.core.internal.jdk.Jdk;
 import io.roster.net.internal.input.UserValues;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -46,6 +47,11 @@ public final class RosterAutoConfiguration {
     private String nodeOrClient(RosterSettings settings) {
       if (!settings.list(RosterSettings.ADDRESSES).isEmpty()) {
         return "io.roster.spring.ClientBeans";
+      }
+      if (!Jdk.IS_25_OR_NEWER) {
+        throw new RosterStartupException(
+            "expected roster.client.addresses, or Java 25 or newer for a node, got: Java "
+                + Runtime.version().feature());
       }
       if (!ClassUtils.isPresent("io.roster.node.RosterNode", loader)) {
         throw new RosterStartupException(
