@@ -12,6 +12,7 @@ import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.CompactOption;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
 import io.etcd.jetcd.options.WatchOption;
@@ -59,6 +60,12 @@ final class EtcdServices implements ServiceClient {
         client.getLeaseClient().revoke(id).join();
       }
     };
+  }
+
+  @Override
+  public void compact() {
+    long revision = read("none/").join().getHeader().getRevision();
+    keys.compact(revision, CompactOption.builder().withCompactPhysical(true).build()).join();
   }
 
   @Override

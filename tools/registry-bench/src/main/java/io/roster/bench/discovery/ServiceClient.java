@@ -23,6 +23,9 @@ interface ServiceClient {
 
   Owner lease();
 
+  /** Drops the history of a registry that keeps one, which would slow later rounds. */
+  default void compact() {}
+
   /** Reads the names with their values from the server's own memory, and counts them. */
   int list(String prefix);
 

@@ -2,6 +2,7 @@ package io.roster.bench.discovery;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import com.google.common.util.concurrent.Futures;
 import io.roster.bench.Effort;
 import io.roster.bench.Rounds;
 import io.roster.bench.discovery.ServiceClient.Owner;
@@ -16,6 +17,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -70,6 +73,7 @@ public final class ServiceWork {
         count -> open(Integer.parseInt(count), i -> client(0).watch("other/" + i + "/", _ -> {})));
     requests.on("reach", this::reach);
     requests.on("bulk", _ -> bulk());
+    requests.on("crowd", _ -> crowd());
     requests.on("kill", pid -> kill(ProcessHandle.of(Long.parseLong(pid)).orElseThrow()));
     requests.on("lost", _ -> lost());
     requests.serve("");
@@ -170,6 +174,7 @@ public final class ServiceWork {
             });
     closeWatches();
     brief.end();
+    client(0).compact();
     return millis;
   }
 
@@ -179,12 +184,33 @@ public final class ServiceWork {
     return name;
   }
 
-  /** The watched prefix has a hundredth of the names, which a watch that moves may read again. */
-  private double kill(ProcessHandle server) throws Exception {
+  /**
+   * Many watches read a hundredth of the names together, four at a time for each client, as after a
+   * reconnect. Returns the longest registration and release meanwhile. The watches stay open.
+   */
+  private double crowd() throws Exception {
     for (int i = 0; i < services * INSTANCES / 100; i++) {
       register(expectNext());
     }
+    double longest = 0;
+    try (var threads = Executors.newFixedThreadPool(4 * CLIENTS, Thread.ofVirtual().factory())) {
+      List<Future<Runnable>> opening =
+          IntStream.range(0, WATCHES)
+              .mapToObj(
+                  i -> threads.submit(() -> client(i).watch(WATCHED, audience.listener()).join()))
+              .toList();
+      do {
+        long begun = System.nanoTime();
+        registerAndUnregister();
+        longest = Math.max(longest, millisSince(begun));
+      } while (!opening.stream().allMatch(Future::isDone));
+      watches = opening.stream().map(Futures::getUnchecked).toList();
+    }
     audience.await();
+    return longest;
+  }
+
+  private double kill(ProcessHandle server) throws Exception {
     String name = expectNext();
     long begun = System.nanoTime();
     server.destroyForcibly();

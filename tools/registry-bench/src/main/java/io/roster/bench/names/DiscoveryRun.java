@@ -64,6 +64,7 @@ final class DiscoveryRun {
             compared("single", "register and unregister", Unit.MILLISECONDS, 1.5),
             row("others", "the same beside 4,000 other watches", Unit.TIMES)
                 .withGoal(new Threshold.AtMost(1.1)),
+            compared("crowd", "the longest beside a crowd of snapshots", Unit.MILLISECONDS, 1),
             row("lost", "names lost in the crash", Unit.TIMES).withGoal(new Threshold.AtMost(0))));
   }
 
@@ -126,8 +127,9 @@ final class DiscoveryRun {
       cluster.report("round " + i + ": " + Maps.transformValues(round, ResultLines::text));
       round.forEach((key, it) -> figures.computeIfAbsent(key, _ -> new ArrayList<>()).add(it));
     }
+    figures.put("crowd", List.of(clients.ask("crowd")));
+    Thread.sleep(plan.round());
     cluster.report("killing a server");
-    var _ = clients.ask("gather");
     figures.put("kill", List.of(clients.ask("kill " + victim)));
     Thread.sleep(plan.round());
     figures.put("lost", List.of(clients.ask("lost")));
