@@ -1,5 +1,6 @@
 package io.roster.net.client;
 
+import com.google.common.collect.Collections2;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Changes;
 import io.roster.net.wire.RegistryRequest;
@@ -19,7 +20,9 @@ import org.jspecify.annotations.Nullable;
 final class NameReader implements AutoCloseable {
   final String prefix;
   private final RegistryCalls calls;
-  private final Map<String, NameEntry> known = new LinkedHashMap<>();
+
+  /** The watches that one change has reached share its entry. */
+  private final Map<String, RegistryReply.Entry> known = new LinkedHashMap<>();
 
   /** Zero while the node has no watch. */
   private final AtomicLong watch = new AtomicLong();
@@ -43,7 +46,7 @@ final class NameReader implements AutoCloseable {
   }
 
   List<NameEntry> entries() {
-    var entries = new ArrayList<>(known.values());
+    var entries = new ArrayList<>(Collections2.transform(known.values(), NameReader::entryOf));
     entries.sort(Comparator.comparing(NameEntry::name)); // an older node sends them in any order
     return Collections.unmodifiableList(entries);
   }
@@ -99,11 +102,14 @@ final class NameReader implements AutoCloseable {
       }
     }
     for (RegistryReply.Entry found : part.registered()) {
-      var entry = new NameEntry(found.name(), found.owner(), found.metadata());
-      if (!entry.equals(known.put(entry.name(), entry))) {
-        onRegistered.accept(entry);
+      if (!found.equals(known.put(found.name(), found))) {
+        onRegistered.accept(entryOf(found));
       }
     }
+  }
+
+  private static NameEntry entryOf(RegistryReply.Entry found) {
+    return new NameEntry(found.name(), found.owner(), found.metadata());
   }
 
   @Override

@@ -47,7 +47,11 @@ public sealed interface RegistryReply {
 
   record Failed(Problem problem, String detail) implements RegistryReply {}
 
-  record Entry(String name, Pid owner, Map<String, String> metadata) {}
+  record Entry(String name, Pid owner, Map<String, String> metadata) {
+    public Entry {
+      metadata = Map.copyOf(metadata); // once, and not for each watch that gets the entry
+    }
+  }
 
   /** Only after {@code UNKNOWN} can the request have had an effect. */
   enum Problem {

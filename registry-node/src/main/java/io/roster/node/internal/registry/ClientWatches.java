@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -40,7 +41,7 @@ final class ClientWatches {
   private final Timers timers;
   private final long session = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
   private final Map<Long, NameFeed> feeds = new ConcurrentHashMap<>();
-  private final FollowedWatches followed = new FollowedWatches();
+  private final FollowedWatches followed;
 
   /** The watches between two polls. A client that polls too late starts with a new snapshot. */
   private final Map<NameFeed, Timers.Scheduled> idle = new ConcurrentHashMap<>();
@@ -52,6 +53,7 @@ final class ClientWatches {
   ClientWatches(NameDirectory directory, Timers timers) {
     this.directory = directory;
     this.timers = timers;
+    followed = new FollowedWatches(directory.afterChange);
   }
 
   void poll(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
@@ -132,20 +134,25 @@ final class ClientWatches {
       reply.accept(NO_SUCH_WATCH);
       return;
     }
-    Thread.startVirtualThread(
-        () -> {
-          RegistryReply result = readAll();
-          synchronized (this) {
-            isPollingAll = false;
-            beginAllIdle();
-          }
-          reply.accept(result);
-        });
+    CompletableFuture<Boolean> unread = followed.whenUnread();
+    Timers.Scheduled timeout = timers.after(POLL_WAIT, () -> unread.complete(false));
+    var _ =
+        unread.thenRunAsync(
+            () -> {
+              var _ = timeout.cancel();
+              RegistryReply result = readAll();
+              synchronized (this) {
+                isPollingAll = false;
+                beginAllIdle();
+              }
+              reply.accept(result);
+            },
+            Thread::startVirtualThread);
   }
 
   private RegistryReply readAll() {
     try {
-      List<OfWatch> parts = followed.read(POLL_WAIT);
+      List<OfWatch> parts = followed.read();
       for (OfWatch part : parts) {
         if (part.reply() instanceof Failed) {
           part.watches().forEach(this::unwatch);

@@ -1,17 +1,18 @@
 package io.roster.node.internal.registry;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Changes;
 import io.roster.net.wire.RegistryReply.OfWatch;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,35 +24,47 @@ final class FollowedWatches {
   /** What a part takes in a frame besides its names. */
   private static final int PART_BYTES = 256;
 
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition hasUnread = lock.newCondition();
+  private final Executor afterChange;
 
-  // Changed under the lock, under which no feed may be called.
   private final Map<Long, NameFeed> feeds = new ConcurrentHashMap<>();
-  private final SequencedMap<Long, NameFeed> unread = new LinkedHashMap<>();
 
-  void add(long watch, NameFeed feed) {
-    locked(() -> feeds.put(watch, feed));
-    feed.onUnread(
-        () ->
-            locked(
-                () -> {
-                  if (feeds.containsKey(watch)) {
-                    unread.putIfAbsent(watch, feed);
-                    hasUnread.signal();
-                  }
-                }));
+  // Guarded by this, under which no feed may be called.
+  private final SequencedMap<Long, NameFeed> unread = new LinkedHashMap<>();
+  private @Nullable CompletableFuture<Boolean> waiting;
+
+  /** {@code afterChange} runs a task when the current change has reached all its watches. */
+  FollowedWatches(Executor afterChange) {
+    this.afterChange = afterChange;
   }
 
-  void remove(long watch) {
-    locked(
-        () -> {
-          feeds.remove(watch);
-          unread.remove(watch);
-          if (feeds.isEmpty()) {
-            hasUnread.signal();
-          }
-        });
+  void add(long watch, NameFeed feed) {
+    Long key = watch;
+    feeds.put(key, feed);
+    feed.onUnread(() -> onUnread(key, feed));
+  }
+
+  private synchronized void onUnread(Long watch, NameFeed feed) {
+    if (feeds.containsKey(watch) && unread.putIfAbsent(watch, feed) == null && unread.size() == 1) {
+      CompletableFuture<Boolean> poll = waiting;
+      if (poll != null && !poll.isDone()) {
+        afterChange.execute(() -> poll.complete(true));
+      }
+    }
+  }
+
+  synchronized void remove(long watch) {
+    feeds.remove(watch);
+    unread.remove(watch);
+    if (feeds.isEmpty() && waiting != null) {
+      waiting.complete(true);
+    }
+  }
+
+  /** Completes when there is something to read, or no watch. Dependent stages must be async. */
+  synchronized CompletableFuture<Boolean> whenUnread() {
+    waiting =
+        unread.isEmpty() && !feeds.isEmpty() ? new CompletableFuture<>() : completedFuture(true);
+    return waiting;
   }
 
   int size() {
@@ -63,12 +76,12 @@ final class FollowedWatches {
     feeds.values().forEach(NameFeed::close);
   }
 
-  /** Waits for changes, and reads one frame of them. The watches take turns. */
-  List<OfWatch> read(Duration wait) throws InterruptedException {
+  /** Reads one frame of changes. The watches take turns. */
+  List<OfWatch> read() throws InterruptedException {
     var parts = new ArrayList<OfWatch>();
     int room = NameFeed.PART_BYTES;
     boolean isInDoubt = false;
-    for (int left = awaitUnread(wait); left > 0 && room > 0; left--) {
+    for (int left = countUnread(); left > 0 && room > 0; left--) {
       Map.Entry<Long, NameFeed> next = takeUnread();
       if (next == null) {
         break;
@@ -96,33 +109,11 @@ final class FollowedWatches {
     return bytes;
   }
 
-  private int awaitUnread(Duration wait) throws InterruptedException {
-    lock.lock();
-    try {
-      for (long nanos = wait.toNanos(); unread.isEmpty() && !feeds.isEmpty() && nanos > 0; ) {
-        nanos = hasUnread.awaitNanos(nanos);
-      }
-      return unread.size();
-    } finally {
-      lock.unlock();
-    }
+  private synchronized int countUnread() {
+    return unread.size();
   }
 
-  private Map.@Nullable Entry<Long, NameFeed> takeUnread() {
-    lock.lock();
-    try {
-      return unread.pollFirstEntry();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  private void locked(Runnable action) {
-    lock.lock();
-    try {
-      action.run();
-    } finally {
-      lock.unlock();
-    }
+  private synchronized Map.@Nullable Entry<Long, NameFeed> takeUnread() {
+    return unread.pollFirstEntry();
   }
 }

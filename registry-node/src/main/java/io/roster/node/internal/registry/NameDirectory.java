@@ -20,6 +20,7 @@ import io.roster.node.internal.listeners.Inline;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.LeasedNames;
 import io.roster.node.names.internal.Replica;
 import io.roster.node.names.internal.UpdateListener;
 import io.roster.node.toolbox.Toolbox;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -57,6 +59,9 @@ public final class NameDirectory {
   private static final int WAITING_MAX = 1024;
   private static final Duration SYNC_WAIT = Duration.ofSeconds(5);
 
+  /** Runs a task when the current change of a name has reached all its watches. */
+  final Executor afterChange;
+
   private final ProcessSystem system;
   private final Membership membership;
   private final GlobalNames names;
@@ -79,6 +84,7 @@ public final class NameDirectory {
     this.membership = membership;
     this.names = names;
     replica = Replica.of(system);
+    afterChange = LeasedNames.of(system)::afterInputs;
     watches = new Allowance(system, WATCHES_MAX, "watches of a node");
     waiting = new Allowance(system, WAITING_MAX, "waiting lookups");
     certainty = new Certainty(system, membership, names, () -> endWatches(Certainty.NO_QUORUM));
