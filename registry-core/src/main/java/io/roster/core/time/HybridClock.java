@@ -35,6 +35,9 @@ public final class HybridClock {
 
   /** Advances to another node's timestamp, unless it is over {@link #SKEW_MAX_MILLIS} ahead. */
   public void observe(long hybridTime) {
+    if (hybridTime <= last.get()) {
+      return;
+    }
     long believable = (wallMillis.getAsLong() + SKEW_MAX_MILLIS) << COUNTER_BITS;
     if (hybridTime <= believable) {
       last.accumulateAndGet(hybridTime, Math::max);

@@ -42,10 +42,12 @@ final class Reservations {
     byName.merge(
         claim.name().value(),
         List.of(claim),
-        (all, _) ->
-            Stream.concat(without(all, claim).stream(), Stream.of(claim))
-                .sorted(Comparator.comparingLong(Claim::epoch).reversed())
-                .toList());
+        (all, only) ->
+            all.size() == 1 && isSameGrant(all.getFirst(), claim)
+                ? only
+                : Stream.concat(without(all, claim).stream(), Stream.of(claim))
+                    .sorted(Comparator.comparingLong(Claim::epoch).reversed())
+                    .toList());
   }
 
   void remove(Claim claim) {
@@ -58,9 +60,11 @@ final class Reservations {
   }
 
   private static List<Claim> without(List<Claim> all, Claim grant) {
-    return all.stream()
-        .filter(other -> other.epoch() != grant.epoch() || other.since() != grant.since())
-        .toList();
+    return all.stream().filter(other -> !isSameGrant(other, grant)).toList();
+  }
+
+  private static boolean isSameGrant(Claim one, Claim other) {
+    return one.epoch() == other.epoch() && one.since() == other.since();
   }
 
   void setRetired(Pid process, boolean isRetired) {

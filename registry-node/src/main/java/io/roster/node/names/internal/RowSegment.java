@@ -25,10 +25,13 @@ final class RowSegment {
 
   private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(long[].class);
   private static final VarHandle OBJECT_AT = MethodHandles.arrayElementVarHandle(Object[].class);
+  private static final VarHandle BYTE = MethodHandles.arrayElementVarHandle(byte[].class);
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
+
+  private static final int CACHE_LINE = 64;
 
   // The positions in a record. What a lookup reads is together at the end.
   private static final int EPOCH = 0;
@@ -81,6 +84,31 @@ final class RowSegment {
       if (hasHash(slot, hash) && hasName((int) slot, name)) {
         return i;
       }
+    }
+  }
+
+  /** The first slot that {@link #find} would compare the name of. */
+  private long slotOf(int hash) {
+    int mask = slots.length - 1;
+    for (int i = hash & mask; ; i = (i + 1) & mask) {
+      long slot = (long) SLOT.getAcquire(slots, i);
+      if (slot == UNUSED || hasHash(slot, hash)) {
+        return slot;
+      }
+    }
+  }
+
+  /** Loads a slot into the processor's cache. The compiler keeps an opaque read. */
+  void touchSlot(int hash) {
+    var _ = (long) SLOT.getOpaque(slots, hash & (slots.length - 1));
+  }
+
+  /** The same for the record. */
+  void touchRecord(int hash) {
+    int at = (int) slotOf(hash);
+    if (at >= FIRST_RECORD) {
+      var _ = (byte) BYTE.getOpaque(records, at);
+      var _ = (byte) BYTE.getOpaque(records, Math.min(at + CACHE_LINE, records.length) - 1);
     }
   }
 
