@@ -73,6 +73,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
 
     // names, groups and workers
     var arbiter = stops.push("arbiter", arbiter(gossip));
+    arbiter.store().yieldWhile(() -> true); // until the names have started, and decide that
     arbiter.relayed(peer -> transport.relays().containsKey(peer));
     transport.onLinks(Transport.LinkListener.of(arbiter::linked, _ -> {}));
     arbiter.looking(database::isPresent);

@@ -680,7 +680,7 @@ public final class HazelcastArbiter implements AutoCloseable {
 
   /** A member that joins gets its share of all records, which would slow the names' snapshots. */
   private List<InetSocketAddress> discover() {
-    if (instance == null && !hasYielded) {
+    if (instance == null && !hasYielded && !readyAddresses().isEmpty()) {
       hasYielded = true;
       names.awaitTurn(JOIN_YIELD);
     }

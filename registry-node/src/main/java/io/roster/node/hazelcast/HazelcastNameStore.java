@@ -42,7 +42,7 @@ final class HazelcastNameStore implements NameStore {
   private static final long SCAN_PAUSE_NANOS = 50_000_000L;
 
   private static final int TOMBSTONES_MAX = 100_000;
-  private static final long POLL_NANOS = 50_000_000L;
+  private static final long POLL_NANOS = 20_000_000L;
 
   private final String mapName;
   private final Supplier<@Nullable String> guard;

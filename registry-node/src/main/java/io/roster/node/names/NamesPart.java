@@ -65,6 +65,7 @@ import org.slf4j.LoggerFactory;
 final class NamesPart {
   private static final Logger LOG = LoggerFactory.getLogger(NamesPart.class);
   private static final Duration MOVE_DELAY = Duration.ofMillis(500);
+  private static final Duration FIRST_SNAPSHOT_WAIT = Duration.ofSeconds(3);
 
   /** The first link protocol whose nodes report a change of metadata to their watchers. */
   private static final int UPDATES_PROTOCOL = 6;
@@ -144,8 +145,17 @@ final class NamesPart {
     membership.subscribe(this::memberEvent);
     replica.workers.onEvents(() -> part.execute(() -> replica.workers.takeEvents(this::onWorker)));
     store.onRepair(affected -> host.send(new NamesInput.StoreRepaired(affected)));
-    store.yieldWhile(() -> part.nowNanos() - busyUntilNanos < 0);
+    long startNanos = part.nowNanos();
+    store.yieldWhile(() -> part.nowNanos() - busyUntilNanos < 0 || expectsSnapshot(startNanos));
     system.whenExited(Part.supervisor(system), _ -> close());
+  }
+
+  /** Whether a node that has just started may be about to receive many names. */
+  private boolean expectsSnapshot(long startNanos) {
+    return part.nowNanos() - startNanos < FIRST_SNAPSHOT_WAIT.toNanos()
+        && membership.members().stream()
+            .filter(it -> it.isUp() && it.metadata().arbiterReady() && !it.id().equals(self))
+            .anyMatch(it -> !replica.table.isComplete(it.id()));
   }
 
   void close() {
