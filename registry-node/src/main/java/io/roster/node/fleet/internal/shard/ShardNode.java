@@ -72,6 +72,10 @@ public final class ShardNode {
   /** How long a lost shard waits for the results of its writes. */
   private static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
 
+  private static final int LARGE_WORKERS = 100;
+  private static final long TURN_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final int TURNS = 4;
+
   private static final int BATCHES_MAX = 1_000;
 
   /** What the logic needs to know of a registered type. */
@@ -561,8 +565,7 @@ public final class ShardNode {
     }
     boolean isCalm =
         isLeaving
-            || (host.nowNanos() - changedNanos
-                    >= (placement.hasSuspect() ? SUSPECT_NANOS : MOVE_DELAY_NANOS)
+            || (host.nowNanos() - changedNanos >= moveDelayNanos(shard, target.get())
                 && !placement.isSuspect(target.get())
                 && !host.isRebalancing());
     return isCalm
@@ -570,6 +573,17 @@ public final class ShardNode {
         && handovers.hasRoom()
         && host.peers().contains(target.get())
         && handovers.begin(shard, target.get());
+  }
+
+  /** A new node's code is still slow, so the sources of large shards begin one after another. */
+  private long moveDelayNanos(Shard shard, NodeId target) {
+    long delay = placement.hasSuspect() ? SUSPECT_NANOS : MOVE_DELAY_NANOS;
+    if (shard.size() < LARGE_WORKERS) {
+      return delay;
+    }
+    long earlier =
+        side.nodes().stream().filter(it -> !it.equals(target) && it.compareTo(self) < 0).count();
+    return delay + TURN_NANOS * (1 + earlier % TURNS);
   }
 
   boolean mayTake(Header ownership, int workers) {
