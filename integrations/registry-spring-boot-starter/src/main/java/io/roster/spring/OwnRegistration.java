@@ -20,6 +20,7 @@ import org.springframework.core.env.Environment;
 /** This application as an instance. The application may change its metadata until it registers. */
 final class OwnRegistration implements Registration {
 
+  private static final String MANAGEMENT_PORT = "management.port";
   private static final Bindable<Map<String, String>> TEXTS =
       Bindable.mapOf(String.class, String.class);
 
@@ -30,6 +31,7 @@ final class OwnRegistration implements Registration {
   private final Optional<String> instanceId;
   private final Map<String, String> metadata;
   private final boolean hasTls;
+  private final boolean statesManagementPort;
 
   /** Reads each property once, because {@code ${random.uuid}} differs each time. */
   OwnRegistration(Environment environment, ObjectProvider<InetUtils> interfaces) {
@@ -44,6 +46,7 @@ final class OwnRegistration implements Registration {
     port = settings.parse(RosterSettings.CLOUD_PORT, OwnRegistration::port);
     instanceId = settings.parse(RosterSettings.CLOUD_INSTANCE, UserValues::text);
     metadata = new HashMap<>(settings.get(RosterSettings.CLOUD_METADATA, TEXTS).orElse(Map.of()));
+    statesManagementPort = metadata.containsKey(MANAGEMENT_PORT);
     // As in Spring Boot, any key of server.ssl turns it on.
     hasTls =
         settings
@@ -112,8 +115,10 @@ final class OwnRegistration implements Registration {
   /** Call it when the web servers have started. */
   void addManagementPort() {
     String management = environment.getProperty("local.management.port");
-    if (management != null && !management.equals(environment.getProperty("local.server.port"))) {
-      metadata.putIfAbsent("management.port", management);
+    if (!statesManagementPort
+        && management != null
+        && !management.equals(environment.getProperty("local.server.port"))) {
+      metadata.put(MANAGEMENT_PORT, management);
     }
   }
 }

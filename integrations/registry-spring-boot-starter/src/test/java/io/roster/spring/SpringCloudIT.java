@@ -28,6 +28,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
@@ -211,6 +212,21 @@ class SpringCloudIT {
             context -> {
               assertThat(context.getBean(AutoServiceRegistration.class)).isSameAs(other);
               assertThat(context.getBean(RegistrationLifetime.class).isRunning()).isTrue();
+            });
+  }
+
+  @Test
+  void a_restarted_context_has_its_new_management_port() {
+    client
+        .withPropertyValues("local.server.port=80", "local.management.port=81")
+        .run(
+            context -> {
+              context.stop();
+              TestPropertyValues.of("local.management.port=82").applyTo(context);
+              context.start();
+
+              assertThat(context.getBean(OwnRegistration.class).getMetadata())
+                  .containsEntry("management.port", "82");
             });
   }
 
