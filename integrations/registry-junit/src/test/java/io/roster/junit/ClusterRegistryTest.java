@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.client.Announcement;
@@ -21,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
@@ -28,6 +32,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /** Announcements, elections and live copies on nodes, and the examples of their guide. */
 @Timeout(120)
@@ -75,6 +80,26 @@ class ClusterRegistryTest {
     assertThat(second.awaitRegistered(WAIT)).isTrue();
     assertThat(first.isRegistered()).isFalse();
     assertThat(b.names("x").getFirst().metadata()).containsKey("version");
+  }
+
+  @Test
+  void an_announcement_warns_if_another_owner_keeps_its_name() {
+    var log = (Logger) LoggerFactory.getLogger(Announcement.class);
+    var lines = new ListAppender<ILoggingEvent>();
+    lines.list = new CopyOnWriteArrayList<>();
+    lines.start();
+    log.addAppender(lines);
+    assertThat(a.lease(WAIT).register("x", Map.of())).isTrue();
+
+    try (var _ = a.announce("x", Map.of(), Duration.ofSeconds(1))) {
+      until(() -> !lines.list.isEmpty());
+    } finally {
+      log.detachAppender(lines);
+    }
+
+    assertThat(lines.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .containsExactly("announcement x keeps waiting: the name has another owner");
   }
 
   @Test

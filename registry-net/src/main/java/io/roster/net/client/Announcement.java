@@ -8,6 +8,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a global name registered until it is closed or the JVM exits. Thread-safe.
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * name again with the latest metadata. It logs failures, and keeps trying.
  */
 public final class Announcement implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Announcement.class);
+
   /** A wait on the node would be granted with the metadata from its start. */
   private static final Duration TAKEN_RETRY = Duration.ofMillis(250);
 
@@ -23,6 +27,7 @@ public final class Announcement implements AutoCloseable {
 
   private final LeaseKeeper keeper;
   private final String name;
+  private final Duration timeToLive;
   private final BlockingQueue<Boolean> wakeUp = new ArrayBlockingQueue<>(1);
   private volatile Map<String, String> latest;
   private volatile @Nullable Registered registered;
@@ -30,9 +35,13 @@ public final class Announcement implements AutoCloseable {
   /** While a request is on its way, the nodes may have other metadata than {@link #registered}. */
   private volatile boolean isSending;
 
-  Announcement(LeaseKeeper keeper, String name, Map<String, String> metadata) {
+  /** The attempts in a row that found another owner. Confined to the keeper's thread. */
+  private long timesTaken;
+
+  Announcement(LeaseKeeper keeper, String name, Map<String, String> metadata, Duration timeToLive) {
     this.keeper = keeper;
     this.name = name;
+    this.timeToLive = timeToLive;
     latest = metadata;
   }
 
@@ -102,9 +111,11 @@ public final class Announcement implements AutoCloseable {
       keeper.onSuccess();
       if (isGranted) {
         registered = new Registered(lease, sent.get());
+        timesTaken = 0;
       }
       isSending = false;
       if (!isGranted) {
+        onTaken();
         Thread.sleep(TAKEN_RETRY);
       }
     } catch (IllegalStateException | IllegalArgumentException e) {
@@ -114,6 +125,13 @@ public final class Announcement implements AutoCloseable {
         keeper.onFailure(e);
         Thread.sleep(LeaseKeeper.PAUSE);
       }
+    }
+  }
+
+  /** Warns once, when the name of a crashed predecessor would long have expired. */
+  private void onTaken() {
+    if (++timesTaken == 2 * timeToLive.dividedBy(TAKEN_RETRY)) {
+      LOG.warn("announcement {} keeps waiting: the name has another owner", name);
     }
   }
 
