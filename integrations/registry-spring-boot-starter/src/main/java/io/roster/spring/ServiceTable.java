@@ -25,6 +25,10 @@ import org.springframework.cloud.client.ServiceInstance;
  *
  * <p>Only time with a node counts. A second outage thus does not empty the table, and frequent
  * reconnects do not keep a dead instance for good.
+ *
+ * <p>Nodes that outlive a long outage, such as a loss of the quorum, still list the leases that
+ * their holders have given up. All instances are then unregistered and return at about the same
+ * moment. So for a while, the last one of a service stays until any returns.
  */
 final class ServiceTable implements NameWatch.Listener {
 
@@ -41,6 +45,10 @@ final class ServiceTable implements NameWatch.Listener {
   /** The names that a snapshot lacked, and when each goes. The earliest is first. */
   private final Map<String, Long> missingUntil = new LinkedHashMap<>();
 
+  /** By service, the name of its only instance, if that is kept although it was unregistered. */
+  private final Map<String, String> keptLast = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+  private long keepLastUntil;
   private boolean isCurrent;
   private long outdatedAt;
   private long version;
@@ -50,6 +58,7 @@ final class ServiceTable implements NameWatch.Listener {
     this.keepNanos = timeToLive.toNanos();
     this.nanoTime = nanoTime;
     this.onUpdate = onUpdate;
+    keepLastUntil = nanoTime.getAsLong();
   }
 
   synchronized List<String> services() {
@@ -96,7 +105,7 @@ final class ServiceTable implements NameWatch.Listener {
 
   @Override
   public void onUnregistered(String name) {
-    set(name, Optional.empty());
+    unregister(name);
     onUpdate.run();
   }
 
@@ -124,6 +133,10 @@ final class ServiceTable implements NameWatch.Listener {
     long now = nanoTime.getAsLong();
     long outage = isCurrent ? 0 : now - outdatedAt;
     isCurrent = true;
+    // Half, because an outage is noticed late. Twice, because an old lease may have to expire.
+    if (!services.isEmpty() && outage >= keepNanos / 2) {
+      keepLastUntil = now + 2 * keepNanos;
+    }
     missingUntil.replaceAll((name, until) -> until + outage);
     for (var instances : services.values()) {
       instances.keySet().forEach(name -> missingUntil.putIfAbsent(name, now + keepNanos));
@@ -135,7 +148,20 @@ final class ServiceTable implements NameWatch.Listener {
     instance.ifPresentOrElse(present -> put(name, present), () -> remove(name));
   }
 
+  private synchronized void unregister(String name) {
+    long now = nanoTime.getAsLong();
+    String service = ServiceNames.service(name);
+    var instances = services.getOrDefault(service, Map.of());
+    if (keepLastUntil - now > 0 && instances.size() == 1 && instances.containsKey(name)) {
+      keptLast.put(service, name);
+      missingUntil.putIfAbsent(name, now + keepNanos);
+    } else {
+      remove(name);
+    }
+  }
+
   private void put(String name, DefaultServiceInstance instance) {
+    Optional.ofNullable(keptLast.get(instance.getServiceId())).ifPresent(this::remove);
     missingUntil.remove(name);
     var instances = services.computeIfAbsent(instance.getServiceId(), service -> new TreeMap<>());
     if (!instance.equals(instances.put(name, instance))) {
@@ -146,6 +172,7 @@ final class ServiceTable implements NameWatch.Listener {
   private void remove(String name) {
     missingUntil.remove(name);
     String service = ServiceNames.service(name);
+    keptLast.remove(service, name);
     var instances = services.get(service);
     if (instances != null && instances.remove(name) != null) {
       version++;

@@ -65,6 +65,25 @@ class ServiceTableTest {
   }
 
   @Test
+  void after_a_long_outage_the_last_instance_stays_until_any_returns() {
+    unregisterAllAfterAnOutage(100);
+    assertThat(hostsAt(101)).containsExactly("b");
+
+    table.onRegistered(A);
+
+    assertThat(hostsAt(101)).containsExactly("a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"129, 143, 1", "129, 144, 0", "130, 130, 0"})
+  void that_ends_two_times_to_live_after_the_outage_and_lasts_for_one(
+      long unregisteredAt, long readAt, int instances) {
+    unregisterAllAfterAnOutage(unregisteredAt);
+
+    assertThat(hostsAt(readAt)).hasSize(instances);
+  }
+
+  @Test
   void the_version_changes_only_with_the_instances() {
     table.onSnapshot(List.of(A, B));
     long before = table.version();
@@ -101,6 +120,16 @@ class ServiceTableTest {
     reconnect(entry("web/a", Map.of("address", address)), B);
 
     assertThat(hostsAt(0)).containsExactly("b");
+  }
+
+  private void unregisterAllAfterAnOutage(long second) {
+    table.onSnapshot(List.of(A, B));
+    table.onOutdated();
+    seconds = 100;
+    table.onSnapshot(List.of(A, B));
+    seconds = second;
+    table.onUnregistered(A.name());
+    table.onUnregistered(B.name());
   }
 
   private void reconnect(NameEntry... names) {
