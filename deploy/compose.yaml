@@ -1,4 +1,4 @@
-# The example shop on three nodes and PostgreSQL, with shoppers that keep it busy. docs/guides/deployment.md lists the steps.
+# The example shop on three nodes and PostgreSQL, with shoppers that keep it busy. docs/operations/deployment.md lists the steps.
 #
 #   docker compose -f deploy/compose.yaml up --build --wait
 #   docker compose -f deploy/compose.yaml run --rm page
@@ -69,7 +69,7 @@ services:
       - client:/etc/roster-client
       - store-password:/etc/roster-store
 
-  # One server without a replica or backups: see docs/guides/stores.md. Its port is not published.
+  # One server without a replica or backups: see docs/workers/stores.md. Its port is not published.
   postgres:
     image: postgres:17
     environment:

@@ -1,4 +1,4 @@
-# Three Roster nodes. They need PostgreSQL and the secrets roster, roster-store and roster-tls: see docs/guides/kubernetes.md.
+# Three Roster nodes. They need PostgreSQL and the secrets roster, roster-store and roster-tls: see docs/operations/kubernetes.md.
 
 # The name of this service resolves to all pods, which makes it the list of seeds.
 apiVersion: v1

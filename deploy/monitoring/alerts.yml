@@ -1,10 +1,10 @@
-# Prometheus alert rules for Roster. docs/guides/troubleshooting.md lists causes and remedies.
+# Prometheus alert rules for Roster. docs/operations/troubleshooting.md lists causes and remedies.
 # A rolling restart triggers none of them.
 groups:
   - name: roster
     rules:
       # The most nodes that a cluster has had for ten minutes during the last day, and at least three.
-      # If you know the number, replace this expression: see docs/OPERATIONS.md.
+      # If you know the number, replace this expression: see docs/operations/commands-and-metrics.md.
       - record: roster:members:expected
         expr: clamp_min(max_over_time(min_over_time(max by (job) (roster_members_up)[10m:1m])[1d:1m]), 3)
 

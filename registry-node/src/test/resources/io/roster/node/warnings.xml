@@ -6,7 +6,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger [%thread] %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Warns whenever a node leaves: docs/guides/embedding.md says so. -->
+  <!-- Warns whenever a node leaves: docs/applications/embedding.md says so. -->
   <logger name="com.hazelcast" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>

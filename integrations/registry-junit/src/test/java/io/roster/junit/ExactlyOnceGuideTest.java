@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/guides/exactly-once.md. */
+/** The examples of docs/workers/exactly-once.md. */
 class ExactlyOnceGuideTest {
 
   // @start region=account

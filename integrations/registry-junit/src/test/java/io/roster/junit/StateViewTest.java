@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** The rules of {@code withView}, and the examples of {@code docs/guides/sql.md}. */
+/** The rules of {@code withView}, and the examples of {@code docs/workers/sql.md}. */
 class StateViewTest {
 
   record Account(String plan, long paid) {}

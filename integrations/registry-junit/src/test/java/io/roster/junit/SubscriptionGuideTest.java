@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The service of {@code docs/guides/scheduled-work.md}, through a year with faults. */
+/** The service of {@code docs/workers/timers-and-jobs.md}, through a year with faults. */
 @Timeout(600)
 class SubscriptionGuideTest {
 

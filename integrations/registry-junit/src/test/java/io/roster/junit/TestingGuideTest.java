@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** The examples of {@code docs/guides/testing.md}. */
+/** The examples of {@code docs/applications/testing.md}. */
 class TestingGuideTest {
 
   static final class ShopModule implements RosterModule {

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The examples of {@code docs/guides/workers.md}. */
+/** The examples of {@code docs/workers/workers.md}. */
 @RosterCluster(modules = {WorkersGuideTest.Wallet.class, WorkersGuideTest.Tab.class})
 class WorkersGuideTest {
 

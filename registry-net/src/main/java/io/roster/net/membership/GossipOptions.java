@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The timing and limits of gossip; see docs/internals/gossip.md. All members should use the same.
- * Immutable.
+ * The timing and limits of gossip; see docs/contributors/internals/gossip.md. All members should
+ * use the same. Immutable.
  */
 public final class GossipOptions implements Cloneable {
   /** The largest datagram. It fits every common MTU. */

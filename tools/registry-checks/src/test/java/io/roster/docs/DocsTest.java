@@ -80,7 +80,7 @@ class DocsTest {
   void the_jvm_options_to_copy_are_those_of_the_launcher_and_the_image() throws IOException {
     String build = Files.readString(root.resolve("pom.xml"));
 
-    var copied = OPTIONS.matcher(Files.readString(root.resolve("docs/guides/embedding.md")));
+    var copied = OPTIONS.matcher(Files.readString(root.resolve("docs/applications/embedding.md")));
 
     assertThat(copied.results().toList())
         .hasSize(2)

@@ -10,7 +10,7 @@ import io.roster.worker.RosterModule;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Runs the example of {@code docs/NAMES.md}. */
+/** Runs the example of {@code docs/registry/names.md}. */
 class NamesDocsIT {
 
   @Test

@@ -29,7 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Checks the guarantees of {@code docs/SEMANTICS.md} on the history of a finished script. */
+/** Checks {@code docs/workers/guarantees.md} on the history of a finished script. */
 final class Rules {
 
   private final Script script;

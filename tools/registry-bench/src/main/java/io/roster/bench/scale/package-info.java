@@ -1,4 +1,4 @@
-/** {@code roster bench scale}, which checks the formulas of {@code docs/SCALE.md}. */
+/** {@code roster bench scale}, which checks the formulas of {@code docs/operations/scale.md}. */
 @NullMarked
 package io.roster.bench.scale;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Follows {@code docs/guides/upgrading.md}. A call that fails has an unknown outcome, and is
+ * Follows {@code docs/operations/upgrading.md}. A call that fails has an unknown outcome, and is
  * allowed.
  */
 @Tag("compatibility")

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The gossip protocol of one node: SWIM with Lifeguard, as described in docs/internals/gossip.md.
+ * The gossip protocol of one node: SWIM with Lifeguard. See docs/contributors/internals/gossip.md.
  *
  * @see <a href="https://www.cs.cornell.edu/projects/Quicksilver/public_pdfs/SWIM.pdf">SWIM</a>
  * @see <a href="https://arxiv.org/abs/1707.00788">Lifeguard</a>

@@ -9,8 +9,8 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * The result of a partition drill. The components are the JSON keys that docs/guides/drills.md
- * explains.
+ * The result of a partition drill. The components are the JSON keys that
+ * docs/contributors/drills.md explains.
  */
 public record PartitionVerdict(
     int nodes,
