@@ -690,7 +690,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only a test that fails shows its log. -P-quiet shows all logs. -->
+      <!-- Only a test that fails shows its log. -P'!quiet' shows all logs. -->
       <id>quiet</id>
       <activation>
         <file>

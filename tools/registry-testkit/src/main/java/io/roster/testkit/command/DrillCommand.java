@@ -10,6 +10,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "drill",
     description = "Injects faults and attacks into real nodes and checks the result.",
+    resourceBundle = "io.roster.testkit.command.drill-help",
     subcommands = {
       PartitionDrillCommand.class,
       GossipDrillCommand.class,

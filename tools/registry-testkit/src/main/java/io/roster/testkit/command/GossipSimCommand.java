@@ -46,7 +46,10 @@ import picocli.CommandLine.Spec;
       "false: how often a running, reachable node was declared dead.",
       "at healthy: false deaths that a healthy node declared.",
       "slow deaths: how often a slow node was declared dead.",
-      "Bytes and packets count both directions, during or shortly after the fault."
+      "Bytes and packets count both directions, during or shortly after the fault.",
+      "JSON: rows has the table, and a sweep adds goalsMet and goalsMissed.",
+      "For the largest cluster: detectFirstMs, detectAllP99Ms, healMs, bytesPerNodePerSecond.",
+      "For all runs: falsePositives, falseAtHealthy, slowDeaths, violations."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class GossipSimCommand implements RosterCommand {

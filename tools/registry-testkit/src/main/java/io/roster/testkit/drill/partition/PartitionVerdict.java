@@ -8,10 +8,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/**
- * The result of a partition drill. The components are the JSON keys that
- * docs/contributors/drills.md explains.
- */
+/** The result of a partition drill. The command's help explains the components as JSON keys. */
 public record PartitionVerdict(
     int nodes,
     int names,

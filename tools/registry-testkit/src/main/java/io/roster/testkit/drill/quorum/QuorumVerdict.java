@@ -6,9 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
 
-/**
- * The result of a drill with a quorum. The components are the JSON keys that the guide explains.
- */
+/** The result of a drill with a quorum. The command's help explains the components. */
 public record QuorumVerdict(
     int nodes,
     int voters,
