@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -73,6 +74,7 @@ import io.roster.node.fleet.internal.host.storage.MemoryHost;
 import io.roster.node.fleet.internal.host.storage.OutageWatch;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
+import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.memory.WorkersFile;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
@@ -318,6 +320,9 @@ final class FleetAssembly {
   }
 
   void start() {
+    // Otherwise the first workers that move here would wait while its codec is built.
+    loop.execute(() -> Reflection.initialize(Mail.class));
+
     loop.onRestart(node::reviewAll);
     ports.transport().onFrames(Feature.FLEET, frames::onFrame);
     ports.transport().onLinks(Transport.LinkListener.of(peers::onLinkUp, peers::onLinkDown));
