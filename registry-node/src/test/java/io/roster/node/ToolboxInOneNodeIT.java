@@ -112,7 +112,9 @@ class ToolboxInOneNodeIT extends ToolboxContract {
           tools.topics().subscribe("prices", self.pid());
           tools.topics().publish("prices", "book: 12");
           String price = self.receive(String.class);
+          // @end
 
+          // @start region=lock
           tools
               .locks()
               .withLock("invoices", Duration.ofSeconds(5), lock -> tokens.add(lock.token()))

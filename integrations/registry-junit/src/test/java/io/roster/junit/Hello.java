@@ -1,6 +1,5 @@
 package io.roster.junit;
 
-// @start region=file
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.ReplyTo;
@@ -13,6 +12,7 @@ import java.time.Duration;
 
 /** A module that starts a greeter on each node, and a client for it. */
 public class Hello implements NodeModule {
+  // @start region=module
   public record Greet(String who, ReplyTo<String> reply) {}
 
   @Override
@@ -35,6 +35,8 @@ public class Hello implements NodeModule {
     node.names().register("greeter", greeter); // global: the first node gets it
   }
 
+  // @end
+
   static String greet(RosterClient client, String node) {
     var anywhere = ClientTarget.global("greeter");
     var onNode = ClientTarget.onNode("greeter", new NodeName(node));
@@ -43,11 +45,4 @@ public class Hello implements NodeModule {
     var second = client.<String>call(onNode, reply -> new Greet("Joe", reply), timeout);
     return first.orElseThrow() + "\n" + second.orElseThrow();
   }
-
-  void main(String[] args) {
-    try (var client = RosterClient.connect(args[0], this)) {
-      IO.println(greet(client, args[1]));
-    }
-  }
 }
-// @end

@@ -69,6 +69,28 @@ class QuorumInSplitTest {
   }
 
   @Test
+  void a_blocked_listener_delays_no_change_of_the_quorum_and_misses_none() throws Exception {
+    var changes = new LinkedBlockingQueue<Boolean>();
+    var resume = new CompletableFuture<Boolean>();
+    var _ =
+        d.quorum()
+            .watch(
+                isHeld -> {
+                  changes.add(isHeld);
+                  resume.join();
+                });
+    cluster.split("d");
+    assertThat(changes.take()).isFalse();
+
+    cluster.heal();
+
+    assertThat(d.quorum().await(Scripted.TIMEOUT)).isTrue();
+    assertThat(changes).isEmpty();
+    resume.complete(true);
+    assertThat(changes.take()).isTrue();
+  }
+
+  @Test
   void a_name_can_be_replaced_on_purpose_and_outlasts_an_advance_of_the_clock() {
     Pid first = trapping(a, self -> a.names().register("n", self.pid())).pid;
     Pid second = trapping(d, _ -> {}).pid;

@@ -47,7 +47,6 @@ class StateViewTest {
 
   // @end
 
-  // @start region=test
   @Test
   @RosterCluster(store = RosterCluster.SQLITE)
   void one_select_gives_the_revenue(TestCluster cluster) throws SQLException {
@@ -61,8 +60,6 @@ class StateViewTest {
       assertThat(row.getLong(1)).isEqualTo(1_200);
     }
   }
-
-  // @end
 
   @Test
   void a_row_has_the_time_of_its_last_change_and_ends_with_its_id() throws SQLException {

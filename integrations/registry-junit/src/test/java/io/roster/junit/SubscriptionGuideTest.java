@@ -110,7 +110,6 @@ class SubscriptionGuideTest {
 
   // @end
 
-  // @start region=revenue
   static long revenue(String url) throws SQLException {
     String sql =
         "SELECT sum(CAST(state ->> 'paid' AS bigint)) FROM roster_states WHERE type = 'customer'";
@@ -120,8 +119,6 @@ class SubscriptionGuideTest {
       return row.getLong(1);
     }
   }
-
-  // @end
 
   /** Charges each key once, before it replies. */
   private static final class FakePayments implements Payments {

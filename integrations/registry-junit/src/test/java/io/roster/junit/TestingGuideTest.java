@@ -42,7 +42,6 @@ class TestingGuideTest {
   // @end
 
   @RosterCluster(modules = ShopModule.class)
-  // @start region=split
   @Test
   void both_sides_of_a_split_continue_and_their_baskets_are_merged(TestCluster cluster) {
     var onA = cluster.node("a").worker(Basket.TYPE, "ada");
@@ -57,8 +56,6 @@ class TestingGuideTest {
     cluster.heal();
     assertThat(onC.call(Read::new).items()).containsOnly("book", "pen", "ink");
   }
-
-  // @end
 
   @Test
   @RosterCluster(store = RosterCluster.DATABASE, modules = ShopModule.class)

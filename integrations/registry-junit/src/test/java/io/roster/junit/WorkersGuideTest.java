@@ -19,7 +19,6 @@ import org.junit.jupiter.api.Test;
 @RosterCluster(modules = {WorkersGuideTest.Wallet.class, WorkersGuideTest.Tab.class})
 class WorkersGuideTest {
 
-  // @start region=wallet
   record Change(BigDecimal amount, ReplyTo<BigDecimal> reply) {}
 
   static class Wallet implements Worker<BigDecimal, Change> {
@@ -42,9 +41,6 @@ class WorkersGuideTest {
     }
   }
 
-  // @end
-
-  // @start region=tab
   /** A guest's open orders. The kitchen drops an order that is still unpaid after a minute. */
   static class Tab implements Worker<List<String>, Tab.Message> {
     static final WorkerType<List<String>, Message, String> TYPE =
@@ -100,8 +96,6 @@ class WorkersGuideTest {
       worker.sendAfter(Duration.ofMinutes(1), new Expire(dish));
     }
   }
-
-  // @end
 
   @Test
   void an_order_expires_although_its_node_has_crashed(TestCluster cluster) {

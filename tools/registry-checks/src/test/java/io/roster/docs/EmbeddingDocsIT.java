@@ -54,13 +54,11 @@ class EmbeddingDocsIT {
   void a_state_in_a_database_outlives_its_node(@TempDir Path folder) throws Exception {
     var url = "jdbc:sqlite:" + folder.resolve("shop.db");
     var passwordFile = Files.writeString(folder.resolve("password"), "unused by SQLite\n");
-    // @start region=store
     var options =
         NodeOptions.loopback("a")
             .withStore(url)
             .withStoreUser("shop")
             .withStorePassword(Files.readString(passwordFile).strip());
-    // @end
 
     for (int expected = 1; expected <= 2; expected++) {
       try (var node = RosterNode.start(options, Counter.TYPE)) {
@@ -104,13 +102,11 @@ class EmbeddingDocsIT {
   @Test
   void calls_run_in_parallel_without_a_thread_each() throws Exception {
     try (var node = RosterNode.start(NodeOptions.loopback("a"), Counter.TYPE)) {
-      // @start region=async
       CompletableFuture<Integer> ada =
           node.worker(Counter.TYPE, "ada").callAsync(reply -> new Counter.Add(1, reply));
       CompletableFuture<Integer> bob =
           node.worker(Counter.TYPE, "bob").callAsync(reply -> new Counter.Add(2, reply));
       CompletableFuture<Integer> sum = ada.thenCombine(bob, Integer::sum);
-      // @end
       assertThat(sum.join()).isEqualTo(3);
     }
   }

@@ -6,7 +6,7 @@ import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 
-/** The server of the README. */
+/** The server of {@code docs/registry/names.md}. */
 // @start region=server
 final class Visits implements GenServer<Long, Visits.Message> {
 
