@@ -144,7 +144,9 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             services.fleet(),
             node -> ports.transport().peers().stream().anyMatch(it -> it.name().equals(node)),
             new JsonMessages(modules.messageClasses(), services.types()));
-    return stops.push("HTTP port", new HttpPort(options, ports.system(), messages));
+    return stops.push(
+        "HTTP port",
+        new HttpPort(options, ports.system(), services.registry(), services.meters(), messages));
   }
 
   private Upgrade.Setup upgrade(

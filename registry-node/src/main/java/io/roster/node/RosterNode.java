@@ -16,6 +16,7 @@ import io.roster.net.client.NameEntry;
 import io.roster.net.client.NameWatch;
 import io.roster.net.client.RosterClient;
 import io.roster.net.internal.Unloading;
+import io.roster.net.internal.Waits;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.membership.Membership;
 import io.roster.net.nodes.Nodes;
@@ -37,7 +38,6 @@ import io.roster.node.internal.StopStack;
 import io.roster.node.internal.StopThread;
 import io.roster.node.internal.http.HttpPort;
 import io.roster.node.internal.links.Admission;
-import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.locks.Locks;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.internal.start.StartGate;
@@ -375,7 +375,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
 
   /** Worker states that could not be merged after a split. */
   public KeptStates keptStates() {
-    return services.keptStates();
+    return services.fleet().keptStates();
   }
 
   public Membership membership() {
@@ -403,7 +403,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
    * They are removed when the node stops.
    */
   public MeterBinder metrics() {
-    return NodeMeters.of(system()).outputs::add;
+    return services.meters().outputs::add;
   }
 
   /** The address that other nodes use as a seed. */
@@ -444,14 +444,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
     if (network == null) {
       return !stopped.isDone();
     }
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (!view().readiness().ready()) {
-      if (stopped.isDone() || System.nanoTime() - deadline > 0) {
-        return false;
-      }
-      Thread.sleep(READY_POLL);
-    }
-    return true;
+    return Waits.poll(() -> view().readiness().ready(), stopped::isDone, READY_POLL, timeout);
   }
 
   /**

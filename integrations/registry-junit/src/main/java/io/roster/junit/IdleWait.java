@@ -4,7 +4,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.scheduler.Activity;
 import io.roster.core.process.ProcessSystem;
-import io.roster.node.internal.listeners.ListenerQueue;
+import io.roster.net.internal.ListenerQueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,12 +2,12 @@ package io.roster.junit;
 
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.ProcessSystem;
+import io.roster.net.internal.ListenerQueue;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
-import io.roster.node.internal.listeners.ListenerQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +79,7 @@ final class MemberView implements Membership {
 
   /** Later listeners are the application's, and get their own threads, as with gossip. */
   void onStarted(ProcessSystem system) {
-    threads = () -> new ListenerQueue(system, "member listener");
+    threads = () -> ListenerQueue.of(system, "member listener");
   }
 
   @Override

@@ -33,7 +33,7 @@ import io.roster.node.internal.registry.lease.LeaseSummary;
 import io.roster.node.locks.LockResult;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.NamesOptions;
-import io.roster.node.names.internal.Replica;
+import io.roster.node.names.internal.LeasedNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -201,7 +201,7 @@ class ClientLeasesTest {
                     .containsExactly(Optional.of(origin)));
     cluster.settle();
     assertThat(cluster.node("c").names().lockClaims())
-        .map(Replica.of(cluster.node("c").system()).table::tokenOf)
+        .map(LeasedNames.of(cluster.node("c").system()).replica().table::tokenOf)
         .containsExactly(token);
     assertThat(origin.holder()).isEqualTo("billing");
     assertThat(on("b").leases().adoptions() + on("c").leases().adoptions()).isPositive();

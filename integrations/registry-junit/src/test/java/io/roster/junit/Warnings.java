@@ -3,6 +3,7 @@ package io.roster.junit;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.roster.net.internal.ListenerQueue;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -11,12 +12,15 @@ import org.slf4j.LoggerFactory;
 /** Collects what the nodes log. */
 final class Warnings extends AppenderBase<ILoggingEvent> implements AutoCloseable {
 
-  private final Logger log = (Logger) LoggerFactory.getLogger("io.roster.node");
+  private final List<Logger> logs =
+      List.of(
+          (Logger) LoggerFactory.getLogger("io.roster.node"),
+          (Logger) LoggerFactory.getLogger(ListenerQueue.class));
   private final Queue<String> lines = new ConcurrentLinkedQueue<>();
 
   Warnings() {
     start();
-    log.addAppender(this);
+    logs.forEach(log -> log.addAppender(this));
   }
 
   @Override
@@ -30,6 +34,6 @@ final class Warnings extends AppenderBase<ILoggingEvent> implements AutoCloseabl
 
   @Override
   public void close() {
-    log.detachAppender(this);
+    logs.forEach(log -> log.detachAppender(this));
   }
 }

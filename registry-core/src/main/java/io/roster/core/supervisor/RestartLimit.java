@@ -1,5 +1,6 @@
 package io.roster.core.supervisor;
 
+import io.roster.core.internal.pace.Doubling;
 import java.time.Duration;
 
 /**
@@ -33,7 +34,7 @@ public record RestartLimit(int restarts, Duration window) {
       return Duration.ZERO;
     }
     Duration longest = window.dividedBy(restarts + 2L);
-    Duration doubled = Duration.ofMillis(10L << Math.min(failures - 2, 20));
+    Duration doubled = Duration.ofMillis(Doubling.delay(10, Long.MAX_VALUE, failures - 2));
     return doubled.compareTo(longest) < 0 ? doubled : longest;
   }
 }

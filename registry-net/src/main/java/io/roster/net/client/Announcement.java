@@ -2,6 +2,7 @@ package io.roster.net.client;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import io.roster.net.internal.Waits;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -71,7 +72,7 @@ public final class Announcement implements AutoCloseable {
    *     may not own the name
    */
   public boolean awaitRegistered(Duration timeout) throws InterruptedException {
-    return Polling.await(this::isUpToDate, this::isHopeless, timeout);
+    return Waits.poll(this::isUpToDate, this::isHopeless, RegistryCalls.POLL, timeout);
   }
 
   private boolean isUpToDate() {

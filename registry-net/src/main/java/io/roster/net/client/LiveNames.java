@@ -2,6 +2,7 @@ package io.roster.net.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.roster.net.internal.Waits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -56,7 +57,7 @@ public final class LiveNames implements AutoCloseable {
 
   /** Waits until the copy is current. Returns false after the timeout, or if it is closed. */
   public boolean awaitCurrent(Duration timeout) throws InterruptedException {
-    return Polling.await(this::isCurrent, watch::isClosed, timeout);
+    return Waits.poll(this::isCurrent, watch::isClosed, RegistryCalls.POLL, timeout);
   }
 
   /** Stops following the names. The entries stay readable. */

@@ -4,6 +4,7 @@ import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
+import io.roster.net.internal.Waits;
 import io.roster.net.internal.call.InNodeLink;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Result;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,6 +33,7 @@ final class RegistryCalls {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   static final Duration RETRY = Duration.ofMillis(100);
+  static final Duration POLL = Duration.ofMillis(5);
 
   final Timers timers;
   final boolean isInNode;
@@ -211,9 +212,7 @@ final class RegistryCalls {
 
   /** Waits briefly for a confirmation. A lease that a node has not ended by then expires. */
   static void awaitClose(CompletableFuture<?> request) {
-    var done = new CountDownLatch(1);
-    var unused = request.thenRun(done::countDown);
-    var unusedResult = Uninterruptibles.awaitUninterruptibly(done, Duration.ofSeconds(2));
+    Waits.awaitUninterruptibly(request, Duration.ofSeconds(2));
   }
 
   /** Ends the watches and leases. The result completes when no release is pending. */

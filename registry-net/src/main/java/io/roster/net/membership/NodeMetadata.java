@@ -4,6 +4,7 @@ import java.net.InetSocketAddress;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 
 /**
  * What a node publishes about itself. It should change rarely. Start with {@link #PLAIN}.
@@ -41,44 +42,19 @@ public record NodeMetadata(
           false);
 
   public NodeMetadata withLink(InetSocketAddress address) {
-    return new NodeMetadata(
-        Optional.of(address),
-        arbiterAddress,
-        arbiterReady,
-        leaving,
-        weight,
-        roles,
-        protocols,
-        arbiterOutnumbered);
+    return with(it -> it.link = Optional.of(address));
   }
 
   public NodeMetadata withArbiter(InetSocketAddress address) {
-    return new NodeMetadata(
-        linkAddress,
-        Optional.of(address),
-        arbiterReady,
-        leaving,
-        weight,
-        roles,
-        protocols,
-        arbiterOutnumbered);
+    return with(it -> it.arbiter = Optional.of(address));
   }
 
   public NodeMetadata withoutArbiter() {
-    return new NodeMetadata(
-        linkAddress,
-        Optional.empty(),
-        false,
-        leaving,
-        weight,
-        roles,
-        protocols,
-        arbiterOutnumbered);
+    return with(it -> it.arbiter = Optional.empty()).withArbiterReady(false);
   }
 
   public NodeMetadata withArbiterReady(boolean ready) {
-    return new NodeMetadata(
-        linkAddress, arbiterAddress, ready, leaving, weight, roles, protocols, arbiterOutnumbered);
+    return with(it -> it.ready = ready);
   }
 
   public NodeMetadata asLeaving() {
@@ -86,55 +62,44 @@ public record NodeMetadata(
   }
 
   public NodeMetadata withLeaving(boolean leaving) {
-    return new NodeMetadata(
-        linkAddress,
-        arbiterAddress,
-        arbiterReady,
-        leaving,
-        weight,
-        roles,
-        protocols,
-        arbiterOutnumbered);
+    return with(it -> it.leaving = leaving);
   }
 
   public NodeMetadata withWeight(int weight) {
-    return new NodeMetadata(
-        linkAddress,
-        arbiterAddress,
-        arbiterReady,
-        leaving,
-        weight,
-        roles,
-        protocols,
-        arbiterOutnumbered);
+    return with(it -> it.weight = weight);
   }
 
   public NodeMetadata withRoles(SortedSet<String> roles) {
-    return new NodeMetadata(
-        linkAddress,
-        arbiterAddress,
-        arbiterReady,
-        leaving,
-        weight,
-        roles,
-        protocols,
-        arbiterOutnumbered);
+    return with(it -> it.roles = roles);
   }
 
   public NodeMetadata withProtocols(ProtocolVersions protocols) {
-    return new NodeMetadata(
-        linkAddress,
-        arbiterAddress,
-        arbiterReady,
-        leaving,
-        weight,
-        roles,
-        protocols,
-        arbiterOutnumbered);
+    return with(it -> it.protocols = protocols);
   }
 
   public NodeMetadata withArbiterOutnumbered(boolean outnumbered) {
-    return new NodeMetadata(
-        linkAddress, arbiterAddress, arbiterReady, leaving, weight, roles, protocols, outnumbered);
+    return with(it -> it.outnumbered = outnumbered);
+  }
+
+  private NodeMetadata with(Consumer<Draft> change) {
+    var draft = new Draft();
+    change.accept(draft);
+    return draft.build();
+  }
+
+  /** A mutable copy of the components. */
+  private final class Draft {
+    Optional<InetSocketAddress> link = linkAddress();
+    Optional<InetSocketAddress> arbiter = arbiterAddress();
+    boolean ready = arbiterReady();
+    boolean leaving = leaving();
+    int weight = weight();
+    SortedSet<String> roles = roles();
+    ProtocolVersions protocols = protocols();
+    boolean outnumbered = arbiterOutnumbered();
+
+    NodeMetadata build() {
+      return new NodeMetadata(link, arbiter, ready, leaving, weight, roles, protocols, outnumbered);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.roster.net.transport;
 
+import io.roster.core.internal.pace.Doubling;
 import java.time.Duration;
 
 /**
@@ -18,7 +19,6 @@ public final class Backoff {
 
   /** Doubles {@code min} for each failure, up to {@code max}. */
   public static Duration bound(Duration min, Duration max, int failures) {
-    long full = min.toNanos() << Math.min(failures, 20);
-    return full <= 0 ? max : Duration.ofNanos(Math.min(full, max.toNanos()));
+    return Duration.ofNanos(Doubling.delay(min.toNanos(), max.toNanos(), failures));
   }
 }

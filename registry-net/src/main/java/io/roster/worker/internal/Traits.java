@@ -1,5 +1,6 @@
 package io.roster.worker.internal;
 
+import io.roster.core.internal.pace.Doubling;
 import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.Collection;
@@ -37,7 +38,8 @@ public record Traits<S>(
 
     /** The delay after the failure with this number, from one. */
     public long delayMillis(int failures) {
-      return firstDelay.toMillis() << Math.min(failures - 1, DOUBLINGS_MAX);
+      return Doubling.delay(
+          firstDelay.toMillis(), Long.MAX_VALUE, Math.min(failures - 1, DOUBLINGS_MAX));
     }
   }
 

@@ -7,10 +7,8 @@ import io.roster.node.admin.picture.ClusterPicture;
 import io.roster.node.admin.picture.LoadSampler;
 import io.roster.node.admin.picture.PeerChannel;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.fleet.internal.host.report.WorkerFailures;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.json.JsonMessages;
-import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -58,14 +56,14 @@ public final class Admin implements AutoCloseable {
     var checks = new NodeReadiness(parts, hasSeeds);
     picture = new ClusterPicture(parts, part, scans, checks::failingForVerdict);
     view = new LiveView(parts, checks, expiry, picture);
-    metrics = new NodeMetrics(NodeMeters.of(parts.system()), options.name().value());
+    metrics = new NodeMetrics(parts.services().meters(), options.name().value());
   }
 
   /** Opens the port. Operators can send the {@code messageTypes}, which are keyed by alias. */
   public synchronized void start(Map<String, Class<?>> messageTypes) throws BindException {
     routes.endModules();
     var messages = new JsonMessages(messageTypes, parts.services().types());
-    var failures = WorkerFailures.of(parts.system());
+    var failures = parts.fleet().failures();
     var adapted = new StoreRoutes(routes, parts.fleet());
     StandardRoutes.install(adapted, view, name -> failures.find(new ProcessName(name)));
     routes.get("/quorum", _ -> parts.quorum());

@@ -43,7 +43,7 @@ final class LiveScans implements NodeScans {
 
   LiveScans(NodeParts parts) {
     fleet = parts.fleet();
-    running = WorkerNames.of(parts.system());
+    running = parts.services().replica().workers;
     store = new StoreWatch(fleet, parts.membership(), parts.system().ticker());
     // Mailboxes are scanned all the time, workers and names only for a reader.
     mailboxes = new CachedScan<>(parts.system()::mailboxes, Ticker.SYSTEM, 200);

@@ -13,7 +13,6 @@ import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.QuorumHealth;
-import io.roster.node.names.internal.WorkerNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +76,7 @@ final class NodeReadiness {
 
   private List<NodeId> peersWithMissingNames() {
     var transport = parts.transport();
-    var workers = WorkerNames.of(parts.system());
+    var workers = parts.services().replica().workers;
     // Nodes without shards register their workers like other processes.
     Predicate<NodeId> hasWorkersOf =
         peer -> workers.hasListOf(peer) || transport.protocol(peer.name()) < StandIn.PROTOCOL;

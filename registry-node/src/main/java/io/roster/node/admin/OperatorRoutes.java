@@ -6,11 +6,11 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.internal.Waits;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
-import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.host.job.JobCounts;
 import io.roster.node.fleet.internal.host.limit.ImportHolds;
 import io.roster.node.fleet.internal.query.ExportAccess;
@@ -37,6 +37,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /** HTTP routes that act on the processes and workers of a node. */
 record OperatorRoutes(NodeParts parts, JsonMessages messages) {
@@ -93,7 +94,9 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     for (String hold : parts.fleet().exportAccess().map(ExportAccess::holds).orElse(List.of())) {
       checks.add(new NodeView.Check(hold, false, ImportHolds.describe(hold)));
     }
-    TypeWarnings.of(parts.system())
+    parts
+        .fleet()
+        .warnings()
         .byTitle()
         .forEach((title, it) -> checks.add(new NodeView.Check(title, true, Doctor.WARNING + it)));
     if (parts.fleet().isFrozen()) {
@@ -298,15 +301,15 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   /** An idle id has no process to wait for. A new process means that it has started again. */
   private boolean awaitDeletion(ProcessName name, Optional<Pid> stopped)
       throws InterruptedException {
-    long begun = System.nanoTime();
-    while (parts.fleet().isDesired(name)
-        && parts.names().whereis(name).filter(pid -> !stopped.equals(Optional.of(pid))).isEmpty()) {
-      if (System.nanoTime() - begun > WAIT_MAX.toNanos()) {
-        return false;
-      }
-      Thread.sleep(POLL_DELAY);
-    }
-    return true;
+    BooleanSupplier runs =
+        () ->
+            parts
+                .names()
+                .whereis(name)
+                .filter(pid -> !stopped.equals(Optional.of(pid)))
+                .isPresent();
+    return Waits.poll(
+        () -> !parts.fleet().isDesired(name) || runs.getAsBoolean(), POLL_DELAY, WAIT_MAX);
   }
 
   private Object acceptLoss() {

@@ -9,7 +9,6 @@ import io.roster.core.time.Ticker;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.admin.NodeView.ProcessRow;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.Replica;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -34,7 +33,7 @@ record ProcessRoutes(LiveView view) {
     Iterator<Claim> claims =
         query.prefix().startsWith(Claim.LOCK_PREFIX)
             ? Collections.emptyIterator()
-            : Replica.of(view.parts().system()).claims(query.prefix(), query.after());
+            : view.parts().services().replica().claims(query.prefix(), query.after());
     Iterator<ListedName> rows = Iterators.transform(claims, ListedName::of);
     return new ListPager<>(ListedName.class, ListedName::name)
         .answerSorted(request, Iterators.filter(rows, row -> row.contains(query.text())));

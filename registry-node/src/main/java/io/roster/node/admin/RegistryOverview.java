@@ -8,7 +8,6 @@ import io.roster.node.internal.registry.RegistryService;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.ClaimTable;
-import io.roster.node.names.internal.Replica;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -45,7 +44,7 @@ final class RegistryOverview {
   RegistryOverview(NodeParts parts) {
     registry = parts.services().registry();
     names = parts.names();
-    table = Replica.of(parts.system()).table;
+    table = parts.services().replica().table;
     changes = new RegistryChanges(registry.leases(), parts.fleet()::isWorker);
     lockCount = new CachedScan<>(() -> table.count(Claim.LOCK_PREFIX), Ticker.SYSTEM, 50);
   }

@@ -16,7 +16,6 @@ import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.text.Words;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.Replica;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -94,7 +93,7 @@ record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
 
   private Object locks(Request request) {
     var query = ListQuery.of(request);
-    var replica = Replica.of(parts.system());
+    var replica = parts.services().replica();
     var leases = parts.services().registry().leases();
     String after = query.after().isEmpty() ? "" : Claim.LOCK_PREFIX + query.after();
     var claims = replica.claims(Claim.LOCK_PREFIX + query.prefix(), after);

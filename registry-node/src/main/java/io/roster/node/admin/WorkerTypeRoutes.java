@@ -7,7 +7,6 @@ import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.picture.ClusterPicture;
 import io.roster.node.admin.picture.PeerChannel;
 import io.roster.node.internal.NodeParts;
-import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NotableIds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +72,7 @@ record WorkerTypeRoutes(NodeParts parts, ClusterPicture picture, PeerChannel pee
   }
 
   private NotableIds ownIds(String type) {
-    return NodeMeters.of(parts.system()).notableIds(type, NODE_IDS_MAX);
+    return parts.services().meters().notableIds(type, NODE_IDS_MAX);
   }
 
   private Optional<NotableIds> idsOf(NodeName node, String type) {

@@ -11,7 +11,6 @@ import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.internal.http.HttpPort;
 import io.roster.node.internal.metrics.QuorumHealth;
 import io.roster.node.names.GlobalNames;
-import io.roster.node.quorum.internal.Leases;
 import io.roster.node.toolbox.Toolbox;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,10 +43,10 @@ public record NodeParts(
   }
 
   public QuorumHealth quorum() {
-    return QuorumHealth.of(Leases.of(system));
+    return QuorumHealth.of(services.quorum());
   }
 
   public KeptStates keptStates() {
-    return services.keptStates();
+    return services.fleet().keptStates();
   }
 }

@@ -13,7 +13,6 @@ import io.roster.net.nodes.Nodes;
 import io.roster.net.rpc.Rpc;
 import io.roster.net.transport.Transport;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.internal.FleetOptions;
 import io.roster.node.fleet.internal.FleetPorts;
 import io.roster.node.fleet.internal.NodeFleet;
@@ -23,11 +22,14 @@ import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.mail.JobMessage;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
+import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.registry.OwnSession;
 import io.roster.node.internal.registry.RegistryService;
 import io.roster.node.locks.Locks;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.names.GlobalNames;
+import io.roster.node.names.internal.LeasedNames;
+import io.roster.node.names.internal.Replica;
 import io.roster.node.quorum.internal.Leases;
 import io.roster.node.toolbox.Toolbox;
 import java.time.Duration;
@@ -40,7 +42,11 @@ public record NodeServices(
     GlobalNames names,
     Toolbox toolbox,
     NodeFleet fleet,
-    KeptStates keptStates,
+    NodeMeters meters,
+    Leases quorum,
+    Replica replica,
+    LockHolders locks,
+    RegistryService registry,
     OwnSession ownSession) {
 
   /** Starts remote signals, names, the toolbox and workers, on a transport without links. */
@@ -52,7 +58,7 @@ public record NodeServices(
       modules.addInternalMessages(JobMessage.ALIAS, JobMessage.class);
     }
     MessageTypes types = modules.messageTypes();
-    var _ = Leases.create(system, options.quorumVoters());
+    var quorum = Leases.create(system, options.quorumVoters());
     RemoteSignals.connect(system, transport, types);
 
     var names =
@@ -71,6 +77,7 @@ public record NodeServices(
     var _ = system.extension(Toolbox.class, () -> toolbox);
     stops.push("callbacks", TopicListeners.of(system));
 
+    var meters = new NodeMeters(system.node().name().value());
     var messages = MessageCodec.of(types, system);
     var fleetPorts =
         new FleetPorts(
@@ -79,6 +86,8 @@ public record NodeServices(
             ports.membership(),
             names,
             messages,
+            meters,
+            quorum,
             ports.provided(),
             ports.clock());
 
@@ -86,12 +95,15 @@ public record NodeServices(
     // First, because a worker may start a job at once.
     modules.jobTypes().forEach(fleet::register);
     modules.workerTypes().forEach(fleet::register);
-    stops.push(
-        "registry",
-        RegistryService.start(system, transport, ports.membership(), names, fleet::isWorker));
-    var own =
-        stops.push("own session", new OwnSession(system.node().name(), RegistryService.of(system)));
-    return new NodeServices(ports, types, names, toolbox, fleet, fleet.keptStates(), own);
+    var table = LeasedNames.of(system);
+    var registryPorts =
+        new RegistryService.Ports(
+            system, transport, ports.membership(), names, table, quorum, toolbox.groups());
+    var registry = stops.push("registry", RegistryService.start(registryPorts, fleet::isWorker));
+    var own = stops.push("own session", new OwnSession(system.node().name(), registry));
+    var locks = LockHolders.of(system);
+    return new NodeServices(
+        ports, types, names, toolbox, fleet, meters, quorum, table.replica(), locks, registry, own);
   }
 
   private static NodeFleet startFleet(NodePorts ports, FleetPorts fleetPorts, NodeOptions options) {
@@ -117,14 +129,9 @@ public record NodeServices(
         .withMessageBytesMax(options.messageBytesMax());
   }
 
-  public RegistryService registry() {
-    return RegistryService.of(ports.system());
-  }
-
   /** The current process or thread, and the top-level processes that wait for it. */
   public Set<?> callers() {
-    return Sets.<Object>union(
-        OrderlyStop.callers(ports.system()), Set.of(LockHolders.of(ports.system()).currentOwner()));
+    return Sets.<Object>union(OrderlyStop.callers(ports.system()), Set.of(locks.currentOwner()));
   }
 
   /**
@@ -133,7 +140,7 @@ public record NodeServices(
    */
   public void stopProcesses(Duration timeout, Set<?> callers) {
     var spent = Stopwatch.createStarted();
-    try (var locks = LockHolders.of(ports.system())) {
+    try (locks) {
       if (!locks.isClosed()) { // otherwise the stop must look like a crash
         registry().leave(timeout.dividedBy(2));
       }

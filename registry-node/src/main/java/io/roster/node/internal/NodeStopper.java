@@ -4,8 +4,6 @@ import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import io.roster.net.membership.MemberState;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.locks.internal.LockHolders;
-import io.roster.node.quorum.internal.Leases;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -52,13 +50,13 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
 
   /** Stops without notifying other nodes, which see a crash. */
   public void stopSilently() {
-    LockHolders.of(parts.system()).close();
+    parts.services().locks().close();
     run(callers -> stop(callers, Duration.ZERO, () -> {}));
   }
 
   /** Like {@link #stopSilently}, but kills the processes. */
   public void crash() {
-    LockHolders.of(parts.system()).close();
+    parts.services().locks().close();
     run(_ -> stops.stopAll());
   }
 
@@ -144,7 +142,7 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
   }
 
   private void announceLeave() {
-    var leaseGivenUp = Leases.of(parts.system()).leave();
+    var leaseGivenUp = parts.services().quorum().leave();
     handOverCopies();
     var _ = await(leaseGivenUp, ANNOUNCE_TIMEOUT);
     // The other nodes close their links now. Reconnecting would look like a rejoin.

@@ -214,7 +214,7 @@ public final class Locks {
 
   private LockResult<HeldLock> attempt(Owned wanted, long nanos) throws InterruptedException {
     Runnable onRelease = headStarts.onAttempt(wanted.name());
-    var holder = LockHolder.start(system, wanted.owner());
+    var holder = LockHolder.start(system, leases, wanted.owner());
     LockResult<HeldLock> result =
         new LockResult.Unavailable<>("no reply from the name store in time");
     try {

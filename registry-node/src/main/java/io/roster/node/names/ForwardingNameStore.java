@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.internal.PendingRequests;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
@@ -16,11 +17,8 @@ import io.roster.node.names.internal.StoredName;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.StoreFrame;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -43,17 +41,14 @@ public final class ForwardingNameStore implements NameStore {
   private final NameStore local;
   private final Transport transport;
   private final Executor submitter;
-  private final AtomicLong requests = new AtomicLong();
 
   /** Needs no timeout: the peer's store replies in bounded time, or the link goes down. */
-  private final Map<Long, Forwarded> forwarded = new ConcurrentHashMap<>();
+  private final PendingRequests<NodeName, StoreAnswer> forwarded = new PendingRequests<>();
 
   /**
    * Selects the peer. It changes only when that peer is unavailable, so operations stay in order.
    */
   private final AtomicInteger choice = new AtomicInteger();
-
-  private record Forwarded(NodeName peer, int choice, Consumer<StoreAnswer> done) {}
 
   private ForwardingNameStore(NameStore local, Transport transport) {
     this.local = local;
@@ -94,10 +89,18 @@ public final class ForwardingNameStore implements NameStore {
     }
     int chosen = choice.get();
     NodeName peer = peers.get(Math.floorMod(chosen, peers.size()));
-    long request = requests.incrementAndGet();
-    forwarded.put(request, new Forwarded(peer, chosen, done));
+    Consumer<StoreAnswer> onReply =
+        answer -> {
+          if (answer instanceof StoreAnswer.Unavailable) {
+            choice.compareAndSet(chosen, chosen + 1);
+          }
+          done.accept(answer);
+        };
+    long request =
+        forwarded.add(
+            peer, () -> new StoreAnswer.Indeterminate("lost the link to node " + peer), onReply);
     if (!(send(peer, new StoreFrame.Submit(request, operation)) instanceof Sent.Queued)) {
-      answered(request, new StoreAnswer.Unavailable("no link to node " + peer));
+      forwarded.complete(request, new StoreAnswer.Unavailable("no link to node " + peer));
     }
     return true;
   }
@@ -106,7 +109,7 @@ public final class ForwardingNameStore implements NameStore {
     try {
       switch (StoreFrame.decode(frame.payload())) {
         case StoreFrame.Submit asked -> submitter.execute(() -> submitFor(from, asked));
-        case StoreFrame.Answer(long request, var answer) -> answered(request, answer);
+        case StoreFrame.Answer(long request, var answer) -> forwarded.complete(request, answer);
       }
     } catch (MalformedNamesException e) {
       LOG.warn("node {}: {}", from, e.getMessage());
@@ -129,24 +132,8 @@ public final class ForwardingNameStore implements NameStore {
         peer, Lane.control(), new Frame(Feature.NAME_STORE, frame.encode()));
   }
 
-  private void answered(long request, StoreAnswer answer) {
-    var asked = forwarded.remove(request);
-    if (asked == null) {
-      return;
-    }
-    if (answer instanceof StoreAnswer.Unavailable) {
-      choice.compareAndSet(asked.choice, asked.choice + 1);
-    }
-    asked.done.accept(answer);
-  }
-
   private void linkDown(NodeId peer) {
-    forwarded.forEach(
-        (request, asked) -> {
-          if (asked.peer.equals(peer.name())) {
-            answered(request, new StoreAnswer.Indeterminate("lost the link to node " + peer));
-          }
-        });
+    forwarded.idsOf(peer.name()).forEach(forwarded::abandon);
   }
 
   @Override

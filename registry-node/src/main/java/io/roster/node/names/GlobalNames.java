@@ -11,15 +11,15 @@ import io.roster.core.naming.Via;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.server.ServerRef;
+import io.roster.net.internal.ListenerQueue;
+import io.roster.net.internal.Waits;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
 import io.roster.node.internal.listeners.Inline;
-import io.roster.node.internal.listeners.ListenerQueue;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.LeasedNames;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NamesInput.Mode;
-import io.roster.node.names.internal.Replica;
 import io.roster.node.names.internal.start.StartGate;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -66,7 +66,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   private GlobalNames(NamesPart part) {
     this.part = part;
     gate = StartGate.of(part.system);
-    listeners = new ListenerQueue(part.system, "name listener");
+    listeners = ListenerQueue.of(part.system, "name listener");
   }
 
   /**
@@ -80,7 +80,6 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
       NamesOptions options) {
     var part = new NamesPart(system, transport, membership, store, options);
     part.start();
-    var _ = system.extension(Replica.class, () -> part.replica);
     var _ = system.extension(LeasedNames.class, () -> part.new ForLeases());
     return new GlobalNames(part);
   }
@@ -252,14 +251,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    */
   @Override
   public boolean unregister(ProcessName name, Pid pid) {
-    try {
-      return release(name, pid).get(options().registerTimeout().toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    } catch (ExecutionException | TimeoutException e) {
-      return false;
-    }
+    return Waits.await(release(name, pid), options().registerTimeout(), false);
   }
 
   /** {@link #unregister} without waiting for the result. */

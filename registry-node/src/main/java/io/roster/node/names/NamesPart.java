@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.machine.Host;
 import io.roster.core.machine.Part;
@@ -13,6 +14,7 @@ import io.roster.core.process.ExitHook;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.time.HybridClock;
+import io.roster.net.internal.PendingRequests;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Feature;
@@ -51,9 +53,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -94,8 +94,8 @@ final class NamesPart {
   private final HybridClock clock = HybridClock.system();
   private final ExitHook exitHook = this::processExited;
   private final Semaphore frameSlots = new Semaphore(QUEUED_FRAMES_MAX);
-  private final Pending<Registration> registrations = new Pending<>();
-  private final Pending<Boolean> removals = new Pending<>();
+  private final PendingRequests<NodeId, Registration> registrations = new PendingRequests<>();
+  private final PendingRequests<NodeId, Boolean> removals = new PendingRequests<>();
 
   /** Indexed by the losing registration. Guarded by this. */
   private final SequencedMap<RegistrationId, Conflict> conflicts = new LinkedHashMap<>();
@@ -106,7 +106,7 @@ final class NamesPart {
 
   // Confined to the names thread.
   private long losses;
-  private long lossNanos;
+  private final LogLimit lossLog;
 
   NamesPart(
       ProcessSystem system,
@@ -122,6 +122,7 @@ final class NamesPart {
     self = transport.self();
     part = Part.start(system, "names");
     busyUntilNanos = part.nowNanos();
+    lossLog = new LogLimit(part, LOSSES_GAP);
     table = new NameTable(self, options.resolver(), part.nowNanos());
     replica = new Replica(table.table(), WorkerNames.of(system));
     leases = Leases.of(system);
@@ -131,7 +132,7 @@ final class NamesPart {
     host = new Host<>(machine, part, this::perform);
     quorum =
         leases.isEnabled()
-            ? Optional.of(new QuorumPart(system, transport, host::send, table::localOwners))
+            ? Optional.of(new QuorumPart(system, transport, leases, host::send, table::localOwners))
             : Optional.empty();
   }
 
@@ -161,8 +162,8 @@ final class NamesPart {
   void close() {
     closed = true;
     part.close();
-    registrations.failAll();
-    removals.failAll();
+    registrations.abandonAll();
+    removals.abandonAll();
   }
 
   CompletableFuture<Registration> register(
@@ -198,17 +199,18 @@ final class NamesPart {
     }
     var call = registrations.add(self, new Registration.Unknown(name, "the node is stopping"));
     long deadline = part.nowNanos() + gate.extend(options.registerTimeout()).toNanos();
-    var input = new NamesInput.Register(call.id, name, pid, checked, mode, clock.next(), deadline);
+    var input =
+        new NamesInput.Register(call.id(), name, pid, checked, mode, clock.next(), deadline);
     part.execute(
         () -> {
           // Checks again, because the table may have handled the exit meanwhile.
           if (system.onExit(pid, exitHook)) {
             host.handle(input);
           } else {
-            registrations.complete(call.id, new Registration.NotAlive(name, pid));
+            registrations.complete(call.id(), new Registration.NotAlive(name, pid));
           }
         });
-    return call.result;
+    return call.result();
   }
 
   private Optional<String> obstacleToUpdate(ProcessName name) {
@@ -232,16 +234,18 @@ final class NamesPart {
     var node = pid.node();
     var call =
         registrations.add(node, new Registration.Unknown(name, "no reply from node " + node));
+    var _ = part.after(options.registerTimeout(), () -> registrations.abandon(call.id()));
     NamesMessage request =
         switch (mode) {
-          case Mode.Transfer(Pid from) -> new TransferRequest(call.id, name, from, pid);
-          case Mode.Update() -> new UpdateRequest(call.id, name, pid, metadata);
+          case Mode.Transfer(Pid from) -> new TransferRequest(call.id(), name, from, pid);
+          case Mode.Update() -> new UpdateRequest(call.id(), name, pid, metadata);
           case Mode.Unique _, Mode.Replace _, Mode.Supersede _, Mode.Restore _ ->
-              new RegisterRequest(call.id, name, pid, metadata, mode instanceof Mode.Replace);
+              new RegisterRequest(call.id(), name, pid, metadata, mode instanceof Mode.Replace);
         };
     sendIfUp(node, request)
-        .ifPresent(error -> registrations.complete(call.id, new Registration.Refused(name, error)));
-    return call.result;
+        .ifPresent(
+            error -> registrations.complete(call.id(), new Registration.Refused(name, error)));
+    return call.result();
   }
 
   CompletableFuture<Boolean> unregister(ProcessName name, Pid pid) {
@@ -250,11 +254,13 @@ final class NamesPart {
     ProcessRuntime.of(system).onEffect();
     var call = removals.add(pid.node(), false);
     if (pid.node().equals(self)) {
-      host.send(new NamesInput.Unregister(call.id, name, pid));
-    } else if (sendIfUp(pid.node(), new UnregisterRequest(call.id, name, pid)).isPresent()) {
-      removals.complete(call.id, false);
+      host.send(new NamesInput.Unregister(call.id(), name, pid));
+    } else if (sendIfUp(pid.node(), new UnregisterRequest(call.id(), name, pid)).isPresent()) {
+      removals.abandon(call.id());
+    } else {
+      var _ = part.after(options.registerTimeout(), () -> removals.abandon(call.id()));
     }
-    return call.result;
+    return call.result();
   }
 
   /**
@@ -305,8 +311,9 @@ final class NamesPart {
       host.send(new NamesInput.MemberDown(node));
       replica.table.hide(node);
       part.execute(() -> replica.table.unhide(node));
-      registrations.nodeDown(node);
-      removals.nodeDown(node);
+      // On the names thread, because dependent stages must not delay gossip.
+      registrations.idsOf(node).forEach(id -> part.execute(() -> registrations.abandon(id)));
+      removals.idsOf(node).forEach(id -> part.execute(() -> removals.abandon(id)));
     }
   }
 
@@ -432,10 +439,9 @@ final class NamesPart {
 
   /** A heal can have a million conflicts. {@link #conflicts} has the latest of them. */
   private void logLoss(Claim lost, Claim winner) {
-    if (part.nowNanos() - lossNanos > LOSSES_GAP.toNanos()) {
+    if (lossLog.startsSeries("loss")) {
       losses = 0;
     }
-    lossNanos = part.nowNanos();
     if (++losses <= LOSSES_LOGGED) {
       LOG.info("name {}: {} lost the conflict with {}", lost.name(), lost.owner(), winner.owner());
     } else if (losses % LOSSES_LOGGED == 1) {
@@ -455,6 +461,11 @@ final class NamesPart {
   }
 
   final class ForLeases implements LeasedNames {
+    @Override
+    public Replica replica() {
+      return replica;
+    }
+
     @Override
     public void register(
         ProcessName name,
@@ -484,45 +495,6 @@ final class NamesPart {
     @Override
     public void onDisplaced(Consumer<Claim> listener) {
       onDisplaced = listener;
-    }
-  }
-
-  private record Call<T>(long id, NodeId node, T failure, CompletableFuture<T> result) {}
-
-  /** Calls that wait for the local table or for another node. */
-  private final class Pending<T> {
-    private final AtomicLong ids = new AtomicLong();
-    private final Map<Long, Call<T>> calls = new ConcurrentHashMap<>();
-
-    /** Must precede the membership check of the send, so that {@link #nodeDown} finds the call. */
-    Call<T> add(NodeId node, T failure) {
-      long id = ids.incrementAndGet();
-      var call = new Call<>(id, node, failure, new CompletableFuture<T>());
-      calls.put(id, call);
-      if (!node.equals(self)) {
-        var _ = part.after(options.registerTimeout(), () -> complete(id, failure));
-      }
-      return call;
-    }
-
-    void complete(long id, T result) {
-      var call = calls.remove(id);
-      if (call != null) {
-        call.result.complete(result);
-      }
-    }
-
-    /** Completes on the names thread, because dependent stages must not delay gossip. */
-    void nodeDown(NodeId node) {
-      for (var call : calls.values()) {
-        if (call.node.equals(node)) {
-          part.execute(() -> complete(call.id, call.failure));
-        }
-      }
-    }
-
-    void failAll() {
-      calls.forEach((id, call) -> complete(id, call.failure));
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.roster.node.names;
 
-import io.roster.node.internal.listeners.ListenerQueue;
+import io.roster.net.internal.ListenerQueue;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 

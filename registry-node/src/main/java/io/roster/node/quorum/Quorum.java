@@ -2,7 +2,7 @@ package io.roster.node.quorum;
 
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.ProcessSystem;
-import io.roster.node.internal.listeners.ListenerQueue;
+import io.roster.net.internal.ListenerQueue;
 import io.roster.node.quorum.internal.Leases;
 import java.time.Duration;
 import java.util.SortedSet;
@@ -81,7 +81,7 @@ public final class Quorum {
   /** Subscribes to future changes of {@link #isHeld}. */
   public Subscription watch(Listener listener) {
     // A listener that blocks must delay neither the renewal of the lease nor the end of the owners.
-    var calls = new ListenerQueue(system, "quorum listener");
+    var calls = ListenerQueue.of(system, "quorum listener");
     var wasHeld = new AtomicBoolean(leases.status().isHeld());
     Runnable onChange =
         () -> {

@@ -1,5 +1,6 @@
 package io.roster.bench;
 
+import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -26,6 +27,15 @@ public final class BenchOptions {
 
   @Option(names = "--json", description = "Print one line of JSON after the table.")
   private boolean json;
+
+  /** Returns {@code value}, or fails with a usage error. */
+  public static int within(String option, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw CommandFailure.usage(
+          "expected %s from %d to %d, got: %d".formatted(option, min, max, value));
+    }
+    return value;
+  }
 
   /** Runs the selected workloads, prints the results and returns the exit code. */
   public int run(Suite suite, CommandSpec spec) throws InterruptedException {

@@ -130,7 +130,8 @@ class ArrowsTest {
           Map.entry("internal.collection", Set.of("identity", "time")),
           Map.entry("internal.jdk", Set.of()),
           Map.entry("internal.carrier", Set.of("time", "internal.jdk")),
-          Map.entry("internal.budget", API),
+          Map.entry("internal.pace", Set.of("time")),
+          Map.entry("internal.budget", apiAnd("internal.pace")),
           Map.entry(
               "internal.scheduler",
               Set.of("identity", "time", "process", "internal.carrier", "internal.jdk")),
@@ -142,7 +143,7 @@ class ArrowsTest {
                   "internal.carrier",
                   "internal.scheduler")),
           Map.entry("server", apiAnd("internal.process")),
-          Map.entry("supervisor", apiAnd("internal.process", "server")),
+          Map.entry("supervisor", apiAnd("internal.pace", "internal.process", "server")),
           Map.entry("task", apiAnd("internal.process", "server", "supervisor")),
           Map.entry(
               "partition",

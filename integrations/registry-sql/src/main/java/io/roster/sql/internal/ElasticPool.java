@@ -1,8 +1,8 @@
 package io.roster.sql.internal;
 
-import com.google.common.collect.Comparators;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.pool.HikariPool;
+import io.roster.core.internal.pace.Doubling;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -124,7 +124,7 @@ final class ElasticPool {
   /** A refused login costs the server a process and a log line, so those back off. */
   static Duration intervalAfter(SQLException failure, Duration previous) {
     return PostgresErrors.isRefusedLogin(failure)
-        ? Comparators.min(previous.multipliedBy(2), LOGIN_INTERVAL_MAX)
+        ? Duration.ofNanos(Doubling.delay(previous.toNanos(), LOGIN_INTERVAL_MAX.toNanos(), 1))
         : LOGIN_INTERVAL;
   }
 

@@ -1,8 +1,6 @@
 package io.roster.sql.internal;
 
-import com.google.common.cache.Cache;
-import com.google.common.cache.CacheBuilder;
-import java.time.Duration;
+import io.roster.core.internal.pace.LogLimit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,8 +10,7 @@ final class ReasonLog {
   private static final Logger LOG = LoggerFactory.getLogger(ReasonLog.class);
 
   private final String location;
-  private final Cache<String, Boolean> recent =
-      CacheBuilder.newBuilder().maximumSize(100).expireAfterWrite(Duration.ofMinutes(1)).build();
+  private final LogLimit recent = LogLimit.everySeconds(60);
 
   ReasonLog(String location) {
     this.location = location;
@@ -21,7 +18,7 @@ final class ReasonLog {
 
   void add(String reason) {
     // A pool's message has times and counts.
-    if (recent.asMap().put(reason.replaceAll("\\d+", ""), true) == null) {
+    if (recent.startsSeries(reason.replaceAll("\\d+", ""))) {
       LOG.warn("store {}: {}", location, reason);
     }
   }

@@ -1,7 +1,7 @@
 package io.roster.core.internal.budget;
 
+import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.process.ProcessSystem;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -37,8 +37,6 @@ public final class ByteBudget {
   /** A full heap lowers the limit by at most this factor, because it may be full of garbage. */
   private static final int SHRINK_MAX = 8;
 
-  private static final long LOG_NANOS = Duration.ofSeconds(10).toNanos();
-
   /**
    * The budget as an operator sees it.
    *
@@ -65,7 +63,7 @@ public final class ByteBudget {
   private final LongAdder refused = new LongAdder();
   private final LongAdder dropped = new LongAdder();
   private final LongAdder disconnected = new LongAdder();
-  private final Map<String, AtomicLong> loggedNanos = new ConcurrentHashMap<>();
+  private final LogLimit warnings = LogLimit.everySeconds(10);
   private volatile long fullLimit = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
   private volatile long limit = fullLimit;
 
@@ -156,11 +154,7 @@ public final class ByteBudget {
 
   /** Logs each {@code event}, which must be a constant, at most once in ten seconds. */
   public void warn(String event, Supplier<String> subject) {
-    long now = System.nanoTime();
-    AtomicLong logged =
-        loggedNanos.computeIfAbsent(event, absent -> new AtomicLong(now - LOG_NANOS));
-    long last = logged.get();
-    if (now - last >= LOG_NANOS && logged.compareAndSet(last, now)) {
+    if (warnings.allows(event)) {
       LOG.warn("{}: overloaded: {} {}", node, event, subject.get());
     }
   }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.collect.Comparators;
 import io.roster.core.identity.Alias;
+import io.roster.core.internal.pace.Doubling;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
@@ -114,7 +115,7 @@ public final class OnceCalls {
     }
 
     Duration pause() {
-      return Duration.ofMillis(Math.min(PAUSE_MILLIS << Math.min(repeats, 10), PAUSE_MILLIS_MAX));
+      return Duration.ofMillis(Doubling.delay(PAUSE_MILLIS, PAUSE_MILLIS_MAX, repeats));
     }
 
     /** The worker sees a reply only if it goes to an alias. */

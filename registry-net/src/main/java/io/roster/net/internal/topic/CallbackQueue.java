@@ -7,15 +7,13 @@ import io.roster.core.internal.budget.Weight;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.ListenerQueue;
 import io.roster.net.wire.ClientMessage.Result.Published;
 import io.roster.worker.TopicSubscription;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One subscription with a callback. Thread-safe. It has a virtual thread only while messages wait.
@@ -34,6 +32,7 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
   private final TopicListeners listeners;
   private final String topic;
   private final Backlog backlog;
+  private final ListenerQueue queue;
   private final MessageTypes types;
   private final Class<T> type;
   private final Consumer<? super T> callback;
@@ -43,16 +42,12 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
 
   private volatile boolean isClosed;
 
-  // Guarded by this.
-  private final Queue<Waiting> queue = new ArrayDeque<>(0);
+  /** Guarded by this. */
   private long bytes;
-  private boolean hasThread;
 
   private interface Source {
     Object get() throws CodecException;
   }
-
-  private record Waiting(Source message, int bytes, Charge charge) {}
 
   CallbackQueue(
       TopicListeners listeners,
@@ -66,6 +61,9 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
     this.types = types;
     this.type = type;
     this.callback = callback;
+    ThreadFactory threads =
+        drain -> THREADS.newThread(() -> listeners.system.guarded("subscriber", drain));
+    queue = new ListenerQueue("subscriber", threads, Duration.ZERO, Runnable::run);
   }
 
   @Override
@@ -92,43 +90,46 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
   }
 
   private synchronized boolean add(Source message, int size, Weight weight) {
+    if (isClosed) {
+      return true;
+    }
     Charge charge =
         queue.size() >= MESSAGES_MAX || bytes >= BYTES_MAX ? null : backlog.offer(weight);
     if (charge == null) {
       return false;
     }
-    queue.add(new Waiting(message, size, charge));
+    queue.add(() -> deliver(message, size, charge));
     bytes += size;
-    if (!hasThread) {
-      THREADS.newThread(() -> listeners.system.guarded("subscriber", this::drain)).start();
-      hasThread = true;
-    }
     return true;
   }
 
-  private void drain() {
-    for (Waiting next = poll(); next != null; next = poll()) {
-      try {
-        call(next.message.get());
-      } catch (CodecException e) {
-        listeners.warn(topic, "skipped a publication that cannot be decoded", e);
-      } catch (Throwable e) {
-        listeners.warn(topic, "a callback threw an exception", e);
-      }
-      next.charge.release();
-      var unused = Thread.interrupted(); // must not reach the next callback
+  private void deliver(Source message, int size, Charge charge) {
+    if (!take(size)) {
+      return;
     }
+    try {
+      call(message.get());
+    } catch (CodecException e) {
+      listeners.warn(topic, "skipped a publication that cannot be decoded", e);
+    } catch (Throwable e) {
+      listeners.warn(topic, "a callback threw an exception", e);
+    }
+    charge.release();
   }
 
-  private synchronized @Nullable Waiting poll() {
+  /** Returns false, and drops all messages, if the subscription or its node is closed. */
+  private synchronized boolean take(int size) {
+    bytes -= size;
     if (isClosed || listeners.isClosed()) {
-      queue.clear();
-      backlog.close();
+      dropAll();
     }
-    Waiting next = queue.poll();
-    hasThread = next != null;
-    bytes = next == null ? 0 : bytes - next.bytes;
-    return next;
+    return !isClosed;
+  }
+
+  private synchronized void dropAll() {
+    isClosed = true;
+    queue.close();
+    backlog.close();
   }
 
   private void call(Object message) {
@@ -144,12 +145,8 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
 
   @Override
   public void close() {
-    isClosed = true;
+    dropAll();
     listeners.remove(topic, this);
-    synchronized (this) {
-      queue.clear();
-      backlog.close();
-    }
     if (Uninterruptibles.tryLockUninterruptibly(calling, CLOSE_WAIT)) {
       calling.unlock();
     }

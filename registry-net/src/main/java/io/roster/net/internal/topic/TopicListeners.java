@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Primitives;
-import com.google.common.util.concurrent.RateLimiter;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.wire.ClientMessage.Result.Published;
@@ -30,7 +30,6 @@ public final class TopicListeners implements AutoCloseable {
   public static final int CLIENT_TOPICS_MAX = 10_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(TopicListeners.class);
-  private static final double WARNINGS_PER_SECOND = 0.1;
 
   /** Runs on the publisher's thread or an I/O thread, and must not block. */
   public interface Listener {
@@ -46,7 +45,7 @@ public final class TopicListeners implements AutoCloseable {
   /** A set changes only within an atomic update of its entry, and is never empty. */
   private final Map<String, Set<Listener>> byTopic = new ConcurrentHashMap<>();
 
-  private final Map<String, RateLimiter> warnings = new ConcurrentHashMap<>();
+  private final LogLimit warnings = LogLimit.everySeconds(10);
   private volatile boolean isClosed;
 
   private TopicListeners(ProcessSystem system) {
@@ -111,9 +110,7 @@ public final class TopicListeners implements AutoCloseable {
 
   /** Logs each {@code problem}, which must be a constant, at most once in ten seconds. */
   public void warn(String topic, String problem, @Nullable Throwable cause) {
-    if (warnings
-        .computeIfAbsent(problem, absent -> RateLimiter.create(WARNINGS_PER_SECOND))
-        .tryAcquire()) {
+    if (warnings.allows(problem)) {
       LOG.atWarn().setCause(cause).log("{}: topic {}: {}", system.node().name(), topic, problem);
     }
   }

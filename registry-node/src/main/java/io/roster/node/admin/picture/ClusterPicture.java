@@ -16,7 +16,6 @@ import io.roster.node.fleet.internal.host.report.WorkerFailures;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.listeners.Inline;
 import io.roster.node.internal.metrics.DeadLetterCount;
-import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.metrics.QuorumHealth;
 import io.roster.node.internal.metrics.StoreHealth;
@@ -120,8 +119,8 @@ public final class ClusterPicture {
     this.failingChecks = failingChecks;
     self = parts.system().node();
     chronicle = new Chronicle(self.name(), System.currentTimeMillis());
-    failures = WorkerFailures.of(parts.system());
-    var meters = NodeMeters.of(parts.system());
+    failures = parts.fleet().failures();
+    var meters = parts.services().meters();
     usages = new UsageSampler(meters);
     budgets = new Budgets(ByteBudget.of(parts.system()));
     types = new TypePicture(meters, scans, new TypeHistory());

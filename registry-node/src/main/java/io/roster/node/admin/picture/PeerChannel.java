@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.TypeCodec;
+import io.roster.net.internal.PendingRequests;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
@@ -17,10 +18,7 @@ import io.roster.node.admin.picture.UsageFrame.Usage;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -35,11 +33,8 @@ public final class PeerChannel {
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
 
-  private record Waiting(NodeName peer, CompletableFuture<Optional<Reply>> reply) {}
-
   private final Transport transport;
-  private final AtomicLong ids = new AtomicLong();
-  private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
+  private final PendingRequests<NodeName, Optional<Reply>> waiting = new PendingRequests<>();
   private volatile BiConsumer<NodeName, Usage> usages = (_, _) -> {};
 
   public PeerChannel(Transport transport) {
@@ -85,17 +80,15 @@ public final class PeerChannel {
   /** Waits for the reply. Empty if there is no link, the link closes or the time is up. */
   public Optional<Reply> ask(
       NodeName peer, String route, Map<String, String> segments, Duration timeout) {
-    long id = ids.incrementAndGet();
-    var reply = new CompletableFuture<Optional<Reply>>();
-    waiting.put(id, new Waiting(peer, reply));
+    var call = waiting.add(peer, Optional.empty());
     try {
-      return send(peer, new Ask(id, route, segments))
-          ? reply
+      return send(peer, new Ask(call.id(), route, segments))
+          ? call.result()
               .completeOnTimeout(Optional.empty(), timeout.toNanos(), TimeUnit.NANOSECONDS)
               .join()
           : Optional.empty();
     } finally {
-      waiting.remove(id);
+      waiting.abandon(call.id());
     }
   }
 
@@ -112,16 +105,13 @@ public final class PeerChannel {
   }
 
   private void onReply(NodeName from, Reply reply) {
-    var asked = waiting.get(reply.id());
-    if (asked != null && asked.peer.equals(from)) {
-      asked.reply.complete(Optional.of(reply));
+    if (waiting.idsOf(from).contains(reply.id())) {
+      waiting.complete(reply.id(), Optional.of(reply));
     }
   }
 
   private void onDown(NodeId peer) {
-    waiting.values().stream()
-        .filter(asked -> asked.peer.equals(peer.name()))
-        .forEach(asked -> asked.reply.complete(Optional.empty()));
+    waiting.idsOf(peer.name()).forEach(waiting::abandon);
   }
 
   private boolean send(NodeName peer, AdminFrame message) {

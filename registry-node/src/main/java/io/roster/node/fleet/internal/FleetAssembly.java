@@ -107,7 +107,7 @@ import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.internal.listeners.Inline;
 import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.names.NameEvent;
-import io.roster.node.quorum.internal.Leases;
+import io.roster.node.names.internal.WorkerNames;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.Collection;
@@ -137,6 +137,8 @@ final class FleetAssembly {
   final ShardLinks links;
   final NameReports names;
   final RunningWorkers running;
+  final WorkerFailures failures = new WorkerFailures();
+  final TypeWarnings warnings;
   final StoreLanes lanes;
   final IdLimits idLimits;
   final ShardNode node;
@@ -185,7 +187,8 @@ final class FleetAssembly {
     NodeId self = system.node();
     Membership membership = ports.membership();
     MessageCodec codec = ports.messages();
-    NodeMeters meters = NodeMeters.of(system);
+    NodeMeters meters = ports.meters();
+    warnings = codec.warnings();
     Part part = Part.start(system, "workers");
     loop = new ShardLoop(part, this::tick);
     types = new WorkerTypes(membership, codec, meters, options.messageBytesMax());
@@ -193,8 +196,8 @@ final class FleetAssembly {
     // Sending to other nodes
     identity = new StoreIdentity(self, setup.database(), refusal::complete);
     links = new ShardLinks(self, ports.transport(), this::onOwnTraffic);
-    names = new NameReports(system, part, links, this::onOwnStart);
-    running = new RunningWorkers(system, part, links);
+    names = new NameReports(system, WorkerNames.of(system), part, links, this::onOwnStart);
+    running = new RunningWorkers(self.name(), part, links, meters, failures);
     probes = new CallProbes(system, links::send);
 
     // The store and the shards
@@ -221,13 +224,16 @@ final class FleetAssembly {
     addresses = new ShardAddresses(node, types, names.table, ports.names(), standIn);
     obstacles = new Obstacles(node, types, membership, outage, standIn);
     checks = new StartChecks(addresses, running, types, idLimits, obstacles, holds);
-    envelopes = new Envelopes(system, codec.types(), node, links, probes, part.timers(), standIn);
-    locator = new WorkerLocator(system, envelopes, node.router, links, part);
+    envelopes =
+        new Envelopes(
+            system, names.table, codec.types(), node, links, probes, part.timers(), standIn);
+    locator = new WorkerLocator(system, names.table, envelopes, node.router, links, part);
     var meter = new CallerMeter(system, types, node.directory, meters);
     calls = new RoutedCalls(system, envelopes, codec, meter, part);
     casts = new RoutedCasts(system, envelopes, types, locator, checks);
     var services =
-        new NodeWorkerContext.Services(api, ports.names(), types, ports.provided(), ports.clock());
+        new NodeWorkerContext.Services(
+            api, ports.names(), types, ports.provided(), ports.clock(), meters, warnings);
     jobs = new Jobs(newJobPorts(services));
     audit = new StoreAudit(lanes, node, types, setup.database());
     mailTransport = new MailTransport(system, envelopes, addresses, loop, store, jobs::onDeleting);
@@ -275,7 +281,7 @@ final class FleetAssembly {
             ShardLoop::nowMicros);
     return new ActivationPorts(
         ports.messages(),
-        TypeWarnings.of(system),
+        warnings,
         clocks,
         new NodeLimits(changes::refusal, idLimits, outage::reason, new RowLimits(heap::bytesMax)),
         mailTransport,
@@ -283,7 +289,7 @@ final class FleetAssembly {
   }
 
   private WorkingSide newSide(WorkingSide.Host host) {
-    var leases = Leases.of(system);
+    var leases = ports.quorum();
     if (memory.isEmpty()) {
       var gossip = new SideGossip(ports.membership(), setup.network(), identity);
       return new DatabaseSide(
@@ -330,7 +336,7 @@ final class FleetAssembly {
     store.start();
     upgrade.ifPresent(Upgrade::start);
     if (node.side instanceof QuorumSide) {
-      var _ = Leases.of(system).onChange(() -> loop.execute(() -> {}));
+      var _ = ports.quorum().onChange(() -> loop.execute(() -> {}));
     }
     ports.membership().subscribe(event -> loop.execute(() -> members.onMember(event.member())));
     setup.beforeMonitors().subscribe(members::beforeMonitors);
@@ -424,8 +430,7 @@ final class FleetAssembly {
 
   private void onFailed(FleetMessage.Failed failed) {
     if (failed.kind() != Kind.STILL_CANNOT_START) {
-      WorkerFailures.of(system)
-          .add(failed.name(), failed.reason(), failed.kind() == Kind.CANNOT_START);
+      failures.add(failed.name(), failed.reason(), failed.kind() == Kind.CANNOT_START);
     }
     if (failed.kind() != Kind.RESTARTS) {
       standIn.onCannotStart(failed.name(), failed.reason());
@@ -447,7 +452,7 @@ final class FleetAssembly {
     if (event instanceof NameEvent.Unregistered) {
       return;
     }
-    WorkerFailures.of(system).onRunning(name);
+    failures.onRunning(name);
     addresses
         .activationOf(name)
         .filter(_ -> addresses.otherOwner(name).isPresent())

@@ -4,7 +4,9 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
 import io.roster.node.fleet.internal.codec.MessageCodec;
+import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.names.GlobalNames;
+import io.roster.node.quorum.internal.Leases;
 import java.time.InstantSource;
 import java.util.Map;
 
@@ -15,5 +17,7 @@ public record FleetPorts(
     Membership membership,
     GlobalNames names,
     MessageCodec messages,
+    NodeMeters meters,
+    Leases quorum,
     Map<Class<?>, Object> provided,
     InstantSource clock) {}

@@ -8,7 +8,9 @@ import io.roster.net.internal.entry.WorkerRoute;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.host.job.JobCounts;
+import io.roster.node.fleet.internal.host.report.WorkerFailures;
 import io.roster.node.fleet.internal.host.storage.MemoryStatus;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.query.ExportAccess;
@@ -74,6 +76,10 @@ public interface NodeFleet extends Fleet {
   KeptStates keptStates();
 
   WorkerInspector inspector();
+
+  WorkerFailures failures();
+
+  TypeWarnings warnings();
 
   /** Whether this node runs workers. */
   Standing standing();

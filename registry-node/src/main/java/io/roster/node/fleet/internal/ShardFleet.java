@@ -13,6 +13,7 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.net.codec.CodecException;
+import io.roster.net.internal.Waits;
 import io.roster.net.internal.call.CallerFuture;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.internal.entry.WorkerRoute;
@@ -23,8 +24,9 @@ import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
-import io.roster.node.fleet.internal.host.Waits;
+import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.host.job.JobCounts;
+import io.roster.node.fleet.internal.host.report.WorkerFailures;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
 import io.roster.node.fleet.internal.host.routing.RoutedRef;
 import io.roster.node.fleet.internal.host.storage.DatabaseHost;
@@ -432,6 +434,16 @@ public final class ShardFleet implements NodeFleet {
   @Override
   public WorkerInspector inspector() {
     return inspector;
+  }
+
+  @Override
+  public WorkerFailures failures() {
+    return parts.failures;
+  }
+
+  @Override
+  public TypeWarnings warnings() {
+    return parts.warnings;
   }
 
   @Override

@@ -7,11 +7,6 @@ import io.roster.net.wire.WireException;
 /** An encoded message, with the alias of its type, for the subscribers of a topic. */
 public record Publication(String topic, String type, ByteString value, long serial) {
 
-  /** Without a serial number, as older nodes send it. */
-  public Publication(String topic, String type, ByteString value) {
-    this(topic, type, value, 0);
-  }
-
   public ByteString encode() {
     return io.roster.proto.groups.Publication.newBuilder()
         .setTopic(topic)

@@ -81,22 +81,33 @@ public final class HttpPort implements AutoCloseable {
   private final Javalin javalin;
 
   /** Opens the port of the options. It refuses all requests until {@link #serveWhen}. */
-  public HttpPort(NodeOptions options, ProcessSystem system, MessageRoutes messages)
+  public HttpPort(
+      NodeOptions options,
+      ProcessSystem system,
+      RegistryService registry,
+      NodeMeters node,
+      MessageRoutes messages)
       throws IOException {
-    this(options, system, messages, PrometheusRoute.GRACE);
+    this(options, system, registry, node, messages, PrometheusRoute.GRACE);
   }
 
-  HttpPort(NodeOptions options, ProcessSystem system, MessageRoutes messages, Duration grace)
+  HttpPort(
+      NodeOptions options,
+      ProcessSystem system,
+      RegistryService registry,
+      NodeMeters node,
+      MessageRoutes messages,
+      Duration grace)
       throws IOException {
     this.options = options;
     bind = options.http().orElseThrow();
     tokens = new HttpTokens(options.httpTokensFile().orElseThrow(), system.ticker());
     socket = new HttpSocket(bind, options.security().certificates(), UNTRUSTED_MAX);
     budget = ByteBudget.of(system);
-    meters = new HttpMeters(NodeMeters.of(system).registry);
+    meters = new HttpMeters(node.registry);
     tracing = system.tracing();
     ticker = system.ticker();
-    registry = RegistryService.of(system);
+    this.registry = registry;
     routes.addAll(messages.routes());
     routes.addAll(new LookupRoutes(registry.directory(), tokens).routes());
     routes.add(new PrometheusRoute(registry.directory(), this::sinceReady, grace).route());

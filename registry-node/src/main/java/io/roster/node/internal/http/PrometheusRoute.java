@@ -3,6 +3,7 @@ package io.roster.node.internal.http;
 import com.google.common.collect.Comparators;
 import io.javalin.http.HandlerType;
 import io.roster.core.internal.budget.Backlog;
+import io.roster.core.internal.pace.LogLimit;
 import io.roster.net.wire.RegistryReply;
 import io.roster.node.internal.http.HttpFailure.Code;
 import io.roster.node.internal.http.HttpToken.Verb;
@@ -40,14 +41,13 @@ final class PrometheusRoute {
   private final NameDirectory directory;
   private final Supplier<Duration> sinceReady;
   private final Duration grace;
-
-  /** In the time of {@link #sinceReady}. Guarded by this. */
-  private Duration nextWarning = Duration.ZERO;
+  private final LogLimit warnings;
 
   PrometheusRoute(NameDirectory directory, Supplier<Duration> sinceReady, Duration grace) {
     this.directory = directory;
     this.sinceReady = sinceReady;
     this.grace = grace;
+    warnings = new LogLimit(() -> sinceReady.get().toNanos(), WARNING_GAP);
   }
 
   HttpRoute route() {
@@ -122,10 +122,8 @@ final class PrometheusRoute {
   }
 
   /** Leaves the address out, because it may hold a password. */
-  private synchronized void warn(String name) {
-    Duration now = sinceReady.get();
-    if (now.compareTo(nextWarning) >= 0) {
-      nextWarning = now.plus(WARNING_GAP);
+  private void warn(String name) {
+    if (warnings.allows()) {
       LOG.warn(
           "name {} is no target for Prometheus: expected host:port or an HTTP URL as its address",
           PortRequest.JSON.toJson(name));

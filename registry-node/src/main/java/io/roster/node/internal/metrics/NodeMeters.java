@@ -3,7 +3,6 @@ package io.roster.node.internal.metrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
-import io.roster.core.process.ProcessSystem;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -64,10 +63,6 @@ public final class NodeMeters {
     movesIn = counter("moves", moves, "result", "in");
     movesOut = counter("moves", moves, "result", "out");
     movesAborted = counter("moves", moves, "result", "aborted");
-  }
-
-  public static NodeMeters of(ProcessSystem system) {
-    return system.extension(NodeMeters.class, () -> new NodeMeters(system.node().name().value()));
   }
 
   public TypeMeters ofType(String alias) {

@@ -1,7 +1,7 @@
 package io.roster.node.internal.registry;
 
 import io.roster.core.identity.NodeId;
-import io.roster.core.process.ProcessSystem;
+import io.roster.net.internal.Waits;
 import io.roster.net.membership.Membership;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
@@ -43,10 +43,10 @@ final class Certainty {
   private boolean wasHeld;
 
   /** {@code onLost} runs when the node loses the quorum, and must not block. */
-  Certainty(ProcessSystem system, Membership membership, GlobalNames names, Runnable onLost) {
+  Certainty(Leases quorum, Membership membership, GlobalNames names, Runnable onLost) {
     this.membership = membership;
     this.names = names;
-    quorum = Leases.of(system);
+    this.quorum = quorum;
     caughtUpNanos = System.nanoTime();
     wasHeld = quorum.isHeld();
     var _ = quorum.onChange(() -> onQuorum(onLost));
@@ -92,10 +92,7 @@ final class Certainty {
 
   /** Waits until the node is certain or lacks the quorum, for at most {@link #DOUBT_MAX}. */
   void await() throws InterruptedException {
-    long deadline = System.nanoTime() + DOUBT_MAX.toNanos();
-    while (!isCertain() && hasQuorum() && System.nanoTime() - deadline < 0) {
-      Thread.sleep(POLL);
-    }
+    var _ = Waits.poll(() -> isCertain() || !hasQuorum(), POLL, DOUBT_MAX);
   }
 
   Failed refusal() {

@@ -14,6 +14,7 @@ import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.StartOptions;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.internal.PendingRequests;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
@@ -55,7 +56,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -72,10 +72,10 @@ final class LeasePart {
   private final Membership membership;
   private final GlobalNames names;
   private final LeasedNames table;
+  private final Leases quorum;
   final Part part;
   private final Host<ClientLeaseInput, ClientLeaseEffect> host;
-  private final AtomicLong tickets = new AtomicLong();
-  private final Map<Long, CompletableFuture<RegistryReply>> pending = new ConcurrentHashMap<>();
+  private final PendingRequests<NodeId, RegistryReply> pending = new PendingRequests<>();
   private final Set<Pid> processes = ConcurrentHashMap.newKeySet();
   private final CountDownLatch left = new CountDownLatch(1);
 
@@ -90,16 +90,15 @@ final class LeasePart {
 
   private volatile boolean isClosed;
 
-  LeasePart(ProcessSystem system, Transport transport, Membership membership, GlobalNames names) {
-    this.membership = membership;
-    this.system = system;
-    this.transport = transport;
-    this.names = names;
-    table = LeasedNames.of(system);
+  LeasePart(RegistryService.Ports ports) {
+    system = ports.system();
+    transport = ports.transport();
+    membership = ports.membership();
+    names = ports.names();
+    table = ports.table();
+    quorum = ports.quorum();
     part = Part.start(system, "leases");
-    machine =
-        new ClientLeases(
-            system.node(), Leases.of(system).voters(), new Resources(), part.nowNanos());
+    machine = new ClientLeases(system.node(), quorum.voters(), new Resources(), part.nowNanos());
     directory = new LeaseDirectory(system.node());
     machine.observe(directory);
     host = new Host<>(machine, part, this::perform);
@@ -113,7 +112,7 @@ final class LeasePart {
             peer -> host.send(new ClientLeaseInput.LinkUp(peer, transport.protocol(peer.name()))),
             peer -> host.send(new ClientLeaseInput.LinkDown(peer))));
     membership.subscribe(this::memberEvent);
-    Leases.of(system).onRenewal(untilNanos -> host.send(new ClientLeaseInput.Quorum(untilNanos)));
+    quorum.onRenewal(untilNanos -> host.send(new ClientLeaseInput.Quorum(untilNanos)));
     table.onDisplaced(
         claim -> {
           if (processes.contains(claim.owner()) && !isStopping) {
@@ -132,13 +131,12 @@ final class LeasePart {
   }
 
   CompletableFuture<RegistryReply> open(String id, Duration ttl, LeaseOrigin origin) {
-    return ask(
-        tickets.incrementAndGet(),
-        ticket -> new ClientLeaseInput.Open(ticket, id, ttl.toNanos(), origin));
+    return ask(ticket -> new ClientLeaseInput.Open(ticket, id, ttl.toNanos(), origin)).result();
   }
 
   CompletableFuture<RegistryReply> evict(LeaseKey key) {
-    return ask(tickets.incrementAndGet(), ticket -> new ClientLeaseInput.Evict(ticket, key))
+    return ask(ticket -> new ClientLeaseInput.Evict(ticket, key))
+        .result()
         .thenApplyAsync(reply -> reply, table::afterInputs);
   }
 
@@ -148,10 +146,10 @@ final class LeasePart {
 
   /** Cancelling the result ends a wait. {@code onEnd} runs when the request is over here. */
   CompletableFuture<RegistryReply> submit(OfLease request, Runnable onEnd) {
-    long ticket = tickets.incrementAndGet();
+    var call = ask(ticket -> new ClientLeaseInput.Request(ticket, request));
     var result = new CompletableFuture<RegistryReply>();
     var _ =
-        ask(ticket, it -> new ClientLeaseInput.Request(it, request))
+        call.result()
             .thenAccept(
                 reply -> {
                   onEnd.run();
@@ -165,27 +163,19 @@ final class LeasePart {
         result.whenComplete(
             (_, cancelled) -> {
               if (cancelled != null) {
-                host.send(new ClientLeaseInput.Cancel(ticket));
+                host.send(new ClientLeaseInput.Cancel(call.id()));
               }
             });
     return result;
   }
 
-  private CompletableFuture<RegistryReply> ask(long ticket, LongFunction<ClientLeaseInput> input) {
-    var reply = new CompletableFuture<RegistryReply>();
-    pending.put(ticket, reply);
-    host.send(input.apply(ticket));
+  private PendingRequests.Call<RegistryReply> ask(LongFunction<ClientLeaseInput> input) {
+    var call = pending.add(system.node(), STOPPING);
+    host.send(input.apply(call.id()));
     if (isClosed) {
-      complete(ticket, STOPPING);
+      pending.abandon(call.id());
     }
-    return reply;
-  }
-
-  private void complete(long ticket, RegistryReply reply) {
-    var future = pending.remove(ticket);
-    if (future != null) {
-      future.complete(reply);
-    }
+    return call;
   }
 
   void endWaits() {
@@ -216,7 +206,7 @@ final class LeasePart {
     isClosed = true;
     part.close();
     left.countDown();
-    pending.keySet().forEach(ticket -> complete(ticket, STOPPING));
+    pending.abandonAll();
   }
 
   private void receive(NodeId from, Frame frame) {
@@ -229,7 +219,8 @@ final class LeasePart {
 
   private void perform(ClientLeaseEffect effect) {
     switch (effect) {
-      case ClientLeaseEffect.Reply(long ticket, RegistryReply reply) -> complete(ticket, reply);
+      case ClientLeaseEffect.Reply(long ticket, RegistryReply reply) ->
+          pending.complete(ticket, reply);
       case ClientLeaseEffect.Send(NodeId to, LeaseBatch batch) ->
           send(to, Lane.control(), LeaseCodec.encode(batch));
       case ClientLeaseEffect.SendToOld(NodeId to, var message) -> {

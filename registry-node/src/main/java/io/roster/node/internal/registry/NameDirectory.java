@@ -16,14 +16,13 @@ import io.roster.net.membership.Membership;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.node.groups.Groups;
 import io.roster.node.internal.listeners.Inline;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.LeasedNames;
 import io.roster.node.names.internal.Replica;
 import io.roster.node.names.internal.UpdateListener;
-import io.roster.node.toolbox.Toolbox;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -65,6 +64,7 @@ public final class NameDirectory {
   private final ProcessSystem system;
   private final Membership membership;
   private final GlobalNames names;
+  private final Groups groups;
   private final Allowance watches;
   private final Allowance waiting;
   private final Certainty certainty;
@@ -79,15 +79,17 @@ public final class NameDirectory {
   private volatile boolean isLeaving;
   private volatile boolean hasSynced;
 
-  NameDirectory(ProcessSystem system, Membership membership, GlobalNames names) {
-    this.system = system;
-    this.membership = membership;
-    this.names = names;
-    replica = Replica.of(system);
-    afterChange = LeasedNames.of(system)::afterInputs;
+  NameDirectory(RegistryService.Ports ports) {
+    system = ports.system();
+    membership = ports.membership();
+    names = ports.names();
+    groups = ports.groups();
+    replica = ports.table().replica();
+    afterChange = ports.table()::afterInputs;
     watches = new Allowance(system, WATCHES_MAX, "watches of a node");
     waiting = new Allowance(system, WAITING_MAX, "waiting lookups");
-    certainty = new Certainty(system, membership, names, () -> endWatches(Certainty.NO_QUORUM));
+    certainty =
+        new Certainty(ports.quorum(), membership, names, () -> endWatches(Certainty.NO_QUORUM));
   }
 
   /** May block if it does not find the name. */
@@ -140,7 +142,7 @@ public final class NameDirectory {
 
   private Supplier<List<Pid>> membersOf(String group) {
     String checked = RegistryInput.name(group).value();
-    return () -> Toolbox.of(system).groups().members(checked).stream().sorted().toList();
+    return () -> groups.members(checked).stream().sorted().toList();
   }
 
   private <T> T read(Supplier<T> table) {

@@ -1,10 +1,11 @@
 package io.roster.node.internal.registry;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.NodeName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Ticker;
 import io.roster.core.time.Timers;
+import io.roster.net.internal.PendingRequests;
+import io.roster.net.internal.Waits;
 import io.roster.net.internal.call.InNodeLink;
 import io.roster.net.internal.entry.RegistrySession;
 import io.roster.net.wire.ClientMessage.Operation;
@@ -12,10 +13,7 @@ import io.roster.net.wire.ClientMessage.Result;
 import io.roster.node.config.internal.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
 
 /** Serves the code in a node as a client that may own any name. Thread-safe. */
@@ -30,7 +28,7 @@ public final class OwnSession implements InNodeLink, AutoCloseable {
   private final NodeName node;
   private final RegistryService registry;
   private final RegistrySession session;
-  private final Set<Runnable> pending = ConcurrentHashMap.newKeySet();
+  private final PendingRequests<NodeName, Result> pending = new PendingRequests<>();
   private volatile Supplier<CompletableFuture<?>> closeUsers =
       () -> CompletableFuture.completedFuture(true);
   private volatile boolean isClosed;
@@ -60,22 +58,19 @@ public final class OwnSession implements InNodeLink, AutoCloseable {
 
   @Override
   public CompletableFuture<Result> request(Operation operation, Duration timeout) {
-    var result = new CompletableFuture<Result>();
-    Runnable giveUp = () -> result.complete(NO_REPLY);
     // Before the check, so that close cannot miss it.
-    pending.add(giveUp);
-    var _ = result.thenRun(() -> pending.remove(giveUp));
+    var call = pending.add(node, NO_REPLY);
     if (isClosed) {
-      result.complete(STOPPED);
-      return result;
+      pending.complete(call.id(), STOPPED);
+      return call.result();
     }
     busyUntilNanos = ticker().nowNanos() + RENEWAL_GAP_MAX.toNanos();
-    var expiry = timers().after(timeout, giveUp);
-    var _ = result.thenRun(expiry::cancel);
+    var expiry = timers().after(timeout, () -> pending.abandon(call.id()));
+    var _ = call.result().thenRun(expiry::cancel);
     session.serve(
         ((Operation.Registry) operation).request(),
-        reply -> result.complete(new Result.Reply("", reply)));
-    return result;
+        reply -> pending.complete(call.id(), new Result.Reply("", reply)));
+    return call.result();
   }
 
   @Override
@@ -90,9 +85,7 @@ public final class OwnSession implements InNodeLink, AutoCloseable {
 
   /** Ends what uses the session, and waits up to two seconds for the releases. */
   public void leave() {
-    var released = new CountDownLatch(1);
-    var _ = closeUsers.get().thenRun(released::countDown);
-    var _ = Uninterruptibles.awaitUninterruptibly(released, RELEASE_TIMEOUT);
+    Waits.awaitUninterruptibly(closeUsers.get(), RELEASE_TIMEOUT);
   }
 
   /** Ends what uses the session without a release, so the leases expire on the other nodes. */
@@ -101,6 +94,6 @@ public final class OwnSession implements InNodeLink, AutoCloseable {
     isClosed = true;
     var _ = closeUsers.get();
     session.close();
-    pending.forEach(Runnable::run);
+    pending.abandonAll();
   }
 }

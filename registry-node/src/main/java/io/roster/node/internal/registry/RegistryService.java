@@ -14,10 +14,13 @@ import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Open;
+import io.roster.node.groups.Groups;
 import io.roster.node.internal.registry.lease.LeaseKey;
 import io.roster.node.internal.registry.lease.LeaseOrigin;
 import io.roster.node.internal.registry.lease.LeasedName;
 import io.roster.node.names.GlobalNames;
+import io.roster.node.names.internal.LeasedNames;
+import io.roster.node.quorum.internal.Leases;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -40,32 +43,33 @@ public final class RegistryService implements AutoCloseable {
   private final Allowance otherRequests;
   private final NameDirectory directory;
 
-  private RegistryService(
+  /** The parts of a node that the leases and lookups use. */
+  public record Ports(
       ProcessSystem system,
       Transport transport,
       Membership membership,
       GlobalNames names,
-      Predicate<ProcessName> isWorker) {
+      LeasedNames table,
+      Leases quorum,
+      Groups groups) {}
+
+  private RegistryService(Ports ports, Predicate<ProcessName> isWorker) {
     this.isWorker = isWorker;
-    ids = new LeaseIds(system.node().name());
-    leases = new LeasePart(system, transport, membership, names);
-    directory = new NameDirectory(system, membership, names);
-    acquisitions = new Allowance(system, PENDING_MAX, "pending registrations and waits");
-    otherRequests = new Allowance(system, PENDING_MAX, "pending renewals and releases");
+    ids = new LeaseIds(ports.system.node().name());
+    leases = new LeasePart(ports);
+    directory = new NameDirectory(ports);
+    acquisitions = new Allowance(ports.system, PENDING_MAX, "pending registrations and waits");
+    otherRequests = new Allowance(ports.system, PENDING_MAX, "pending renewals and releases");
   }
 
   /** Starts on a transport that has no links yet. */
-  public static RegistryService start(
-      ProcessSystem system,
-      Transport transport,
-      Membership membership,
-      GlobalNames names,
-      Predicate<ProcessName> isWorker) {
-    var service = new RegistryService(system, transport, membership, names, isWorker);
+  public static RegistryService start(Ports ports, Predicate<ProcessName> isWorker) {
+    var service = new RegistryService(ports, isWorker);
     service.leases.start();
-    return system.extension(RegistryService.class, () -> service);
+    return ports.system.extension(RegistryService.class, () -> service);
   }
 
+  /** For drills and tests, which have only a {@code RosterNode}. */
   public static RegistryService of(ProcessSystem system) {
     return system.extension(
         RegistryService.class,

@@ -34,9 +34,9 @@ public final class LockHolder {
   private int unreleased;
   private long closedInStep;
 
-  private LockHolder(ProcessSystem system, Pid pid) {
+  private LockHolder(ProcessSystem system, Leases leases, Pid pid) {
     this.system = system;
-    this.leases = Leases.of(system);
+    this.leases = leases;
     this.pid = pid;
   }
 
@@ -57,8 +57,8 @@ public final class LockHolder {
   }
 
   /** Starts a holder that exits with {@code owner}, a {@link Pid} or a {@link Thread}. */
-  public static LockHolder start(ProcessSystem system, Object owner) {
-    var holder = new LockHolder(system, system.spawn(new Waiting(owner)));
+  public static LockHolder start(ProcessSystem system, Leases leases, Object owner) {
+    var holder = new LockHolder(system, leases, system.spawn(new Waiting(owner)));
     system.whenExited(holder.pid, _ -> holder.exited.countDown());
     if (owner instanceof Pid process) {
       holder.tieTo(process);

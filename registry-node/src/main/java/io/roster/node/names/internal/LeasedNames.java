@@ -29,6 +29,9 @@ public interface LeasedNames {
   /** Sets the listener for {@link NamesEffect.Displaced}. It runs on the names thread. */
   void onDisplaced(Consumer<Claim> listener);
 
+  Replica replica();
+
+  /** The released {@code GlobalNames.start} cannot return it. */
   static LeasedNames of(ProcessSystem system) {
     return system.extension(
         LeasedNames.class,

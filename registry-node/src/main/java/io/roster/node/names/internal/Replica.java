@@ -3,7 +3,6 @@ package io.roster.node.names.internal;
 import com.google.common.collect.Iterators;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.process.ProcessSystem;
 import io.roster.node.names.claim.Claim;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -21,14 +20,6 @@ public final class Replica {
   public Replica(ClaimTable table, WorkerNames workers) {
     this.table = table;
     this.workers = workers;
-  }
-
-  public static Replica of(ProcessSystem system) {
-    return system.extension(
-        Replica.class,
-        () -> {
-          throw new IllegalStateException("invariant: the global names have started");
-        });
   }
 
   public Optional<Pid> whereis(ProcessName name) {

@@ -53,13 +53,14 @@ public final class QuorumPart {
   public QuorumPart(
       ProcessSystem system,
       Transport transport,
+      Leases leases,
       Consumer<GateInput> gate,
       Supplier<List<Pid>> owners) {
     this.system = system;
     this.transport = transport;
     this.gate = gate;
     this.owners = owners;
-    leases = Leases.of(system);
+    this.leases = leases;
     part = Part.start(system, "quorum");
     var machine = new LeaseMachine(system.node(), leases.voters(), part.nowNanos());
     host = new Host<>(machine, part, this::perform);

@@ -39,6 +39,7 @@ import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.wire.ShardWire;
+import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NamesOptions;
 import io.roster.node.names.internal.InMemoryNameStore;
@@ -46,6 +47,7 @@ import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
+import io.roster.node.quorum.internal.Leases;
 import io.roster.proto.memory.wire.MemoryCommand.Kind;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import java.net.InetAddress;
@@ -309,7 +311,15 @@ final class FleetCluster implements AutoCloseable {
       fleet =
           ShardFleet.start(
               new FleetPorts(
-                  processes, transport, membership, names, codec, Map.of(), InstantSource.system()),
+                  processes,
+                  transport,
+                  membership,
+                  names,
+                  codec,
+                  new NodeMeters(id.name().value()),
+                  Leases.of(processes),
+                  Map.of(),
+                  InstantSource.system()),
               new ShardSetup(
                   Optional.empty(),
                   new SharedPartitions(this),

@@ -25,6 +25,8 @@ import io.roster.node.internal.http.HttpFailure.Code;
 import io.roster.node.internal.http.HttpToken.Verb;
 import io.roster.node.internal.http.PortUser.Response;
 import io.roster.node.internal.json.JsonMessages;
+import io.roster.node.internal.metrics.NodeMeters;
+import io.roster.node.internal.registry.RegistryService;
 import io.roster.node.names.claim.Claim;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -269,6 +271,8 @@ class HttpRegistryIT {
     return new HttpPort(
         options("a"),
         node.system(),
+        RegistryService.of(node.system()),
+        new NodeMeters("a"),
         new MessageRoutes(node.system(), (NodeFleet) node.fleet(), _ -> false, messages),
         grace);
   }

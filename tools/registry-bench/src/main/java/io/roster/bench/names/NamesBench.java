@@ -2,7 +2,6 @@ package io.roster.bench.names;
 
 import io.roster.bench.BenchOptions;
 import io.roster.bench.Effort;
-import io.roster.node.cli.CommandFailure;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.network.NetnsSupport;
 import java.io.IOException;
@@ -99,8 +98,8 @@ public final class NamesBench {
   private NamesPlan plan(boolean isQuick, Consumer<String> progress) throws IOException {
     int count = Objects.requireNonNullElse(names, isQuick ? NAMES_QUICK : NAMES);
     int seconds = Objects.requireNonNullElse(warmUp, isQuick ? 0 : WARM_UP_SECONDS);
-    check("--names", count, NAMES_MIN, NAMES_MAX);
-    check("--warm-up", seconds, 0, WARM_UP_SECONDS_MAX);
+    BenchOptions.within("--names", count, NAMES_MIN, NAMES_MAX);
+    BenchOptions.within("--warm-up", seconds, 0, WARM_UP_SECONDS_MAX);
     var flags = new ArrayList<>(JVM_OPTIONS);
     // Page faults can cost more than the measured work.
     flags.add(isQuick ? "-XX:-AlwaysPreTouch" : "-XX:+AlwaysPreTouch");
@@ -108,12 +107,5 @@ public final class NamesBench {
     Path folder = logs == null ? Files.createTempDirectory("roster-bench") : logs.toAbsolutePath();
     return new NamesPlan(
         count, Duration.ofSeconds(seconds), isQuick ? ROUND_QUICK : ROUND, flags, folder, progress);
-  }
-
-  private static void check(String option, int value, int min, int max) {
-    if (value < min || value > max) {
-      throw CommandFailure.usage(
-          "expected %s from %d to %d, got: %d".formatted(option, min, max, value));
-    }
   }
 }

@@ -120,7 +120,7 @@ public final class ScaleCommand implements RosterCommand {
   }
 
   private int measureLarge(int size) throws Exception {
-    within("--large", size, 3, 40);
+    BenchOptions.within("--large", size, 3, 40);
     var figures = new ArrayList<DatabaseMeter.Figure>();
     try (var server = LocalPostgres.start()) {
       var meter =
@@ -157,21 +157,14 @@ public final class ScaleCommand implements RosterCommand {
   }
 
   private void check() {
-    sizes.forEach(size -> within("--nodes", size, 3, 32));
-    within("--count", count, 100, 50_000);
-    within("--seconds", seconds, 1, 3_600);
+    sizes.forEach(size -> BenchOptions.within("--nodes", size, 3, 32));
+    BenchOptions.within("--count", count, 100, 50_000);
+    BenchOptions.within("--seconds", seconds, 1, 3_600);
     if (!Program.areInstalled("ss")) {
       throw CommandFailure.failed("expected the program ss on the path: install iproute2");
     }
     if ((hasDatabase || largeSize != null) && LocalPostgres.missing().isPresent()) {
       throw CommandFailure.failed(LocalPostgres.missing().orElseThrow());
-    }
-  }
-
-  private static void within(String option, int value, int min, int max) {
-    if (value < min || value > max) {
-      throw CommandFailure.usage(
-          "expected %s from %d to %d, got: %d".formatted(option, min, max, value));
     }
   }
 

@@ -1,5 +1,7 @@
 package io.roster.bench.store;
 
+import static io.roster.bench.BenchOptions.within;
+
 import io.roster.bench.BenchOptions;
 import io.roster.bench.Effort;
 import io.roster.bench.load.BenchStore;
@@ -161,13 +163,5 @@ public final class StoreBench {
     } catch (SQLException | StoreException e) {
       throw CommandFailure.failed("cannot use the store: " + e.getMessage());
     }
-  }
-
-  private static int within(String option, int value, int min, int max) {
-    if (value < min || value > max) {
-      throw CommandFailure.usage(
-          "expected %s from %d to %d, got: %d".formatted(option, min, max, value));
-    }
-    return value;
   }
 }

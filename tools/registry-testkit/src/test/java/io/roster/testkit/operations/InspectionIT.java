@@ -14,7 +14,7 @@ import com.google.gson.JsonParser;
 import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.fleet.internal.codec.TypeWarnings;
+import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.testkit.operations.Desk.Forward;
 import io.roster.testkit.operations.Desk.Plan;
 import io.roster.testkit.operations.Desk.Write;
@@ -75,8 +75,8 @@ class InspectionIT {
   void doctor_lists_the_first_warning_of_a_type_and_topic() throws Exception {
     var a = start(NodeOptions.loopback("a"), desk);
 
-    TypeWarnings.of(a.system()).warnOnce("desk", "ink", () -> "it is low");
-    TypeWarnings.of(a.system()).warnOnce("desk", "ink", () -> "it is dry");
+    ((NodeFleet) a.fleet()).warnings().warnOnce("desk", "ink", () -> "it is low");
+    ((NodeFleet) a.fleet()).warnings().warnOnce("desk", "ink", () -> "it is dry");
 
     assertThat(run(a, "doctor"))
         .containsPattern("desk: ink +warn +warning: worker type desk: it is low")

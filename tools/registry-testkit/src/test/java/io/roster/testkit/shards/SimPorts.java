@@ -11,7 +11,6 @@ import io.roster.net.internal.mail.MailMessage;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ActivationPorts;
 import io.roster.node.fleet.internal.codec.MessageCodec;
-import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.worker.WorkerType;
@@ -41,7 +40,7 @@ record SimPorts(SimShardNode node)
             () -> node.world.clock.nowNanos(),
             this,
             node::nowMicros);
-    return new ActivationPorts(CODEC, TypeWarnings.of(SYSTEM), clocks, this, this, this);
+    return new ActivationPorts(CODEC, CODEC.warnings(), clocks, this, this, this);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.roster.junit.TestCluster;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.quorum.internal.Leases;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
@@ -21,7 +22,7 @@ class NameFeedTest {
       new NameFeed(
           node.system(),
           node.names(),
-          new Certainty(node.system(), node.membership(), node.names(), () -> {}),
+          new Certainty(Leases.of(node.system()), node.membership(), node.names(), () -> {}),
           this::readWhileStopping,
           new Semaphore(1),
           _ -> {});

@@ -9,6 +9,7 @@ import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.machine.Host;
 import io.roster.core.machine.Scheduler;
 import io.roster.net.internal.EventLoopScheduler;
+import io.roster.net.internal.ListenerQueue;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
@@ -28,8 +29,8 @@ import io.roster.net.membership.wire.StreamCodec;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +55,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GossipMembership implements Membership, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GossipMembership.class);
+  private static final Duration LISTENER_IDLE_MAX = Duration.ofMinutes(1);
 
   private final ContextLoader loader = ContextLoader.current();
   private final NodeId id;
@@ -70,7 +72,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
   private final Ciphers ciphers;
   private final MembershipLog log;
   private final GossipCounters counters = new GossipCounters();
-  private final List<Subscription> subscriptions = new ArrayList<>();
+  private final Map<ListenerQueue, Listener> listeners = new LinkedHashMap<>();
   private final CountDownLatch left = new CountDownLatch(1);
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -173,17 +175,29 @@ public final class GossipMembership implements Membership, AutoCloseable {
 
   @Override
   public void subscribe(Listener listener) {
+    // Its own thread, to delay nothing else, and not a virtual one, which busy user code starves.
+    var threads = Thread.ofPlatform().daemon().name("member-events@" + id.name()).factory();
+    var calls =
+        new ListenerQueue(
+            "member listener", loader.threads(threads), LISTENER_IDLE_MAX, Runnable::run);
     scheduler.execute(
         () -> {
           if (!closed.get()) {
-            var subscription = new Subscription(id.name(), loader, listener);
-            subscriptions.add(subscription);
+            listeners.put(calls, listener);
             members().stream()
                 .filter(Member::isUp)
                 .map(MemberEvent.Up::new)
-                .forEach(subscription::send);
+                .forEach(event -> calls.execute(() -> call(listener, event)));
           }
         });
+  }
+
+  private static void call(Listener listener, MemberEvent event) {
+    try {
+      listener.on(event);
+    } catch (Throwable e) {
+      LOG.error("a membership listener failed on {}", event, e);
+    }
   }
 
   @Override
@@ -259,7 +273,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
       ownBackground.shutdownNow();
       loop.submit(
               () -> {
-                subscriptions.forEach(Subscription::close);
+                listeners.keySet().forEach(ListenerQueue::closeNow);
                 streams.closeAll();
                 sockets.close();
               })
@@ -301,7 +315,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
       case GossipEffect.Announce(MemberEvent event) -> {
         log.onEvent(event);
         counters.onEvent(event);
-        subscriptions.forEach(subscription -> subscription.send(event));
+        listeners.forEach((calls, listener) -> calls.execute(() -> call(listener, event)));
       }
       case GossipEffect.Paused(Duration time) -> {
         counters.paused(time);

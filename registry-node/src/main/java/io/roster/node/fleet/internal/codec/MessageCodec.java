@@ -39,7 +39,7 @@ public final class MessageCodec {
   private final MessageTypes types;
   private final ReplyAddresses replies;
   private final LocalCodec<CodecException> local;
-  private final TypeWarnings warnings;
+  private final TypeWarnings warnings = new TypeWarnings();
   private final ByteString noArgs;
   private final Supplier<JsonView> views;
 
@@ -51,7 +51,6 @@ public final class MessageCodec {
     local = types.unwrap(LocalCodec.class);
     this.types = types;
     replies = to -> ReplyTo.of(system, to);
-    warnings = TypeWarnings.of(system);
     views = Suppliers.memoize(() -> new JsonView(local));
     try {
       noArgs = encodeValue(String.class, "");
@@ -66,6 +65,10 @@ public final class MessageCodec {
 
   public MessageTypes types() {
     return types;
+  }
+
+  public TypeWarnings warnings() {
+    return warnings;
   }
 
   public JsonView views() {

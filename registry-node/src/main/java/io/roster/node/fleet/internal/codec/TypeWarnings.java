@@ -1,6 +1,5 @@
 package io.roster.node.fleet.internal.codec;
 
-import io.roster.core.process.ProcessSystem;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -23,12 +22,6 @@ public final class TypeWarnings {
   private final Map<Key, String> warnings = new ConcurrentHashMap<>();
 
   private final Set<Key> hints = ConcurrentHashMap.newKeySet();
-
-  private TypeWarnings() {}
-
-  public static TypeWarnings of(ProcessSystem system) {
-    return system.extension(TypeWarnings.class, TypeWarnings::new);
-  }
 
   /**
    * Does nothing if the type already has a warning on this topic.

@@ -55,7 +55,7 @@ public final class Cause {
   }
 
   /** A UUID of version 7, like each key of a job. */
-  private static UUID derive(long millis, UUID parent, String effect, int position) {
+  static UUID derive(long millis, UUID parent, String effect, int position) {
     var hash =
         ByteBuffer.wrap(
             Hashing.murmur3_128()

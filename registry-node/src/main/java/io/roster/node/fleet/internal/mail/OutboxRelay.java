@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.mail;
 
+import io.roster.core.internal.pace.Doubling;
 import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.net.internal.mail.MailMessage.Post;
 import io.roster.net.internal.mail.MailMessage.Release;
@@ -287,8 +288,7 @@ final class OutboxRelay {
       if (line.failures == FAILURES_TO_REPORT) {
         host.onStuck(to);
       }
-      host.later(
-          Math.min(BUSY_MILLIS << Math.min(line.failures - 1, 10), BUSY_MILLIS_MAX), false, resume);
+      host.later(Doubling.delay(BUSY_MILLIS, BUSY_MILLIS_MAX, line.failures - 1), false, resume);
     }
   }
 

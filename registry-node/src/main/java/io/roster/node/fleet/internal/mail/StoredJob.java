@@ -1,7 +1,5 @@
 package io.roster.node.fleet.internal.mail;
 
-import com.google.common.hash.Hashing;
-import java.nio.ByteBuffer;
 import java.util.UUID;
 
 /**
@@ -17,17 +15,6 @@ public record StoredJob(Addressee owner, byte[] input, String traceparent, long 
 
   /** A UUID of version 7. It begins with the time, so a store lists the oldest jobs first. */
   static UUID key(long millis, UUID cause, int position) {
-    var hash =
-        ByteBuffer.wrap(
-            Hashing.murmur3_128()
-                .newHasher()
-                .putLong(cause.getMostSignificantBits())
-                .putLong(cause.getLeastSignificantBits())
-                .putInt(position)
-                .hash()
-                .asBytes());
-    return new UUID(
-        (millis << 16) | 0x7000 | (hash.getLong() & 0xFFF),
-        Long.MIN_VALUE | (hash.getLong() >>> 2));
+    return Cause.derive(millis, cause, "", position);
   }
 }

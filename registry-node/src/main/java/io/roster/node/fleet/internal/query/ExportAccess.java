@@ -5,13 +5,13 @@ import static java.util.Objects.requireNonNull;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.supervisor.Restart;
+import io.roster.net.internal.Waits;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.host.ShardLoop;
-import io.roster.node.fleet.internal.host.Waits;
 import io.roster.node.fleet.internal.host.limit.Freeze;
 import io.roster.node.fleet.internal.host.limit.ImportHolds;
 import io.roster.node.fleet.internal.host.limit.NameFilter;
@@ -204,12 +204,8 @@ public final class ExportAccess {
   }
 
   private static void await(String failure, BooleanSupplier isDone) throws InterruptedException {
-    long start = System.nanoTime();
-    while (!isDone.getAsBoolean()) {
-      if (System.nanoTime() - start > WAIT_MAX.toNanos()) {
-        throw new IllegalStateException("%s within %d s".formatted(failure, WAIT_MAX.toSeconds()));
-      }
-      Thread.sleep(POLL_DELAY);
+    if (!Waits.poll(isDone, POLL_DELAY, WAIT_MAX)) {
+      throw new IllegalStateException("%s within %d s".formatted(failure, WAIT_MAX.toSeconds()));
     }
   }
 

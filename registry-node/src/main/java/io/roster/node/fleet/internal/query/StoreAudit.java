@@ -1,7 +1,7 @@
 package io.roster.node.fleet.internal.query;
 
+import io.roster.net.internal.Waits;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
-import io.roster.node.fleet.internal.host.Waits;
 import io.roster.node.fleet.internal.host.job.JobTags;
 import io.roster.node.fleet.internal.host.job.Jobs;
 import io.roster.node.fleet.internal.host.job.StuckJobs;

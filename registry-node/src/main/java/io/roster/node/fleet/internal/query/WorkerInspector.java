@@ -2,12 +2,12 @@ package io.roster.node.fleet.internal.query;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.net.codec.CodecException;
+import io.roster.net.internal.Waits;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
-import io.roster.node.fleet.internal.host.Waits;
 import io.roster.node.fleet.internal.host.delivery.MailTransport;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.mail.Addressee;

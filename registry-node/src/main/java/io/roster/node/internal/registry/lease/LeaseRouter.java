@@ -1,6 +1,7 @@
 package io.roster.node.internal.registry.lease;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.pace.Doubling;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Elsewhere;
 import io.roster.net.wire.RegistryReply.Failed;
@@ -268,7 +269,7 @@ final class LeaseRouter {
         termNanos = agenda.now();
       }
       var _ = agenda.after(retryNanos, () -> due.add(this));
-      retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
+      retryNanos = Doubling.delay(retryNanos, RETRY_NANOS_MAX, 1);
     }
 
     private void fail(Failed failure) {

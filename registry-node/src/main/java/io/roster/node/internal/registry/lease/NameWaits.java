@@ -1,6 +1,7 @@
 package io.roster.node.internal.registry.lease;
 
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.pace.Doubling;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Granted;
 import io.roster.net.wire.RegistryReply.Taken;
@@ -139,7 +140,7 @@ final class NameWaits {
       } else if (byTicket.containsKey(ticket)) {
         lastReply = reply;
         timer = agenda.after(isWoken ? 0 : Math.min(nanos, retryNanos), this::attempt);
-        retryNanos = Math.min(2 * retryNanos, RETRY_NANOS);
+        retryNanos = Doubling.delay(retryNanos, RETRY_NANOS, 1);
       }
     }
 

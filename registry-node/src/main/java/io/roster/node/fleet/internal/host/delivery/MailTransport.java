@@ -2,10 +2,10 @@ package io.roster.node.fleet.internal.host.delivery;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import com.google.common.util.concurrent.RateLimiter;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.internal.process.Request;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
@@ -73,7 +73,7 @@ public final class MailTransport implements ActivationPorts.Carrier {
 
   private final SecureRandom random = new SecureRandom();
 
-  private final RateLimiter warnings = RateLimiter.create(0.1);
+  private final LogLimit warnings = LogLimit.everySeconds(10);
 
   public MailTransport(
       ProcessSystem system,
@@ -188,7 +188,7 @@ public final class MailTransport implements ActivationPorts.Carrier {
 
   @Override
   public void onUnreadable(ProcessName worker, String problem) {
-    if (warnings.tryAcquire()) {
+    if (warnings.allows()) {
       LOG.warn("worker {}: cannot read a stored message, which stays stored: {}", worker, problem);
     }
   }
@@ -209,7 +209,7 @@ public final class MailTransport implements ActivationPorts.Carrier {
 
   @Override
   public void onStuck(ProcessName sender, Addressee to) {
-    if (warnings.tryAcquire()) {
+    if (warnings.allows()) {
       LOG.warn(
           "worker {}: {} does not take its reliable sends; they stay stored", sender, to.worker());
     }

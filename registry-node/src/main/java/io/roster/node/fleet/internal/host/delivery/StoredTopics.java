@@ -1,9 +1,9 @@
 package io.roster.node.fleet.internal.host.delivery;
 
-import com.google.common.util.concurrent.RateLimiter;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.pace.LogLimit;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.host.ShardLoop;
@@ -37,7 +37,7 @@ public final class StoredTopics {
   private final ShardLoop loop;
   private final StoreLanes lanes;
   private final MailTransport mailTransport;
-  private final RateLimiter warnings = RateLimiter.create(0.1);
+  private final LogLimit warnings = LogLimit.everySeconds(10);
 
   /** Whether a registered type has topics. */
   private volatile boolean isUsed;
@@ -72,7 +72,7 @@ public final class StoredTopics {
       if (count >= WAITING_MAX || bytes >= WAITING_BYTES_MAX || !backlog.hasRoom(message.bytes())) {
         backlog.onRefused();
         budget.countDropped();
-        if (warnings.tryAcquire()) {
+        if (warnings.allows()) {
           LOG.warn(
               "topic {}: dropped a publication for stored subscribers: {} wait",
               publication.topic(),

@@ -5,7 +5,6 @@ import io.roster.core.internal.process.FailureLog;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.JobMessage;
 import io.roster.node.fleet.internal.store.ShardId;
-import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.worker.JobType;
 import io.roster.worker.WorkerType;
 import io.roster.worker.internal.JobPolicy;
@@ -93,7 +92,7 @@ final class JobQueue {
     var host = new Host();
     calls = new JobCalls(ports, JobWorker.typeOf(code, host));
     search = new JobSearch(calls);
-    meters = new JobMeters(NodeMeters.of(ports.system()).registry, type.name());
+    meters = new JobMeters(ports.services().meters().registry, type.name());
     shared = new JobRun.Shared(code, calls, meters, host);
     scanNanos = ports.loop().nowNanos();
     foreignScanNanos = scanNanos;

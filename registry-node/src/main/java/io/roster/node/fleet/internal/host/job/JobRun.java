@@ -10,7 +10,6 @@ import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.time.Timers;
 import io.roster.net.internal.mail.Packed;
-import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.host.job.JobAttempt.Outcome;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.DeadLetter;
@@ -237,7 +236,7 @@ final class JobRun {
     if (outcome instanceof Outcome.ResultLost(JobFailure cause)) {
       String reason =
           DeadLetter.storable("the job ran, but its result cannot be stored: " + cause.reason());
-      TypeWarnings.of(ports.system()).warnOnce(code.type().name(), "result", () -> reason);
+      ports.services().warnings().warnOnce(code.type().name(), "result", () -> reason);
       return Optional.of(reply -> new JobMessage.ResultLost(reason, reply));
     }
     return Optional.empty();

@@ -1,6 +1,5 @@
 package io.roster.node.fleet.internal.host.job;
 
-import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -43,7 +42,7 @@ public final class Jobs {
     try {
       types.codec().addResultType(type);
     } catch (IllegalArgumentException e) {
-      TypeWarnings.of(ports.system()).warnOnce(type.name(), "result type", e::getMessage);
+      ports.services().warnings().warnOnce(type.name(), "result type", e::getMessage);
     }
     var queue = new JobQueue(type, ports, () -> waitNanos.isPresent());
     queues.add(queue);

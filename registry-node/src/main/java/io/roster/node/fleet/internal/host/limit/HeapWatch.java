@@ -1,7 +1,7 @@
 package io.roster.node.fleet.internal.host.limit;
 
-import com.google.common.util.concurrent.RateLimiter;
 import io.roster.core.internal.budget.HeapGauge;
+import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.activation.Activation;
@@ -49,7 +49,7 @@ public final class HeapWatch {
   private final double capacity = (double) HeapGauge.oldBytesMax();
 
   private final LongAdder estimate = new LongAdder();
-  private final RateLimiter notices = RateLimiter.create(0.1);
+  private final LogLimit notices = LogLimit.everySeconds(10);
   private long estimatedNanos = System.nanoTime();
   private volatile long bytesMax = (long) (ESTIMATE_MAX * Runtime.getRuntime().maxMemory());
   private long reliefNanos = System.nanoTime() - PAUSE_NANOS;
@@ -105,7 +105,7 @@ public final class HeapWatch {
         withIds(activations.get()).mapToLong(it -> now - it.usedNanos()).sorted().toArray();
     if (ages.length > 0) {
       int kept = (int) (ages.length * (1 - share));
-      if (notices.tryAcquire()) {
+      if (notices.allows()) {
         LOG.info(
             "{}: the heap is tight; passivating {} workers early",
             system.node().name(),

@@ -1,7 +1,7 @@
 package io.roster.node.fleet.internal.host.limit;
 
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.host.Waits;
+import io.roster.net.internal.Waits;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;

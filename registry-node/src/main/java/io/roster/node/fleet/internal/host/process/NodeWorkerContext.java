@@ -23,6 +23,7 @@ import io.roster.node.fleet.internal.mail.StoredJob;
 import io.roster.node.fleet.internal.mail.TickRule;
 import io.roster.node.groups.PublishResult;
 import io.roster.node.groups.Topics;
+import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.toolbox.Toolbox;
 import io.roster.worker.JobType;
@@ -56,7 +57,9 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
       GlobalNames names,
       WorkerTypes types,
       Map<Class<?>, Object> provided,
-      InstantSource clock) {
+      InstantSource clock,
+      NodeMeters meters,
+      TypeWarnings warnings) {
 
     /** See {@link WorkerContext#provided}. {@code user} is for the error. */
     public <T> T find(Class<T> type, String user) {
@@ -301,7 +304,7 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
   @Override
   public Timers.Scheduled sendAfter(Duration delay, Object message) {
     if (loop.type().idleTimeout().filter(idle -> delay.compareTo(idle) > 0).isPresent()) {
-      TypeAdvice.onFleetingTimer(TypeWarnings.of(self.system()), loop.type());
+      TypeAdvice.onFleetingTimer(services.warnings, loop.type());
     }
     return WorkerContext.super.sendAfter(delay, message);
   }
@@ -316,7 +319,7 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
   public void subscribe(String topic) {
     var _ = topics().subscribe(topic, self.pid());
     if (loop.type().isPerId()) {
-      TypeAdvice.onFleetingSubscription(TypeWarnings.of(self.system()), loop.type());
+      TypeAdvice.onFleetingSubscription(services.warnings, loop.type());
     }
   }
 

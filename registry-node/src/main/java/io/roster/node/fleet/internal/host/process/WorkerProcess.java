@@ -36,7 +36,6 @@ import io.roster.node.fleet.internal.host.routing.CallProbes;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
 import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.internal.metrics.MessageMeter;
-import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
@@ -94,7 +93,7 @@ public final class WorkerProcess
 
   private WorkerProcess(Shared shared, Activation activation, WorkerType<?, ?, ?> type) {
     this.shared = shared;
-    meter = new MessageMeter(NodeMeters.of(shared.system).ofType(type.alias()));
+    meter = new MessageMeter(shared.services.meters().ofType(type.alias()));
     loop = new WorkerLoop<>(activation, type, shared.ports, this);
   }
 

@@ -66,6 +66,7 @@ public final class NameReports {
 
   public NameReports(
       ProcessSystem system,
+      WorkerNames table,
       Part part,
       ShardLinks links,
       Consumer<ShardTraffic.FirstStart> onOwnStart) {
@@ -73,7 +74,7 @@ public final class NameReports {
     this.part = part;
     this.links = links;
     this.onOwnStart = onOwnStart;
-    table = WorkerNames.of(system);
+    this.table = table;
   }
 
   void add(WorkerNames.Update worker) {

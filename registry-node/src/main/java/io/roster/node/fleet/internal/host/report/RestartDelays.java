@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.host.report;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.pace.Doubling;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -18,7 +19,7 @@ final class RestartDelays {
 
   private record Delay(int failures, long sinceNanos, String reason) {
     long nanos() {
-      return failures == 1 ? 0 : Math.min(NANOS_MAX, FIRST_NANOS << Math.min(failures - 2, 20));
+      return failures == 1 ? 0 : Doubling.delay(FIRST_NANOS, NANOS_MAX, failures - 2);
     }
   }
 

@@ -6,7 +6,6 @@ import com.google.common.collect.EvictingQueue;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Part;
-import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.FleetStats;
@@ -54,12 +53,13 @@ public final class RunningWorkers {
   private long aborted;
   private long shutDown;
 
-  public RunningWorkers(ProcessSystem system, Part part, ShardLinks links) {
+  public RunningWorkers(
+      NodeName self, Part part, ShardLinks links, NodeMeters meters, WorkerFailures failures) {
     this.part = part;
     this.links = links;
-    self = system.node().name();
-    meters = NodeMeters.of(system);
-    failures = WorkerFailures.of(system);
+    this.self = self;
+    this.meters = meters;
+    this.failures = failures;
   }
 
   /**

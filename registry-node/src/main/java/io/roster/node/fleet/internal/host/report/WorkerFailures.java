@@ -4,7 +4,6 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.process.ProcessSystem;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -31,12 +30,6 @@ public final class WorkerFailures {
   private final Cache<ProcessName, Failures> byWorker =
       CacheBuilder.newBuilder().maximumSize(WORKERS_MAX).expireAfterWrite(KEPT).build();
   private final List<BiConsumer<ProcessName, Failures>> listeners = new CopyOnWriteArrayList<>();
-
-  private WorkerFailures() {}
-
-  public static WorkerFailures of(ProcessSystem system) {
-    return system.extension(WorkerFailures.class, WorkerFailures::new);
-  }
 
   public Optional<Failures> find(ProcessName worker) {
     return Optional.ofNullable(byWorker.getIfPresent(worker));

@@ -2,7 +2,6 @@ package io.roster.node.fleet.internal.host.routing;
 
 import static java.util.Objects.requireNonNull;
 
-import com.google.common.util.concurrent.RateLimiter;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Named;
@@ -14,6 +13,7 @@ import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.budget.Charge;
 import io.roster.core.internal.budget.Weight;
+import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.internal.process.Request;
 import io.roster.core.internal.process.Request.Outcome;
 import io.roster.core.internal.process.SignalGateway;
@@ -88,10 +88,11 @@ public final class Envelopes {
   private final MessageTypes types;
   private final ReplyAddresses replies;
   private final Map<ProcessName, CallFailure> full = new ConcurrentHashMap<>();
-  private final RateLimiter warnings = RateLimiter.create(1);
+  private final LogLimit warnings = LogLimit.everySeconds(1);
 
   public Envelopes(
       ProcessSystem system,
+      WorkerNames names,
       MessageTypes types,
       ShardNode node,
       ShardLinks links,
@@ -104,7 +105,7 @@ public final class Envelopes {
     this.timers = timers;
     this.standIn = standIn;
     this.system = system;
-    names = WorkerNames.of(system);
+    this.names = names;
     memory = ByteBudget.of(system);
     gateway = SignalGateway.of(system);
     this.types = types;
@@ -163,7 +164,7 @@ public final class Envelopes {
     Ref call = message.monitor();
     if (!(result instanceof SendResult.Delivered)) {
       String reason = "worker %s moved, and the message cannot follow: %s".formatted(to, result);
-      if (warnings.tryAcquire()) {
+      if (warnings.allows()) {
         LOG.warn("{}", reason);
       }
       if (call != null) {
@@ -353,7 +354,7 @@ public final class Envelopes {
   }
 
   private void log(ProcessName worker, CallFailure failure) {
-    if (warnings.tryAcquire()) {
+    if (warnings.allows()) {
       LOG.warn("worker {}: dropped a message: {}", worker, Words.of(failure));
     }
   }

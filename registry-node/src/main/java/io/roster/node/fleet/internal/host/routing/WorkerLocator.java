@@ -9,9 +9,9 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
+import io.roster.net.internal.Waits;
 import io.roster.node.fleet.internal.activation.ShardEnvelope.Kind;
 import io.roster.node.fleet.internal.host.ShardLinks;
-import io.roster.node.fleet.internal.host.Waits;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.internal.text.Words;
 import io.roster.node.names.internal.WorkerNames;
@@ -34,13 +34,18 @@ public final class WorkerLocator {
   private final WorkerNames names;
 
   public WorkerLocator(
-      ProcessSystem system, Envelopes envelopes, Router router, ShardLinks links, Part part) {
+      ProcessSystem system,
+      WorkerNames names,
+      Envelopes envelopes,
+      Router router,
+      ShardLinks links,
+      Part part) {
     this.system = system;
     this.envelopes = envelopes;
     this.router = router;
     this.links = links;
     this.part = part;
-    names = WorkerNames.of(system);
+    this.names = names;
   }
 
   /** False if the shard is known to be on another node. */

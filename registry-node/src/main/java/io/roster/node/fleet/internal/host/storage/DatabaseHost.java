@@ -1,7 +1,7 @@
 package io.roster.node.fleet.internal.host.storage;
 
+import io.roster.net.internal.Waits;
 import io.roster.node.fleet.internal.host.ShardLoop;
-import io.roster.node.fleet.internal.host.Waits;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.StoreClient;

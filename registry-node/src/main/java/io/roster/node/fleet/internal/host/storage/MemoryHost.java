@@ -1,7 +1,7 @@
 package io.roster.node.fleet.internal.host.storage;
 
-import com.google.common.util.concurrent.RateLimiter;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.core.internal.pace.LogLimit;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.memory.Census;
@@ -56,7 +56,7 @@ public final class MemoryHost implements StoreHost {
   private final StandIn standIn;
   private final Consumer<Kept.Summary> onKept;
   private final MemoryPartitions partitions;
-  private final RateLimiter notices = RateLimiter.create(0.1);
+  private final LogLimit notices = LogLimit.everySeconds(10);
   private volatile boolean isClosed;
   private volatile Optional<String> problem = Optional.empty();
 
@@ -138,7 +138,7 @@ public final class MemoryHost implements StoreHost {
     if (!store.census.isFull()) {
       return Optional.empty();
     }
-    if (notices.tryAcquire()) {
+    if (notices.allows()) {
       LOG.warn("{}: {}", node.self.name(), FULL.orElseThrow());
     }
     return FULL;

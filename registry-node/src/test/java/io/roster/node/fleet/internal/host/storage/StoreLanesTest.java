@@ -37,7 +37,7 @@ class StoreLanesTest {
           Part.start(system, "workers"),
           name -> tasksOf(name)::add,
           () -> {},
-          NodeMeters.of(system));
+          new NodeMeters("a"));
   private final List<String> answered = new ArrayList<>();
 
   @Test
