@@ -37,6 +37,9 @@ final class Scripted {
   /** Handles a message, and then ends the worker. */
   record Last(Message message) implements Message {}
 
+  /** Stops the process with a shutdown of this text. */
+  record Quit(String text) implements Message {}
+
   /** Replaces the state with the list of the message. */
   record Adopt(List<String> words) implements Message {}
 
@@ -100,6 +103,7 @@ final class Scripted {
     public Next<List<String>> handle(Message message, List<String> words) throws Exception {
       return switch (message) {
         case Last(Message inner) -> Next.stop(ExitReason.normal(), handle(inner, words).state());
+        case Quit(String text) -> Next.stop(new ExitReason.Shutdown(text), words);
         case Adopt(List<String> given) -> Next.proceed(given);
         case Replace(List<String> given, var reply) -> {
           reply.reply(true);

@@ -23,8 +23,9 @@ import io.roster.net.wire.WireException;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ActivationPorts;
+import io.roster.node.fleet.internal.activation.Ending;
+import io.roster.node.fleet.internal.activation.LoopPort;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
-import io.roster.node.fleet.internal.activation.WorkerLoop;
 import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
@@ -409,7 +410,7 @@ final class FleetAssembly {
     calls.close(reason);
     var leaving = new ExitReason.NodeLeaving(node.self.name());
     for (Shard shard : node.shards()) {
-      shard.lose(leaving);
+      shard.lose(Ending.of(leaving));
       shard.activations().forEach(activation -> system.exit(activation.pid(), leaving));
     }
   }
@@ -456,7 +457,7 @@ final class FleetAssembly {
     addresses
         .activationOf(name)
         .filter(_ -> addresses.otherOwner(name).isPresent())
-        .ifPresent(activation -> activation.requestStop(NAME_TAKEN));
+        .ifPresent(activation -> activation.requestStop(Ending.of(NAME_TAKEN)));
   }
 
   /** Otherwise an idle worker would show a conflict that needs no operator. */
@@ -554,7 +555,7 @@ final class FleetAssembly {
     }
 
     @Override
-    public WorkerLoop<?> spawn(Activation worker) {
+    public LoopPort spawn(Activation worker) {
       return WorkerProcess.start(
           processes, worker, requireNonNull(types.get(worker.ownership().type())));
     }

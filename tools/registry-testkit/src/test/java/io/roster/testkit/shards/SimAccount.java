@@ -78,7 +78,7 @@ final class SimAccount implements Worker<Long, SimAccount.Message> {
   private long apply(Message message, long balance) throws CodecException {
     long due = mailbox().dueTime().map(Instant::toEpochMilli).orElse(0L);
     BankAudit.expect(due <= process.node.wallMillis(), "no early timer", message);
-    Object wrapper = ((Signal.Message) requireNonNull(process.loop.handlers().current())).body();
+    Object wrapper = ((Signal.Message) requireNonNull(process.handlers.current())).body();
     return switch (message) {
       case Order order -> execute(order, (OnceCall) wrapper, balance);
       case Credit(long credit, int from, _, long amount) -> {
@@ -159,6 +159,6 @@ final class SimAccount implements Worker<Long, SimAccount.Message> {
   }
 
   private DurableMailbox mailbox() {
-    return process.loop.handlers().mailbox();
+    return process.handlers.mailbox();
   }
 }

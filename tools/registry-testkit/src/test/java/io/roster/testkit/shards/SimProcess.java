@@ -13,13 +13,17 @@ import io.roster.core.signal.Signal;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.CallerPort;
+import io.roster.node.fleet.internal.activation.CodeRun.Origin;
 import io.roster.node.fleet.internal.activation.Handlers;
+import io.roster.node.fleet.internal.activation.HeldMessages;
+import io.roster.node.fleet.internal.activation.HeldOutput;
 import io.roster.node.fleet.internal.activation.Life;
 import io.roster.node.fleet.internal.activation.NextStep;
-import io.roster.node.fleet.internal.activation.Origin;
 import io.roster.node.fleet.internal.activation.ProcessPort;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
+import io.roster.node.fleet.internal.activation.UserServer;
 import io.roster.node.fleet.internal.activation.WorkerLoop;
+import io.roster.node.fleet.internal.activation.WorkerRow;
 import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
@@ -41,6 +45,9 @@ final class SimProcess implements ProcessPort, CallerPort {
 
   final Activation activation;
   final WorkerLoop<?> loop;
+  final Handlers<?> handlers;
+  private final HeldMessages held = new HeldMessages();
+  private final HeldOutput output;
   final SimShardNode node;
   final StepJournal journal = new StepJournal();
   private final ShardsSim world;
@@ -55,15 +62,27 @@ final class SimProcess implements ProcessPort, CallerPort {
   @Nullable ExitReason exitReason;
 
   SimProcess(SimShardNode node, Activation activation, Pid pid) {
+    this(node, activation, pid, typeOf(activation, node.world));
+  }
+
+  private <S> SimProcess(
+      SimShardNode node, Activation activation, Pid pid, WorkerType<S, ?, ?> type) {
     this.node = node;
     this.activation = activation;
     this.pid = pid;
     world = node.world;
-    WorkerType<?, ?, ?> type =
-        world.bank == null || activation.isDeclared()
-            ? SimWorker.type(activation.isDeclared(), world.plan.holdsAnswers())
-            : world.bank.type;
-    loop = new WorkerLoop<>(activation, type, node.ports, this);
+    output = new HeldOutput(type.durability().holdsAnswers());
+    var user = new UserServer<>(node.ports.codec(), type, this);
+    var row = new WorkerRow<>(activation, type, node.ports, this, output, user);
+    var code = new Handlers<>(activation, type, node.ports, this, held, output, user, row);
+    loop = new WorkerLoop<>(activation, type, node.ports, this, held, output, user, row, code);
+    handlers = code;
+  }
+
+  private static WorkerType<?, ?, ?> typeOf(Activation activation, ShardsSim world) {
+    return world.bank == null || activation.isDeclared()
+        ? SimWorker.type(activation.isDeclared(), world.plan.holdsAnswers())
+        : world.bank.type;
   }
 
   boolean hasLoaded() {
@@ -89,12 +108,12 @@ final class SimProcess implements ProcessPort, CallerPort {
     if (world.defect == ShardsSim.Defect.EARLY_REPLY) {
       send.run();
     } else {
-      loop.output().execute(send);
+      output.execute(send);
     }
   }
 
   @Override
-  public void send(WorkerLoop.Task task) {
+  public void send(Runnable task) {
     offer(task);
   }
 
@@ -122,12 +141,12 @@ final class SimProcess implements ProcessPort, CallerPort {
     Object item = mailbox.poll();
     switch (item) {
       case null -> isScheduled = false;
-      case WorkerLoop.Task task -> {
-        task.action().run();
+      case Runnable task -> {
+        task.run();
         step();
       }
       default -> {
-        loop.held().add(item, Origin.OTHERS);
+        held.add(item, Origin.OTHERS);
         step();
       }
     }
@@ -139,9 +158,9 @@ final class SimProcess implements ProcessPort, CallerPort {
         () -> {
           if (loop.take(step, this)) {
             step();
-          } else if (loop.handlers().hasCrashed()) {
-            Handlers.Crash crash = loop.handlers().endCrashed();
-            loop.handlers().onReplaced();
+          } else if (handlers.hasCrashed()) {
+            Handlers.Crash crash = loop.endCrashed();
+            loop.onReplaced();
             crash.caller().ifPresent(call -> fail(call, crash.reason()));
             then(1, this::step);
           } else if (isAlive()) {
@@ -227,7 +246,7 @@ final class SimProcess implements ProcessPort, CallerPort {
 
   @Override
   public void onRow(Snapshot row) {
-    var letters = loop.handlers().mailboxIfAny().map(it -> it.mail().dead()).orElse(List.of());
+    var letters = handlers.mailboxIfAny().map(it -> it.mail().dead()).orElse(List.of());
     journal.onDeadLetters(letters, letter -> world.bank().onDeadLetter(letter));
   }
 

@@ -7,8 +7,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ActivationPorts;
+import io.roster.node.fleet.internal.activation.LoopPort;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
-import io.roster.node.fleet.internal.activation.WorkerLoop;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.Ring;
@@ -329,7 +329,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   }
 
   @Override
-  public WorkerLoop<?> spawn(Activation activation) {
+  public LoopPort spawn(Activation activation) {
     var process = new SimProcess(this, activation, new Pid(id, ++serials));
     processes.put(process.pid(), process);
     store.journals.put(activation.name(), process.journal);

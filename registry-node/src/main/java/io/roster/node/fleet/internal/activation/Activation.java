@@ -39,11 +39,11 @@ public final class Activation {
     RUNNING
   }
 
-  final ShardPort shard;
-  final WorkerLoop<?> loop;
+  private final ShardPort shard;
+  private final LoopPort loop;
   private final ProcessName name;
   private final boolean hasMoved;
-  private final RowWriter writer = new RowWriter(this);
+  private final RowWriter writer;
 
   private volatile Life life = Life.LOADING;
 
@@ -66,12 +66,13 @@ public final class Activation {
    */
   private @Nullable List<ShardEnvelope> waiting;
 
-  /** Starts the process. {@link #load} must follow. */
+  /** Starts the process. The caller holds the lock, and {@link #load} must follow. */
   public Activation(ShardPort shard, ProcessName name, boolean hasMoved) {
     this.shard = shard;
     this.name = name;
     this.hasMoved = hasMoved;
     loop = shard.spawn(this);
+    writer = new RowWriter(this, shard, loop);
   }
 
   public static CallFailure.NotSent cannotStart(ProcessName worker, String reason) {
@@ -96,7 +97,7 @@ public final class Activation {
 
   /** Changes with each restart. */
   public Pid pid() {
-    return loop.process.pid();
+    return loop.pid();
   }
 
   public Life life() {
@@ -110,12 +111,12 @@ public final class Activation {
 
   /** Roughly how many messages its process has received but not handled. */
   public int heldMessages() {
-    return loop.held.size();
+    return loop.heldMessages();
   }
 
   /** When it last handled a message. */
   public long usedNanos() {
-    return loop.usedNanos;
+    return loop.usedNanos();
   }
 
   /** Empty before its start. */
@@ -160,7 +161,7 @@ public final class Activation {
   }
 
   private boolean takesMessages() {
-    return !isStopping() && loop.process.isAlive();
+    return !isStopping() && loop.isAlive();
   }
 
   private boolean isStopping() {
@@ -194,22 +195,19 @@ public final class Activation {
   }
 
   public void moveTo(Pid successor) {
-    lose(new ExitReason.Moved(successor));
+    lose(Ending.of(new ExitReason.Moved(successor)));
     ending = requireNonNull(ending).movingTo(successor);
   }
 
   /** Ends it without another write. */
-  public void lose(ExitReason reason) {
+  public void lose(Ending loss) {
     if (isCutOff()) {
       return;
     }
-    Ending before = end(reason, false);
-    ending = before.cutOff(writer.write().hasDeleted() ? before.reason() : reason);
-    if (reason.equals(Ending.REPLACED)) {
-      loop.starter.releaseName();
-    } else if (reason.equals(Ending.QUORUM_LOST)) {
-      loop.starter.releaseName();
-      loop.process.killSoon(reason);
+    Ending before = end(loss);
+    ending = before.cutOff(writer.write().hasDeleted() ? before : loss);
+    loop.onCutOff(loss);
+    if (loss.cause() == Ending.Cause.QUORUM_LOST) {
       writer.abandon();
     }
     advance();
@@ -280,10 +278,10 @@ public final class Activation {
   }
 
   /** Ends the process after its earlier messages, unless it is about to be deleted. */
-  public void requestStop(ExitReason reason) {
+  public void requestStop(Ending end) {
     synchronized (shard) {
       if (stop == null) {
-        loop.requestStop(reason);
+        loop.requestStop(end);
       }
     }
   }
@@ -394,23 +392,42 @@ public final class Activation {
     return writer.isLoaded()
         && shard.isRunning()
         && (stop != null || !shard.holdsBack(this))
-        && (writer.unreleased() == 0 || !loop.output.isFull())
+        && (writer.unreleased() == 0 || !loop.isOutputFull())
         && (!shard.holdsAnswers() || (writer.unreleased() < WAITING_MAX && !shard.isStoreAway()));
   }
 
   private NextStep lastStep(Ending end) {
-    Pid successor = end.successor();
     boolean isReplaced = end.isCutOff() && !writer.write().hasDeleted() && !end.isStop();
-    return successor == null
-        ? new NextStep.Exit(end.reason(), writer.possiblyStored(), isReplaced)
-        : new NextStep.Move(successor);
+    return new NextStep.Exit(end, writer.possiblyStored(), isReplaced);
+  }
+
+  void onDormant() {
+    enter(Life.DORMANT);
+  }
+
+  /** A dormant worker is about to start its server. */
+  void onWoken() {
+    enter(Life.STARTING);
+  }
+
+  void onStarted() {
+    enter(Life.SERVING);
+  }
+
+  void onCrashed() {
+    enter(Life.RESTARTING);
   }
 
   /** Does nothing if another thread has ended the activation during the step. */
-  void enter(Life next) {
+  private void enter(Life next) {
     synchronized (shard) {
       life = life.isOver() ? life : life.to(next);
     }
+  }
+
+  /** Whether the envelopes that it leaves go to another activation in this shard. */
+  boolean isFollowedHere() {
+    return shard.takesEnvelopes();
   }
 
   /** Whether a sender waits for the worker to run. */
@@ -441,10 +458,10 @@ public final class Activation {
   }
 
   /** Like {@link #onStep} and {@link #stop}, with one write for both. */
-  void onLastStep(long count, Snapshot latest, ExitReason reason, boolean deletes) {
+  void onLastStep(long count, Snapshot latest, Ending end) {
     synchronized (shard) {
       writer.onStep(count, latest);
-      stop(reason, deletes);
+      stop(end);
     }
   }
 
@@ -502,14 +519,14 @@ public final class Activation {
   }
 
   /** Like {@link #stop}, for a start that has failed. */
-  void failStart(ExitReason reason, boolean deletes, CallFailure failure) {
+  void failStart(Ending end, CallFailure failure) {
     synchronized (shard) {
       failWakes(failure);
-      stop(reason, deletes);
+      stop(end);
     }
   }
 
-  private void answerWakes() {
+  void answerWakes() {
     if (takesMessages()) {
       takeWaiting().forEach(wake -> wake.deliver(pid()));
     }
@@ -528,29 +545,28 @@ public final class Activation {
       if (ending != null || !shard.isRunning() || isWanted || !isIdle.getAsBoolean()) {
         return false;
       }
-      stop(Ending.PASSIVATED, deletes);
+      stop(Ending.PASSIVATED.deletingIf(deletes));
       return true;
     }
   }
 
   /** The process wants to exit. */
-  void stop(ExitReason reason, boolean deletes) {
+  void stop(Ending end) {
     synchronized (shard) {
-      endTurn(reason, deletes);
+      endTurn(end);
       advance();
     }
   }
 
-  private void endTurn(ExitReason reason, boolean deletes) {
+  private void endTurn(Ending end) {
     turn = Turn.IDLE;
-    Ending end = end(reason, deletes);
-    ending = stop == null ? end : end.deleting();
+    ending = end(end).deletingIf(stop != null);
   }
 
   /** The first reason stays. */
-  private Ending end(ExitReason reason, boolean deletes) {
+  private Ending end(Ending end) {
     if (ending == null) {
-      ending = new Ending(reason, deletes, false, null);
+      ending = end;
       life = life.to(Life.ENDING);
     }
     return ending;
@@ -561,7 +577,7 @@ public final class Activation {
    *
    * @param unhandled what the next activation gets first
    */
-  void onExited(ExitReason reason, boolean deletes, List<ShardEnvelope> unhandled) {
+  void onExited(Ending end, List<ShardEnvelope> unhandled) {
     update(
         () -> {
           if (!life.hasExited()) {
@@ -569,9 +585,9 @@ public final class Activation {
             envelopes.addAll(takeWaiting());
             waiting = envelopes;
             if (shard.isSealed()) {
-              lose(reason);
+              lose(Ending.of(end.reason()));
             }
-            endTurn(reason, deletes);
+            endTurn(end);
             life = life.to(Life.EXITED);
           }
         });
@@ -587,16 +603,9 @@ public final class Activation {
     return ending != null && ending.deletes();
   }
 
-  /** What stays of the row when the worker is deleted; empty if the row goes. */
-  Optional<Snapshot> remainsOf(Snapshot last) {
-    return stop != null && stop.kind() == ShardEnvelope.Kind.PURGE
-        ? Optional.empty()
-        : loop.row.remainsOf(last);
-  }
-
-  void onCreated() {
-    loop.starter.releaseId();
-    answerWakes();
+  /** Whether its deletion leaves no row. */
+  boolean isPurged() {
+    return stop != null && stop.kind() == ShardEnvelope.Kind.PURGE;
   }
 
   void onDeleted() {
@@ -627,20 +636,16 @@ public final class Activation {
   private List<ShardEnvelope> remove(Ending end) {
     life = life.to(Life.GONE);
     writer.count();
-    if (loop.row.mailIfAny() != null) {
-      writer.work().ifPresent(work -> loop.ports.carrier().onGone(name, work));
-    }
+    writer.work().ifPresent(loop::onLeft);
     if (!shard.holdsAnswers() && !end.deletes() && !end.isStop()) {
-      writer
-          .unsaved()
-          .ifPresent(latest -> shard.keep(loop.starter.kept(latest, writer.storedHash())));
+      writer.unsaved().ifPresent(latest -> shard.keep(loop.kept(latest, writer.storedHash())));
     }
-    loop.starter.onGone(writer.write().hasDeleted());
+    loop.onGone(writer.write().hasDeleted());
     var envelopes = new ArrayList<>(takeWaiting());
     if (!isUp()
         && shard.takesEnvelopes()
         && !end.isStop()
-        && !end.reason().equals(Ending.PASSIVATED)) {
+        && end.cause() != Ending.Cause.PASSIVATED) {
       // Each wake would start another process that ends in the same way.
       var failure = cannotStart(name, "its process has exited: " + end.reason());
       envelopes.stream().filter(Activation::isWake).forEach(wake -> wake.fail(failure));

@@ -58,6 +58,33 @@ public record ActivationPorts(
     }
   }
 
+  /** The heap that a node has for the rows of its running workers. Thread-safe; nothing blocks. */
+  public interface RowRoom {
+    RowRoom UNLIMITED = new RowRoom() {};
+
+    /**
+     * Counts by how much the rows of a type exceed their stored versions while they are written.
+     */
+    default void addUnstored(String type, long bytes) {}
+
+    /** Counts the sends and timers of running workers. */
+    default void addWork(long bytes) {}
+
+    /**
+     * Whether a worker may take a message. Otherwise {@code wake} runs later, once for equal ones.
+     *
+     * @param yields whether it leaves some room to the others
+     */
+    default boolean mayServe(String type, boolean yields, Runnable wake) {
+      return true;
+    }
+
+    /** Why the sends and timers of a worker must not grow to this size. */
+    default Optional<String> refuseWork(long bytes) {
+      return Optional.empty();
+    }
+  }
+
   /** Carries reliable sends between workers. Nothing blocks. */
   public interface Carrier {
     long random();
@@ -121,7 +148,8 @@ public record ActivationPorts(
     default void onWarning(Activation worker, String what, String detail) {}
 
     /** Not called after a failed start. */
-    default void onExited(Activation worker, ExitReason reason, boolean hasServed) {}
+    default void onExited(
+        Activation worker, Ending.Cause cause, ExitReason reason, boolean hasServed) {}
 
     /** {@code startFailure} has no text if {@code init} has returned "ignore". */
     default void onDeleted(Activation worker, Optional<String> startFailure) {}

@@ -18,11 +18,13 @@ public interface ChangeGate {
     return refuseChange(0, 1).isPresent();
   }
 
+  /** Whether an export needs the rows to stay as they are. */
+  default boolean isFrozen() {
+    return refuseChange(0, 0).isPresent();
+  }
+
   default void checkDeletion() {
-    Optional<String> refusal = refuseChange(0, 0);
-    if (refusal.isPresent()) {
-      throw new Refused(refusal.get());
-    }
+    Refused.throwIfPresent(refuseChange(0, 0));
   }
 
   /** Ends the handling of a message. It never reaches the worker's code. */
@@ -32,8 +34,10 @@ public interface ChangeGate {
       super(reason, null, false, false);
     }
 
-    String reason() {
-      return String.valueOf(getMessage());
+    static void throwIfPresent(Optional<String> refusal) {
+      if (refusal.isPresent()) {
+        throw new Refused(refusal.get());
+      }
     }
   }
 }

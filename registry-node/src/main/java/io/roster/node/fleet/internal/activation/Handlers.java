@@ -15,7 +15,9 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.internal.mail.OnceCall;
+import io.roster.node.fleet.internal.activation.CodeRun.Origin;
 import io.roster.node.fleet.internal.mail.DurableMailbox;
+import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,7 +54,31 @@ public final class Handlers<S> {
   /** An exception of the user's code. Unless the worker {@code restarts}, its activation ends. */
   private record Failure(Throwable thrown, Optional<Alias> caller, boolean restarts) {}
 
-  private final WorkerLoop<S> loop;
+  /** How a step has ended. */
+  sealed interface Outcome {
+    Outcome DONE = new Done(null);
+
+    /** The row is ready to be stored. {@code stop} is present if the handler wants to exit. */
+    record Done(@Nullable Ending stop) implements Outcome {}
+
+    /** The handler has thrown, and the worker restarts. See {@link Handlers#hasCrashed}. */
+    record Crashed() implements Outcome {}
+
+    /** The handler has thrown, and the activation ends. An answer has to be stored first. */
+    record Failed(Ending ending, boolean isAnswered, boolean isOfStart) implements Outcome {}
+  }
+
+  private final Activation activation;
+  private final WorkerType<S, ?, ?> type;
+  private final ActivationPorts ports;
+  private final ProcessPort process;
+  private final HeldMessages held;
+  private final HeldOutput output;
+  private final UserServer<S, ?, ?> server;
+  private final WorkerRow<S> row;
+
+  /** The number of steps that have had output, with or without success. */
+  private long steps;
 
   /** What the running code handles. */
   private @Nullable Object current;
@@ -71,8 +97,23 @@ public final class Handlers<S> {
   /** Whether the process has taken a message from another one. */
   private volatile boolean hasServed;
 
-  Handlers(WorkerLoop<S> loop) {
-    this.loop = loop;
+  public Handlers(
+      Activation activation,
+      WorkerType<S, ?, ?> type,
+      ActivationPorts ports,
+      ProcessPort process,
+      HeldMessages held,
+      HeldOutput output,
+      UserServer<S, ?, ?> server,
+      WorkerRow<S> row) {
+    this.activation = activation;
+    this.type = type;
+    this.ports = ports;
+    this.process = process;
+    this.held = held;
+    this.output = output;
+    this.server = server;
+    this.row = row;
   }
 
   // For the running code
@@ -93,18 +134,18 @@ public final class Handlers<S> {
 
   /** Takes the reliable sends and durable timers of the running code. */
   public DurableMailbox mailbox() {
-    return loop.row.mail().mailbox;
+    return row.mail().mailbox;
   }
 
   /** Empty if the worker has had no mail. */
   public Optional<DurableMailbox> mailboxIfAny() {
-    return Optional.ofNullable(loop.row.mailIfAny()).map(mail -> mail.mailbox);
+    return Optional.ofNullable(row.mailIfAny()).map(mail -> mail.mailbox);
   }
 
   /** Whether the handler of this call runs, and its changes can be discarded. */
   public boolean canUndo(Alias call) {
-    return loop.type.isMovable()
-        && !loop.activation.hasUnencodedState()
+    return type.isMovable()
+        && !activation.hasUnencodedState()
         && current instanceof Signal.Message message
         && new Ref(call.node(), call.id()).equals(message.monitor());
   }
@@ -114,7 +155,7 @@ public final class Handlers<S> {
     CodeRun running = run;
     if (running != null && current != null) {
       if (running.refusal == null && !running.hasEffects && canRefuse(running)) {
-        running.refusal = loop.row.refusalOfSends().orElse(null);
+        running.refusal = row.refusalOfSends().orElse(null);
       }
       if (running.refusal != null) {
         return Optional.of(running.refusal);
@@ -122,7 +163,7 @@ public final class Handlers<S> {
       running.onEffect();
     }
     if (maySendEarly()) {
-      loop.output.flush(); // the call must not overtake an earlier cast to the same server
+      output.flush(); // the call must not overtake an earlier cast to the same server
     }
     return Optional.empty();
   }
@@ -130,37 +171,36 @@ public final class Handlers<S> {
   /** Sends the output that waits only for the end of the handler. Runs beside that handler. */
   public void onLongRun(Duration duration) {
     if (maySendEarly()) {
-      if (loop.output.isHolding()) {
-        loop.row.adviseNoRollback(
-            "its replies and other output wait for the end of a slow handler");
+      if (output.isHolding()) {
+        row.adviseNoRollback("its replies and other output wait for the end of a slow handler");
       }
       if (duration.compareTo(HOLD_MAX) >= 0) {
-        loop.output.stopHolding();
+        output.stopHolding();
       }
     }
   }
 
   private boolean maySendEarly() {
-    return !loop.type.durability().holdsAnswers() && !loop.ports.limits().mayRefuse();
+    return !type.durability().holdsAnswers() && !ports.limits().mayRefuse();
   }
 
   /** A start cannot be refused, and neither can a message whose state or output is out. */
   private boolean canRefuse(CodeRun running) {
-    return running.origin != Origin.INIT && !running.hasAcceptedPart && !loop.output.hasSentEarly();
+    return running.origin != Origin.INIT && !running.hasAcceptedPart && !output.hasSentEarly();
   }
 
   // Starts
 
   /** Starts the server with its last good state, if it has one. An exception gives a stop. */
   Init<S> runStart(ByteString args) {
-    boolean isNew = loop.server.good() == null;
+    boolean isNew = server.good() == null;
     run = new CodeRun(Origin.INIT);
     current = START;
-    loop.process.enterUserCode();
+    process.enterUserCode();
     try {
-      Init<S> init = loop.server.start(loop.process.newContext(), args, loop.output);
+      Init<S> init = server.start(process.newContext(), args, output);
       if (init instanceof Init.Ok<S>) {
-        loop.row.onStarted(isNew);
+        row.onStarted(isNew);
       }
       return init;
     } catch (Throwable thrown) {
@@ -169,45 +209,78 @@ public final class Handlers<S> {
     } finally {
       run = null;
       current = null;
-      loop.process.leaveUserCode();
-      startNanos = loop.ports.clocks().ticker().nowNanos();
+      process.leaveUserCode();
+      startNanos = ports.clocks().ticker().nowNanos();
     }
   }
 
-  /** Ends the step of a start that has succeeded. */
-  void followStart(Follow follow) {
+  /** Does what the {@code init} of a successful start has asked for. */
+  Outcome followStart(Follow follow) {
     if (follow instanceof Follow.Continue(Object message)) {
-      serve(new Signal.Message(message), Origin.INIT, true);
-    } else {
-      follow(follow);
-      loop.endStep();
+      return serve(new Signal.Message(message), Origin.INIT, true);
     }
+    follow(follow);
+    return Outcome.DONE;
   }
 
   private void follow(Follow follow) {
-    loop.process.setIdleTimeout(
-        follow instanceof Follow.IdleAfter(Duration timeout) ? timeout : null);
+    process.setIdleTimeout(follow instanceof Follow.IdleAfter(Duration timeout) ? timeout : null);
   }
 
   // Messages
 
-  /** Takes one step. A message that was held is not fresh. */
-  void serve(Object item, boolean isFresh) {
-    serve(item, loop.held.takeOrigin(item), isFresh);
+  long steps() {
+    return steps;
   }
 
-  private void serve(Object item, Origin origin, boolean isFresh) {
+  /** Returns whether the server handles the message. */
+  boolean admit(Signal.Message message) {
+    beginOutput();
+    WorkerMail.Verdict verdict = row.admit(message.body());
+    if (verdict == WorkerMail.Verdict.ANSWERED) {
+      endOutput(message);
+    } else if (verdict == WorkerMail.Verdict.NOTED) {
+      output.begin(steps); // what other threads send must not wait for a step that never ends
+    }
+    return verdict == WorkerMail.Verdict.RUN;
+  }
+
+  /** Makes all further output wait for the write of the current step. */
+  void beginOutput() {
+    output.begin(steps + 1);
+  }
+
+  /** Sends the outbox, and counts a step that has succeeded. */
+  void endOutput(@Nullable Object item) {
+    if (item instanceof Signal.Message message
+        && type.durability().holdsAnswers()
+        && !(message.body() instanceof WorkerMail.Due)) {
+      output.remember(message, held.takeCharge());
+    }
+    WorkerMail mail = row.mailIfAny();
+    if (mail != null) {
+      mail.send();
+    }
+    steps++;
+  }
+
+  /** Takes one step. A message that was held is not fresh. */
+  Outcome serve(Object item, boolean isFresh) {
+    return serve(item, held.takeOrigin(item), isFresh);
+  }
+
+  private Outcome serve(Object item, Origin origin, boolean isFresh) {
     if (origin == Origin.OTHERS && !hasServed) {
       hasServed = true;
     }
-    long begunNanos = loop.process.beforeHandler(item);
-    loop.beginOutput();
+    long begunNanos = process.beforeHandler(item);
+    beginOutput();
     var running = new CodeRun(origin);
     run = running;
-    if (!loop.type.traits().rollsBack()) {
+    if (!type.traits().rollsBack()) {
       skipRollback(origin);
     }
-    WorkerMail mail = loop.row.mailIfAny();
+    WorkerMail mail = row.mailIfAny();
     Object opened;
     Next<S> next;
     try {
@@ -216,46 +289,46 @@ public final class Handlers<S> {
       // Not inside the user's code: a write must not contain a step that has not been counted.
       accept(running, item, next);
     } catch (Throwable thrown) {
-      undo(running, item, thrown);
-      return;
+      return undo(running, item, thrown);
     }
     run = null;
-    loop.process.afterHandler(item, begunNanos);
-    loop.endOutput(item);
+    process.afterHandler(item, begunNanos);
+    endOutput(item);
     switch (next) {
       case Next.Proceed<S>(S _, Follow follow) -> follow(follow);
-      case Next.Unhandled<S> _ -> loop.process.onUnhandled(opened);
-      case Next.Stop<S> _ -> {}
+      case Next.Unhandled<S> _ -> process.onUnhandled(opened);
+      case Next.Stop<S>(ExitReason reason, S _) -> {
+        return new Outcome.Done(Ending.byRule(type.restart(), reason));
+      }
     }
-    loop.endStep(next instanceof Next.Stop<S>(ExitReason reason, S _) ? reason : null);
+    return Outcome.DONE;
   }
 
   /** A message that may be refused needs a state to return to. */
   private void skipRollback(Origin origin) {
     if (!maySendEarly()) {
-      loop.row.encodeState();
+      row.encodeState();
       return;
     }
-    loop.output.stopHolding();
-    if (!loop.activation.hasUnencodedState() && loop.type.isMovable() && origin != Origin.INIT) {
-      loop.activation.onUnencoded();
+    output.stopHolding();
+    if (!activation.hasUnencodedState() && type.isMovable() && origin != Origin.INIT) {
+      activation.onUnencoded();
     }
   }
 
   /** If output waits for a write, a message and its continuations succeed or fail together. */
   private Next<S> runHandler(CodeRun running, Object item, Object opened, boolean isFresh)
       throws Exception {
-    UserServer<S, ?, ?> server = loop.server;
     current = item;
-    loop.process.enterUserCode();
+    process.enterUserCode();
     try {
       Next<S> next = handleInTrace(item, opened, isFresh);
       while (next instanceof Next.Proceed<S>(S after, Follow.Continue(Object more))
-          && !loop.process.isKilled()) {
+          && !process.isKilled()) {
         if (maySendEarly()) {
           accept(running, item, next);
           running.hasAcceptedPart = true;
-          loop.output.flush();
+          output.flush();
         } else {
           server.continueWith(after);
         }
@@ -263,34 +336,32 @@ public final class Handlers<S> {
       }
       return next;
     } finally {
-      loop.process.leaveUserCode();
+      process.leaveUserCode();
       current = null;
     }
   }
 
   /** The process has begun the span of a fresh message. A reliable send has a stored trace. */
   private Next<S> handleInTrace(Object item, Object opened, boolean isFresh) throws Exception {
-    UserServer<S, ?, ?> server = loop.server;
     if (item instanceof Signal.Message message && message.body() instanceof MailMessage.Post post) {
       var traced = Signal.Message.of(opened).withTrace(post.message().traceparent());
-      return loop.process.traceLate(traced, () -> server.handle(opened));
+      return process.traceLate(traced, () -> server.handle(opened));
     }
-    return isFresh
-        ? server.handle(opened)
-        : loop.process.traceLate(item, () -> server.handle(opened));
+    return isFresh ? server.handle(opened) : process.traceLate(item, () -> server.handle(opened));
   }
 
   private void accept(CodeRun running, Object item, Next<S> next) {
     if (running.refusal != null) {
       throw new ChangeGate.Refused(running.refusal);
     }
-    ChangeGate gate = canRefuse(running) ? loop.ports.limits() : ChangeGate.OPEN;
-    if (next instanceof Next.Stop<S>(ExitReason reason, S _) && loop.isFinal(reason)) {
+    ChangeGate gate = canRefuse(running) ? ports.limits() : ChangeGate.OPEN;
+    if (next instanceof Next.Stop<S>(ExitReason reason, S _)
+        && Ending.byRule(type.restart(), reason).deletes()) {
       gate.checkDeletion();
     }
     checkState(running.excess == null, "the reply cannot be sent: %s", running.excess);
     // Each repeat would repeat its effects, so it may overfill the outbox.
-    loop.row.accept(next, gate, running.hasEffects && isRepeatedIfRefused(running, item));
+    row.accept(next, gate, running.hasEffects && isRepeatedIfRefused(running, item));
   }
 
   private static boolean isRepeatedIfRefused(CodeRun running, Object item) {
@@ -304,21 +375,18 @@ public final class Handlers<S> {
 
   // Refusals and failures
 
-  private void undo(CodeRun running, Object item, Throwable thrown) {
-    String refusal =
-        thrown instanceof ChangeGate.Refused refused ? refused.reason() : running.refusal;
-    loop.row.encodeState();
-    loop.output.dropCurrent();
+  private Outcome undo(CodeRun running, Object item, Throwable thrown) {
+    String refusal = thrown instanceof ChangeGate.Refused ? thrown.getMessage() : running.refusal;
+    row.encodeState();
+    output.dropCurrent();
     try {
-      loop.server.rollBack();
+      server.rollBack();
     } catch (RuntimeException e) {
       thrown.addSuppressed(e);
-      onFailure(running, item, refusal == null ? thrown : e, false);
-      return;
+      return onFailure(running, item, refusal == null ? thrown : e, false);
     }
     if (refusal == null) {
-      onFailure(running, item, thrown, true);
-      return;
+      return onFailure(running, item, thrown, true);
     }
     run = null;
     if (running.hasEffects && !isRepeatedIfRefused(running, item)) {
@@ -327,60 +395,61 @@ public final class Handlers<S> {
       running.undo();
       refuse(item, running.origin, refusal);
     }
+    return Outcome.DONE;
   }
 
-  /** Tells the sender that the message has not run, and ends the step. */
+  /** Tells the sender that the message has not run, and counts the step. */
   void refuse(Object item, Origin origin, String reason) {
-    WorkerMail mail = loop.row.mailIfAny();
+    WorkerMail mail = row.mailIfAny();
     if (mail == null || !mail.mailbox.refuse(reason)) {
       if (origin == Origin.PROCESS && repeats < REPEATS_MAX) {
         repeatLater(item);
       } else if (item instanceof Signal.Message message && ExitMessages.isCall(message)) {
-        tellCaller(item, reason, call -> loop.process.callers().refuse(call, reason));
+        tellCaller(item, reason, call -> process.callers().refuse(call, reason));
       } else {
         // A reply address in any other message belongs to a call that an earlier handler has had.
         var passedOn = new ExitReason.Shutdown("refused after it had been passed on: " + reason);
-        tellCaller(item, reason, call -> loop.process.callers().fail(call, passedOn));
+        tellCaller(item, reason, call -> process.callers().fail(call, passedOn));
       }
     }
-    loop.endFailedStep();
+    steps++;
   }
 
   /** Otherwise a timer that sets the next one would end for good. It ends with its process. */
   private void repeatLater(Object item) {
     repeats++;
-    Pid pid = loop.process.pid();
+    Pid pid = process.pid();
     Runnable repeat =
         () -> {
-          if (pid.equals(loop.process.pid())) {
+          if (pid.equals(process.pid())) {
             repeats--;
-            loop.held.add(item, Origin.PROCESS);
+            held.add(item, Origin.PROCESS);
           }
         };
-    var _ = loop.ports.clocks().timers().after(REPEAT_DELAY, () -> loop.send(repeat));
+    var _ = ports.clocks().timers().after(REPEAT_DELAY, () -> process.send(repeat));
   }
 
-  /** Tells the sender that the message may have run, and ends the step. */
+  /** Tells the sender that the message may have run, and counts the step. */
   private void failAfterEffects(Object item, String refusal) {
     String reason = "refused after its handler had made a call or had another effect: " + refusal;
-    WorkerMail mail = loop.row.mailIfAny();
+    WorkerMail mail = row.mailIfAny();
     if (mail != null && mail.mailbox.undo() instanceof OnceCall call) {
       mail.answer(call.replyTo().alias(), new OnceCall.Failed(true, reason));
     } else {
       tellCaller(
-          item, reason, call -> loop.process.callers().fail(call, new ExitReason.Shutdown(reason)));
+          item, reason, call -> process.callers().fail(call, new ExitReason.Shutdown(reason)));
     }
-    loop.endFailedStep();
+    steps++;
   }
 
   private void tellCaller(Object item, String reason, Consumer<Alias> tell) {
-    loop.process
+    process
         .callers()
         .callerOf(item)
-        .ifPresentOrElse(tell, () -> loop.ports.listener().onDropped(loop.activation, reason));
+        .ifPresentOrElse(tell, () -> ports.listener().onDropped(activation, reason));
   }
 
-  private void onFailure(CodeRun running, Object item, Throwable thrown, boolean hasState) {
+  private Outcome onFailure(CodeRun running, Object item, Throwable thrown, boolean hasState) {
     ExitReason reason =
         thrown instanceof ProcessExit exit
             ? exit.reason()
@@ -389,33 +458,24 @@ public final class Handlers<S> {
         running.origin == Origin.PROCESS
             && !hasServed
             && lastCrash != null
-            && loop.ports.clocks().ticker().nowNanos() - startNanos < START_NANOS;
+            && ports.clocks().ticker().nowNanos() - startNanos < START_NANOS;
     boolean isFailedStart = !reason.isExpected() && (running.origin == Origin.INIT || isLoop);
+    Ending ending = Ending.byRule(type.restart(), reason);
     boolean restarts =
         hasState
             && !isFailedStart
-            && !loop.isFinal(reason)
+            && !ending.deletes()
             && !reason.isExpected()
             && !reason.isRelinquished()
-            && !loop.process.isKilled();
-    WorkerMail mail = loop.row.mailIfAny();
+            && !process.isKilled();
+    WorkerMail mail = row.mailIfAny();
     boolean isAnswered = mail != null && mail.mailbox.fail(Ending.describe(reason));
-    failure =
-        new Failure(
-            thrown,
-            isAnswered ? Optional.empty() : loop.process.callers().callerOf(item),
-            restarts);
-    if (restarts) {
-      return;
+    Optional<Alias> caller = isAnswered ? Optional.empty() : process.callers().callerOf(item);
+    failure = new Failure(thrown, caller, restarts);
+    if (isAnswered && !restarts) {
+      steps++;
     }
-    if (isAnswered) {
-      loop.endFailedStep();
-    }
-    if (isFailedStart) {
-      loop.starter.fail(reason);
-    } else {
-      loop.activation.stop(reason, loop.isFinal(reason));
-    }
+    return restarts ? new Outcome.Crashed() : new Outcome.Failed(ending, isAnswered, isFailedStart);
   }
 
   /** The exception that ends the activation, if any. */
@@ -429,39 +489,36 @@ public final class Handlers<S> {
 
   // Restarts
 
-  /**
-   * If so, the process calls {@link #endCrashed}, replaces itself, and calls {@link #onReplaced}.
-   */
+  /** If so, the process calls {@link WorkerLoop#endCrashed}, and replaces itself. */
   public boolean hasCrashed() {
     return failure != null && failure.restarts;
   }
 
-  /** Runs {@code terminate}, whose output is held like that of a message, and ends the step. */
-  public Crash endCrashed() {
-    Failure cause = requireNonNull(failure);
-    failure = null;
-    ExitReason reason = loop.process.reasonFor(cause.thrown);
-    loop.process.enterUserCode();
+  /** Runs {@code terminate}, whose output is held like that of a message, and counts the step. */
+  ExitReason terminateCrashed() {
+    ExitReason reason = process.reasonFor(requireNonNull(failure).thrown);
+    process.enterUserCode();
     try {
-      loop.server.terminate(reason);
+      server.terminate(reason);
     } catch (Throwable thrown) {
-      reason = loop.process.reasonFor(thrown);
+      reason = process.reasonFor(thrown);
     } finally {
-      loop.process.leaveUserCode();
+      process.leaveUserCode();
     }
     requireNonNull(run).undo();
     run = null;
-    loop.activation.enter(Life.RESTARTING);
-    loop.endFailedStep();
+    steps++;
+    return reason;
+  }
+
+  /** Forgets what ends with the crashed process. */
+  Crash reset(ExitReason reason) {
+    Failure cause = requireNonNull(failure);
+    failure = null;
     lastCrash = reason;
     hasServed = false;
     repeats = 0;
-    return new Crash(reason, cause.caller, loop.held.keepOnlyOthers());
-  }
-
-  /** A new process has the mailbox. */
-  public void onReplaced() {
-    loop.starter.onReplaced(lastCrash());
+    return new Crash(reason, cause.caller, held.keepOnlyOthers());
   }
 
   /** The exit reason of the previous process. */

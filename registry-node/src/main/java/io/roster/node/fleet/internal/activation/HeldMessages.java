@@ -5,6 +5,9 @@ import io.roster.core.identity.Ref;
 import io.roster.core.internal.budget.Charge;
 import io.roster.core.server.ServerSignal;
 import io.roster.core.signal.Signal;
+import io.roster.net.internal.mail.MailMessage;
+import io.roster.net.internal.mail.OnceCall;
+import io.roster.node.fleet.internal.activation.CodeRun.Origin;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -29,7 +32,11 @@ public final class HeldMessages {
   /** That of the item which {@link #next} has returned. */
   private @Nullable Charge current;
 
-  HeldMessages() {}
+  /** Whether the item is for the durable mailbox before it is for the server. */
+  static boolean isMail(Object item) {
+    return item instanceof Signal.Message message
+        && (message.body() instanceof OnceCall || message.body() instanceof MailMessage);
+  }
 
   /** Keeps the charge until the held item is handled or removed. */
   public void setCharge(Object item, @Nullable Charge charge) {
@@ -74,7 +81,8 @@ public final class HeldMessages {
   public void add(Object item, Origin origin) {
     items.add(item);
     if (origin != Origin.OTHERS) {
-      setOrigin(item, origin);
+      origins = origins == null ? new IdentityHashMap<>(2) : origins;
+      origins.put(item, origin);
     }
   }
 
@@ -82,13 +90,6 @@ public final class HeldMessages {
   void putBack(Object item) {
     items.addFirst(item);
     setCharge(item, takeCharge());
-  }
-
-  private void setOrigin(Object item, Origin origin) {
-    if (origins == null) {
-      origins = new IdentityHashMap<>(2);
-    }
-    origins.put(item, origin);
   }
 
   /** The origin of the item that {@link #next} has returned. Call it once. */
@@ -121,7 +122,7 @@ public final class HeldMessages {
   /** Whether all held messages are mail. Each new id asks, so it avoids a stream. */
   boolean hasOnlyMail() {
     for (Object item : items) {
-      if (item instanceof Signal.Message && !WorkerMail.isMail(item)) {
+      if (item instanceof Signal.Message && !isMail(item)) {
         return false;
       }
     }

@@ -38,7 +38,7 @@ public final class HeldOutput implements SteppedOutput {
 
   private final int sendsMax;
 
-  HeldOutput(boolean waitsForWrite) {
+  public HeldOutput(boolean waitsForWrite) {
     sendsMax = waitsForWrite ? Integer.MAX_VALUE : BRIEFLY_HELD_MAX;
   }
 
@@ -178,9 +178,7 @@ public final class HeldOutput implements SteppedOutput {
 
   /** Drops the output of all but the first {@code kept} messages, and returns all messages. */
   public synchronized List<Signal.Message> drop(long kept) {
-    var messages = messages();
-    handled.forEach(this::settle);
-    handled.clear();
+    var messages = forget(Long.MAX_VALUE);
     dropSends(send -> send.number > kept);
     return messages;
   }
@@ -188,9 +186,5 @@ public final class HeldOutput implements SteppedOutput {
   /** The messages whose output is held. */
   public synchronized List<Signal.Message> messages() {
     return handled.stream().map(Numbered::value).toList();
-  }
-
-  synchronized int size() {
-    return handled.size();
   }
 }

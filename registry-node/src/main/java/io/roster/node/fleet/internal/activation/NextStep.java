@@ -1,7 +1,5 @@
 package io.roster.node.fleet.internal.activation;
 
-import io.roster.core.identity.Pid;
-import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;
 import java.util.List;
@@ -23,14 +21,12 @@ public sealed interface NextStep {
   /** Merges the states from the other side of a split. */
   record Merge(List<Kept> states) implements NextStep {}
 
-  /** Forwards its messages to its successor on another node, and exits. */
-  record Move(Pid to) implements NextStep {}
-
   /**
-   * Exits, and leaves to the next activation the messages that have left no trace in the store.
+   * Exits, and leaves to its successor or the next activation the messages that have left no trace
+   * in the store.
    *
    * @param uncertain the steps up to this number may have been stored, and must not run again
    * @param isReplaced whether another process may run already, so that this one must send nothing
    */
-  record Exit(ExitReason reason, long uncertain, boolean isReplaced) implements NextStep {}
+  record Exit(Ending ending, long uncertain, boolean isReplaced) implements NextStep {}
 }

@@ -20,7 +20,7 @@ public interface ProcessPort {
   boolean isAlive();
 
   /** Queues a task behind the messages in the mailbox, even if that is full. */
-  void send(WorkerLoop.Task task);
+  void send(Runnable task);
 
   /** Ends the process shortly, even in a handler. */
   void killSoon(ExitReason reason);
@@ -39,7 +39,7 @@ public interface ProcessPort {
   ExitReason reasonFor(Throwable thrown);
 
   /**
-   * Exits after the current task. The process calls {@link WorkerLoop#terminate}, and then {@link
+   * Exits after the current task. The process calls {@link UserServer#terminate}, and then {@link
    * WorkerLoop#onExit}, or {@link WorkerLoop#onMoved} too if it {@link WorkerLoop#isMoving}.
    *
    * @param thrown the exception that has caused the exit, if any

@@ -56,6 +56,8 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
   private static final int COUNTED_BYTES_MIN = 4 << 10;
 
   private final Activation worker;
+  private final ShardPort shard;
+  private final LoopPort loop;
   private Write write = Write.UNREAD;
   private Demand demand = Demand.NONE;
   private long version;
@@ -85,8 +87,10 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
   private int workBytes;
   private int unstoredBytes;
 
-  RowWriter(Activation worker) {
+  RowWriter(Activation worker, ShardPort shard, LoopPort loop) {
     this.worker = worker;
+    this.shard = shard;
+    this.loop = loop;
   }
 
   Write write() {
@@ -154,9 +158,7 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
           write.isRunning() ? counted(row.size() - (stored == null ? 0L : stored.size())) : 0;
     }
     if (work != workBytes || unstored != unstoredBytes) {
-      RowRoom room = worker.loop.ports.limits().rows();
-      room.addWork((long) work - workBytes);
-      room.addUnstored(worker.ownership().type(), (long) unstored - unstoredBytes);
+      loop.countRow((long) work - workBytes, (long) unstored - unstoredBytes);
       workBytes = work;
       unstoredBytes = unstored;
     }
@@ -225,9 +227,7 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
   void storeIfDue(boolean isDue) {
     Snapshot row = latest;
     boolean isAwaited =
-        (worker.shard.holdsAnswers() && steps > released)
-            || !merged.isEmpty()
-            || demand == Demand.CHECK;
+        (shard.holdsAnswers() && steps > released) || !merged.isEmpty() || demand == Demand.CHECK;
     if (row == null || !(isAwaited || isDue || hasDemand())) {
       return;
     }
@@ -259,13 +259,14 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
 
   /** Begins the write that deletes the worker. */
   void delete() {
+    Snapshot last = latest == null ? stored : latest;
     Optional<Snapshot> remains =
-        Optional.ofNullable(latest == null ? stored : latest).flatMap(worker::remainsOf);
+        last == null || worker.isPurged() ? Optional.empty() : loop.remainsOf(last);
     if (remains.isPresent()) {
       merged = kept;
       send(Change.Kind.PUT, remains.get(), patchTo(remains.get()), true);
     } else {
-      boolean erases = worker.shard.hasUncertainWrite(worker.name()) && !worker.isDeclared();
+      boolean erases = shard.hasUncertainWrite(worker.name()) && !worker.isDeclared();
       send(erases ? Change.Kind.ERASE : Change.Kind.DELETE, NOTHING, Optional.empty(), true);
     }
   }
@@ -302,7 +303,7 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
             worker.ownership(), worker.name(), kind, version, bytes, ids, before, false, sent);
     write = write.sent(new Write.Attempt(change, row, steps, deletes));
     merged = List.of();
-    worker.shard.store().commit(change, this);
+    shard.store().commit(change, this);
   }
 
   /** Stops waiting for the store. A write whose output is leaving ends by itself. */
@@ -316,7 +317,7 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
 
   @Override
   public void onResult(Change.Result result) {
-    if (!worker.shard.checkMayAcknowledge()) {
+    if (!shard.checkMayAcknowledge()) {
       worker.abandonWrite();
     } else if (result == Change.Result.COMMITTED) {
       onCommitted();
@@ -327,7 +328,7 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
 
   private void onCommitted() {
     Write.Attempt done;
-    synchronized (worker.shard) {
+    synchronized (shard) {
       if (!write.isAwaited()) {
         return;
       }
@@ -340,12 +341,13 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
         stored = done.row();
         if (!hasRow) {
           hasRow = true;
-          worker.onCreated();
+          loop.onCreated();
+          worker.answerWakes();
         }
       }
     }
     try {
-      worker.loop.output.release(done.steps());
+      loop.releaseOutput(done.steps());
     } finally {
       worker.update(() -> onReleased(done));
     }
@@ -354,7 +356,7 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
   private void onReleased(Write.Attempt done) {
     released = done.steps();
     if (done.change().kind() == Change.Kind.DELETE && worker.isDeclared()) {
-      worker.shard.lose(Ending.STOPPED); // its header is deleted too
+      shard.lose(Ending.STOPPED); // its header is deleted too
     }
     write = write.released();
   }
@@ -364,10 +366,11 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
       return;
     }
     if (result == Change.Result.FENCED) {
-      worker.shard.lose(Ending.REPLACED);
+      shard.lose(Ending.REPLACED);
     } else {
-      worker.loop.ports.listener().onRejected(worker, result);
-      worker.lose(new ExitReason.Crashed("the store has not taken its state: " + result));
+      loop.onRejected(result);
+      worker.lose(
+          Ending.of(new ExitReason.Crashed("the store has not taken its state: " + result)));
     }
     if (result == Change.Result.REFUSED) {
       latest = stored;
@@ -388,14 +391,14 @@ final class RowWriter implements StoreClient.Reply<Change.Result> {
     }
     if (failure.mayHaveApplied() && write.last().changesRow()) {
       write = write.doubted();
-      worker.shard.onUncertainWrite(worker.name());
+      shard.onUncertainWrite(worker.name());
     }
     if (worker.isCutOff()) {
       write = write.rejected();
     } else if (write.last().change().kind() == Change.Kind.DELETE) {
       delete(); // it may have to leave a version now
     } else {
-      worker.shard.store().commit(write.last().change(), this);
+      shard.store().commit(write.last().change(), this);
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.roster.node.fleet.internal.activation;
 
 import io.roster.core.identity.ProcessName;
-import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.StoreClient;
@@ -14,7 +13,7 @@ public interface ShardPort {
   StoreClient store();
 
   /** Starts the process. Throws {@link IllegalStateException} if the node is full. */
-  WorkerLoop<?> spawn(Activation worker);
+  LoopPort spawn(Activation worker);
 
   /** Whether output waits for the write, as the durability of the shard's type says. */
   boolean holdsAnswers();
@@ -41,7 +40,7 @@ public interface ShardPort {
   boolean checkMayAcknowledge();
 
   /** Ends all activations without another write. */
-  void lose(ExitReason reason);
+  void lose(Ending ending);
 
   /** Whether an earlier attempt to write may still be on its way to the store. */
   boolean hasUncertainWrite(ProcessName worker);

@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Pid;
+import io.roster.core.server.CallFailure.NotSent;
 import io.roster.core.server.Follow;
 import io.roster.core.server.Init;
 import io.roster.core.signal.ExitReason;
@@ -13,6 +14,7 @@ import io.roster.core.signal.Signal;
 import io.roster.core.supervisor.Restart;
 import io.roster.net.codec.CodecException;
 import io.roster.net.internal.mail.MailMessage;
+import io.roster.node.fleet.internal.activation.CodeRun.Origin;
 import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.mail.DurableMailbox;
 import io.roster.node.fleet.internal.mail.Mail;
@@ -20,7 +22,7 @@ import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.worker.Durability;
-import java.time.Duration;
+import io.roster.worker.WorkerType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +37,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Starter<S> {
   private static final Logger LOG = LoggerFactory.getLogger(Starter.class);
-  private static final Duration RELOAD_DELAY = Duration.ofSeconds(1);
 
   /** What there has been of the worker. */
   private enum Past {
@@ -47,20 +48,41 @@ final class Starter<S> {
     STORED
   }
 
-  /**
-   * A start that has not succeeded.
-   *
-   * @param refusal what the callers get
-   * @param report what a declarer gets; it has no text for "ignore", and is absent for a limit
-   */
-  private record Failure(String refusal, Optional<String> report) {}
+  /** How a start has ended. */
+  sealed interface Outcome {
+    record Started(Follow follow, boolean isRestart) implements Outcome {}
 
-  private final WorkerLoop<S> loop;
+    /** It needs no server yet. */
+    record Dormant() implements Outcome {}
+
+    /** The store has lost its state. */
+    record Unreachable() implements Outcome {}
+
+    /** It is temporary, and has had its one run. */
+    record Spent() implements Outcome {}
+
+    record Killed() implements Outcome {}
+
+    /**
+     * @param refusal what the callers get
+     * @param report what a declarer gets; it has no text for "ignore", and is absent for a limit
+     */
+    record Failed(Ending ending, NotSent refusal, Optional<String> report) implements Outcome {}
+  }
+
+  private final Activation activation;
+  private final WorkerType<S, ?, ?> type;
+  private final ActivationPorts ports;
+  private final ProcessPort process;
+  private final HeldMessages held;
+  private final UserServer<S, ?, ?> server;
+  private final WorkerRow<S> row;
+  private final Handlers<S> handlers;
   private Past past = Past.NOTHING;
   private ByteString args = ByteString.EMPTY;
   private long startMicros;
   private Set<String> mergedIds = Set.of();
-  private volatile @Nullable Failure failure;
+  private volatile Outcome.@Nullable Failed failure;
 
   /** The process that has the worker's name. Guarded by this. */
   private @Nullable Pid named;
@@ -68,210 +90,201 @@ final class Starter<S> {
   /** Whether it has reserved a place among the limited ids of its type. */
   private volatile boolean hasReservedId;
 
-  Starter(WorkerLoop<S> loop) {
-    this.loop = loop;
+  Starter(
+      Activation activation,
+      WorkerType<S, ?, ?> type,
+      ActivationPorts ports,
+      ProcessPort process,
+      HeldMessages held,
+      UserServer<S, ?, ?> server,
+      WorkerRow<S> row,
+      Handlers<S> handlers) {
+    this.activation = activation;
+    this.type = type;
+    this.ports = ports;
+    this.process = process;
+    this.held = held;
+    this.server = server;
+    this.row = row;
+    this.handlers = handlers;
   }
 
-  void start(NextStep.Start step) {
-    Activation worker = loop.activation;
+  Outcome start(NextStep.Start step) {
     Row loaded = step.row();
-    args = worker.isDeclared() ? loaded.args() : loop.ports.codec().noArgs();
+    args = activation.isDeclared() ? loaded.args() : ports.codec().noArgs();
     past = loaded.state().isPresent() || loaded.isLost() ? Past.STORED : Past.NOTHING;
-    startMicros = loop.ports.clocks().micros().getAsLong();
+    startMicros = ports.clocks().micros().getAsLong();
     boolean isLost = loaded.isLost() || loaded.state().equals(Optional.of(Row.LOST_STATE));
     if (isLost && (needsState() || loaded.equals(Row.LOST_WITH_ARGS))) {
-      awaitState(step.isRetry());
-      return;
+      return awaitState(step.isRetry());
     }
     var bytes =
-        loaded.state().filter(it -> loop.type.isMovable() && !isLost && !it.equals(Row.NO_STATE));
+        loaded.state().filter(it -> type.isMovable() && !isLost && !it.equals(Row.NO_STATE));
     boolean wasDeleted = bytes.filter(RowBytes::isDeleted).isPresent();
     if (past == Past.STORED
         && !wasDeleted
-        && !worker.hasMoved()
-        && loop.type.restart() == Restart.TEMPORARY) {
-      worker.stop(Ending.STOPPED, true); // it has had its one run
-      return;
+        && !activation.hasMoved()
+        && type.restart() == Restart.TEMPORARY) {
+      return new Outcome.Spent();
     }
     try {
-      loop.server.revertTo(bytes.flatMap(loop.row::load).orElse(null));
+      server.revertTo(bytes.flatMap(row::load).orElse(null));
     } catch (IllegalArgumentException e) {
-      fail(new ExitReason.Crashed(e.toString()), String.valueOf(e.getMessage()));
-      return;
+      return fail(new ExitReason.Crashed(e.toString()), String.valueOf(e.getMessage()));
     }
     past = wasDeleted ? Past.REMAINS : past;
-    if (worker.hasMoved()) {
+    if (activation.hasMoved()) {
       // Their callers have followed the move, with monitors that do not look like those of calls.
-      CallerPort callers = loop.process.callers();
-      loop.held
-          .messages()
-          .forEach(message -> callers.callerOf(message).ifPresent(callers::onRestored));
+      CallerPort callers = process.callers();
+      held.messages().forEach(message -> callers.callerOf(message).ifPresent(callers::onRestored));
     }
-    launchIfNeeded(loaded);
+    return launchIfNeeded(loaded);
   }
 
   /** The others start without their latest state after a crash anyway. */
   private boolean needsState() {
-    return loop.type.durability().holdsAnswers()
-        || loop.type.durability() instanceof Durability.Interval;
+    return type.durability().holdsAnswers() || type.durability() instanceof Durability.Interval;
   }
 
   /** A declared worker takes its name meanwhile, so that its callers learn the reason. */
-  private void awaitState(boolean isRetry) {
-    if (!isRetry && loop.activation.isDeclared()) {
-      LOG.warn("worker {}: its state cannot be reached", loop.activation.name());
+  private Outcome awaitState(boolean isRetry) {
+    if (!isRetry && activation.isDeclared()) {
+      LOG.warn("worker {}: its state cannot be reached", activation.name());
       takeName(0);
     }
-    loop.setReloadTimer(RELOAD_DELAY);
-    loop.activation.onUnreachable();
+    return new Outcome.Unreachable();
   }
 
-  private void launchIfNeeded(Row loaded) {
+  private Outcome launchIfNeeded(Row loaded) {
     if (past == Past.STORED ? needsNoServer() : staysDeleted(loaded)) {
-      DurableMailbox mailbox = loop.row.mail().mailbox;
-      if (past == Past.STORED && !loop.isFrozen()) {
+      DurableMailbox mailbox = row.mail().mailbox;
+      if (past == Past.STORED && !ports.limits().isFrozen()) {
         mailbox.touch(false); // a deploy may have changed the expiry
       }
-      loop.activation.enter(Life.DORMANT);
-      loop.endStep();
-    } else {
-      refuseNewId()
-          .ifPresentOrElse(
-              excess -> refuse(new ExitReason.Shutdown(excess), excess, Optional.empty(), false),
-              this::launch);
+      return new Outcome.Dormant();
     }
+    return refuseNewId()
+        .map(excess -> refuse(new ExitReason.Shutdown(excess), excess, Optional.empty(), false))
+        .orElseGet(this::launch);
   }
 
   /** Whether it has started only to expire, or to fill its view. */
   private boolean needsNoServer() {
-    WorkerMail mail = loop.row.mailIfAny();
+    WorkerMail mail = row.mailIfAny();
     boolean isChore =
         (mail != null && mail.isDueSoon())
             ? !mail.mailbox.mail().hasMessages()
-            : loop.held.size() == 1
-                && loop.held.messages().anyMatch(it -> it.body() instanceof MailMessage.FillView);
+            : held.size() == 1
+                && held.messages().anyMatch(it -> it.body() instanceof MailMessage.FillView);
     return isChore
-        && !loop.activation.isDeclared()
-        && !loop.activation.hasWake()
-        && !(loop.activation.hasMoved() && loop.ports.listener().isNamed(loop.activation));
+        && !activation.isDeclared()
+        && !activation.hasWake()
+        && !(activation.hasMoved() && ports.listener().isNamed(activation));
   }
 
   /** Mail creates an id only once it has been admitted, because it may be a late copy. */
   private boolean staysDeleted(Row loaded) {
-    if (loop.activation.isDeclared()) {
+    if (activation.isDeclared()) {
       return past == Past.REMAINS;
     }
     // The wake after a split is for the merge, which creates the id if the other side has a state.
     return (past == Past.REMAINS && !loaded.kept().isEmpty())
-        || (!loop.activation.hasWake() && loop.held.hasOnlyMail());
+        || (!activation.hasWake() && held.hasOnlyMail());
   }
 
   private Optional<String> refuseNewId() {
-    if (past == Past.STORED || loop.activation.isDeclared()) {
+    if (past == Past.STORED || activation.isDeclared()) {
       return Optional.empty();
     }
-    Optional<String> excess = loop.ports.limits().refuseChange(0, 1);
-    if (excess.isEmpty() && loop.type.hasIdsMax() && past == Past.NOTHING) {
-      excess = loop.ports.limits().acquireId(loop.type);
+    Optional<String> excess = ports.limits().refuseChange(0, 1);
+    if (excess.isEmpty() && type.hasIdsMax() && past == Past.NOTHING) {
+      excess = ports.limits().acquireId(type);
       hasReservedId = excess.isEmpty();
     }
     return excess;
   }
 
-  /** Starts the server of a dormant id for a message, which is then its first. */
-  void startFor(Object item, boolean isDue) {
-    boolean hasEnded = loop.activation.isDeclared();
+  /** Whether a dormant id starts for a message, which is then its first. Otherwise refuses it. */
+  boolean wakesFor(Object item, boolean isDue) {
+    boolean hasEnded = activation.isDeclared();
     Optional<String> refusal =
-        hasEnded ? Optional.of("worker " + loop.activation.name() + " has ended") : refuseNewId();
-    WorkerMail mail = loop.row.mail();
-    loop.beginOutput();
+        hasEnded ? Optional.of("worker " + activation.name() + " has ended") : refuseNewId();
+    WorkerMail mail = row.mail();
+    handlers.beginOutput();
     if (refusal.isEmpty()) {
       var _ = mail.mailbox.undo();
       if (!isDue) {
-        loop.held.putBack(item);
+        held.putBack(item);
       }
-      launchDormant();
     } else if (hasEnded && item instanceof Signal.Message(MailMessage.Post post, _, _, _)) {
       var _ = mail.mailbox.undo();
       mail.answer(post.replyTo().alias(), MailMessage.Answer.MISSING);
-      loop.endOutput(item);
-      loop.endStep();
+      handlers.endOutput(item);
     } else {
-      loop.handlers.refuse(item, Origin.OTHERS, refusal.get());
+      handlers.refuse(item, Origin.OTHERS, refusal.get());
     }
+    return refusal.isEmpty();
   }
 
-  private void launchDormant() {
-    loop.activation.enter(Life.STARTING);
-    launch();
-  }
-
-  private void launch() {
-    Init<S> init = loop.handlers.runStart(args);
-    if (loop.process.isKilled()) {
-      return;
+  Outcome launch() {
+    Init<S> init = handlers.runStart(args);
+    if (process.isKilled()) {
+      return new Outcome.Killed();
     }
     if (init instanceof Init.Ok<S>) {
       past = past == Past.STORED ? past : Past.CREATED;
-      takeName(loop.activation.ownership().term());
-      loop.ports.listener().onStarted(loop.activation, past == Past.CREATED);
-      loop.type
-          .idleTimeout()
-          .filter(_ -> !loop.activation.isDeclared())
-          .ifPresent(loop::setIdleTimer);
+      takeName(activation.ownership().term());
+      ports.listener().onStarted(activation, past == Past.CREATED);
     }
-    onResult(init);
+    return outcomeOf(init, false);
   }
 
   /** Starts the server in the process that has replaced a crashed one. */
-  void restart() {
-    loop.process.callers().forgetRestored();
-    onResult(loop.handlers.runStart(args));
+  Outcome restart() {
+    process.callers().forgetRestored();
+    return outcomeOf(handlers.runStart(args), true);
   }
 
-  private void onResult(Init<S> init) {
-    switch (init) {
-      case Init.Ok<S>(S _, Follow follow) -> {
-        loop.activation.enter(Life.SERVING);
-        loop.handlers.followStart(follow);
-      }
+  private Outcome outcomeOf(Init<S> init, boolean isRestart) {
+    return switch (init) {
+      case Init.Ok<S>(S _, Follow follow) -> new Outcome.Started(follow, isRestart);
       case Init.Ignore<S>() ->
           refuse(
               ExitReason.normal(),
               "its init returned ignore",
               Optional.of(""),
-              past == Past.STORED || loop.activation.isDeclared());
+              past == Past.STORED || activation.isDeclared());
       case Init.Stop<S>(ExitReason reason) -> fail(reason);
       case Init.Fail<S>(ExitReason reason) -> fail(reason);
-    }
+    };
   }
 
   /** The start has failed, or what it has set off. */
-  void fail(ExitReason reason) {
-    fail(reason, Ending.describe(reason));
+  Outcome fail(ExitReason reason) {
+    return fail(reason, Ending.describe(reason));
   }
 
-  private void fail(ExitReason reason, String why) {
+  private Outcome fail(ExitReason reason, String why) {
     boolean hasNeverRun = past == Past.NOTHING || past == Past.REMAINS;
     boolean deletes =
-        loop.activation.isDeclared() && !hasNeverRun && loop.type.restart() == Restart.TEMPORARY;
-    loop.ports.listener().onFailedStart(loop.activation, reason, why, hasNeverRun);
-    refuse(reason, why, Optional.of(reason.toString()), deletes);
+        activation.isDeclared() && !hasNeverRun && type.restart() == Restart.TEMPORARY;
+    ports.listener().onFailedStart(activation, reason, why, hasNeverRun);
+    return refuse(reason, why, Optional.of(reason.toString()), deletes);
   }
 
-  private void refuse(ExitReason reason, String why, Optional<String> report, boolean deletes) {
-    var notSent = Activation.cannotStart(loop.activation.name(), why);
-    failure = new Failure(notSent.detail(), report);
-    loop.activation.failStart(reason, deletes, notSent);
+  private Outcome refuse(ExitReason reason, String why, Optional<String> report, boolean deletes) {
+    var notSent = Activation.cannotStart(activation.name(), why);
+    failure = new Outcome.Failed(Ending.of(reason).deletingIf(deletes), notSent, report);
+    return failure;
   }
 
   /** After a start without success: what the callers of its held messages get. */
-  Optional<String> refusal() {
-    return Optional.ofNullable(failure).map(Failure::refusal);
+  @Nullable String refusal() {
+    return failure == null ? null : failure.refusal().detail();
   }
 
   private Optional<String> report() {
-    return Optional.ofNullable(failure).flatMap(Failure::report);
+    return Optional.ofNullable(failure).flatMap(Outcome.Failed::report);
   }
 
   private boolean hasFailed() {
@@ -280,10 +293,11 @@ final class Starter<S> {
 
   // States from the other side of a split
 
-  void merge(List<Kept> states) {
-    loop.row.encodeState();
-    if (!loop.server.isStarted() && !loop.server.isTerminated() && !loop.row.isDeleted()) {
-      launchDormant();
+  /** Returns the ids of the merged states; empty if {@code wake} has failed to start the server. */
+  Optional<List<String>> merge(List<Kept> states, Runnable wake) {
+    row.encodeState();
+    if (!server.isStarted() && !server.isTerminated() && !server.isDeleted()) {
+      wake.run();
     }
     var merged = new ArrayList<String>();
     for (Kept other : states) {
@@ -291,7 +305,7 @@ final class Starter<S> {
         continue; // read before the write that deletes it
       }
       try {
-        if (other.state().equals(Row.NO_STATE) || merge(other, merged.isEmpty())) {
+        if (other.state().equals(Row.NO_STATE) || merge(other, merged.isEmpty(), wake)) {
           merged.add(other.id());
         }
       } catch (CodecException | RuntimeException e) {
@@ -300,65 +314,62 @@ final class Starter<S> {
       }
     }
     mergedIds = Set.copyOf(Sets.union(mergedIds, Set.copyOf(merged)));
-    if (!hasFailed()) {
-      loop.activation.onMerged(merged, loop.row.snapshot());
-    }
+    return hasFailed() ? Optional.empty() : Optional.of(merged);
   }
 
   /** Returns whether this worker now has all that the other row had. */
-  private boolean merge(Kept other, boolean isFirst) throws CodecException {
+  private boolean merge(Kept other, boolean isFirst, Runnable wake) throws CodecException {
     RowBytes theirs = RowBytes.decode(other.state());
     Mail mail = Mail.decode(theirs.mail());
     StateSnapshot state = StateSnapshot.of(theirs).orElse(null);
-    if (state != null && loop.row.isDeleted()) {
-      loop.server.revertTo(state); // a write wins against a deletion
-      launchDormant();
+    if (state != null && server.isDeleted()) {
+      server.revertTo(state); // a write wins against a deletion
+      wake.run();
     } else if (state != null) {
       // If this worker has not changed since, the other state simply continues it.
-      if (isFirst && loop.server.isStarted() && other.baseHash() == loop.activation.rowHash()) {
-        loop.server.adopt(state);
-      } else if (!loop.server.merge(state)) {
+      if (isFirst && server.isStarted() && other.baseHash() == activation.rowHash()) {
+        server.adopt(state);
+      } else if (!server.merge(state)) {
         return false;
       }
-      loop.row.onStarted(false);
+      row.onStarted(false);
     }
     if (mail.hasMessages() || !mail.lives().isEmpty()) {
-      loop.row.mail().mailbox.merge(mail);
-      loop.row.mail().setAlarm();
+      row.mail().mailbox.merge(mail);
+      row.mail().setAlarm();
     }
     return !hasFailed();
   }
 
-  /** Describes an unsaved row, for the next owner to merge. */
-  Kept kept(ByteString row, long baseHash) {
-    Pid pid = loop.process.pid();
+  Kept kept(ByteString unsaved, long baseHash) {
+    Pid pid = process.pid();
     String id = Hashing.murmur3_32_fixed().hashString(pid.toString(), UTF_8).toString();
     return new Kept(
-        loop.type.alias(),
-        loop.activation.name(),
+        type.alias(),
+        activation.name(),
         id,
         pid.nodeName(),
         startMicros / 1_000,
         baseHash,
-        row);
+        unsaved);
   }
 
   // The name and the id
 
   private synchronized void takeName(long term) {
-    Pid pid = loop.process.pid();
-    loop.ports.listener().onNamed(loop.activation, pid, term, startMicros);
+    Pid pid = process.pid();
+    ports.listener().onNamed(activation, pid, term, startMicros);
     named = pid;
-    if (loop.activation.life().hasExited()) {
+    if (activation.life().hasExited()) {
       releaseName();
     }
   }
 
   /** Passes the name to the process that has replaced a crashed one. */
   void onReplaced(ExitReason reason) {
-    startMicros = Math.max(startMicros + 1, loop.ports.clocks().micros().getAsLong());
-    takeName(loop.activation.ownership().term());
-    loop.ports.listener().onRestarted(loop.activation, reason);
+    startMicros = Math.max(startMicros + 1, ports.clocks().micros().getAsLong());
+    takeName(activation.ownership().term());
+    ports.listener().onRestarted(activation, reason);
   }
 
   void releaseName() {
@@ -369,21 +380,21 @@ final class Starter<S> {
     Pid pid = named;
     if (pid != null) {
       named = null;
-      loop.ports.listener().onUnnamed(loop.activation, pid, successor);
+      ports.listener().onUnnamed(activation, pid, successor);
     }
   }
 
   void releaseId() {
     if (hasReservedId) {
       hasReservedId = false;
-      loop.ports.limits().releaseId(loop.type);
+      ports.limits().releaseId(type);
     }
   }
 
-  void onExit(ExitReason reason) {
+  void onExit(Ending.Cause cause, ExitReason reason) {
     releaseName(reason instanceof ExitReason.Moved(Pid to) ? Optional.of(to) : Optional.empty());
     if (!hasFailed()) {
-      loop.ports.listener().onExited(loop.activation, reason, loop.handlers.hasServed());
+      ports.listener().onExited(activation, cause, reason, handlers.hasServed());
     }
   }
 
@@ -391,7 +402,7 @@ final class Starter<S> {
     releaseName(); // a process that was killed in its start may have taken it late
     releaseId();
     if (isDeleted) {
-      loop.ports.listener().onDeleted(loop.activation, report());
+      ports.listener().onDeleted(activation, report());
     }
   }
 }

@@ -1,9 +1,11 @@
 package io.roster.node.fleet.internal.activation;
 
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.ProcessName;
 import io.roster.net.internal.mail.MailMessage.Answer;
 import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.store.RowBytes;
+import io.roster.worker.WorkerType;
 import io.roster.worker.internal.Traits;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -16,12 +18,16 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ReferenceEquality") // what has not changed is the same instance
 final class StateView<S> {
 
-  private final WorkerLoop<S> worker;
+  private final ProcessName name;
+  private final WorkerType<S, ?, ?> type;
+  private final ActivationPorts ports;
   private ByteString bytes;
   private @Nullable StateSnapshot source;
 
-  StateView(WorkerLoop<S> worker, ByteString stored) {
-    this.worker = worker;
+  StateView(ProcessName name, WorkerType<S, ?, ?> type, ActivationPorts ports, ByteString stored) {
+    this.name = name;
+    this.type = type;
+    this.ports = ports;
     bytes = stored;
   }
 
@@ -33,45 +39,43 @@ final class StateView<S> {
    * Follows the server's state. One that is still as it was {@code loaded} keeps its view, so a
    * read writes nothing.
    */
-  void follow(@Nullable StateSnapshot loaded) {
-    StateSnapshot state = worker.server.good();
+  void follow(UserServer<S, ?, ?> server, @Nullable StateSnapshot loaded) {
+    StateSnapshot state = server.good();
     if (state == null || state == source) {
       return;
     }
     source = state;
     boolean mayStay =
         loaded != null
-            && (!bytes.isEmpty() || worker.isFrozen())
-            && state.isSame(loaded, worker.type);
+            && (!bytes.isEmpty() || ports.limits().isFrozen())
+            && state.isSame(loaded, type);
     if (!mayStay) {
-      derive(() -> worker.server.state().orElseThrow());
+      derive(() -> server.state().orElseThrow());
     }
   }
 
-  /** Needs no server. */
-  Answer fill(StateSnapshot state) {
+  /** Returns whether the view has changed. Needs no server. */
+  boolean fill(StateSnapshot state) {
     ByteString before = bytes;
-    derive(() -> worker.ports.codec().decodeState(worker.type, state));
-    if (bytes == before) {
-      // The row may be from a time when the database had no column for its view.
-      worker.activation.demand(RowWriter.Demand.REWRITE);
-    } else {
-      worker.send(() -> worker.activation.demand(RowWriter.Demand.FLUSH));
-    }
+    derive(() -> ports.codec().decodeState(type, state));
+    return bytes != before;
+  }
+
+  Answer answerToFill() {
     return bytes.isEmpty()
         ? Answer.MISSING
         : json().isEmpty() ? new Answer(Answer.Kind.WAIT, 0) : Answer.DONE;
   }
 
   private void derive(Callable<S> state) {
-    Traits.View<S> view = worker.type.traits().view().orElse(null);
+    Traits.View<S> view = type.traits().view().orElse(null);
     if (view == null) {
       bytes = ByteString.EMPTY;
       return;
     }
     String json = jsonOf(view, state);
     if (bytes.isEmpty() || !json().equals(ByteString.copyFromUtf8(json))) {
-      bytes = ByteString.copyFromUtf8(worker.ports.clocks().wall().millis() + " " + json);
+      bytes = ByteString.copyFromUtf8(ports.clocks().wall().millis() + " " + json);
     }
   }
 
@@ -87,17 +91,16 @@ final class StateView<S> {
   /** Empty if it fails: a report must not stop the work that it reports on. */
   private String jsonOf(Traits.View<S> view, Callable<S> state) {
     try {
-      return worker.ports.codec().views().write(view.derive().apply(state.call()));
+      return ports.codec().views().write(view.derive().apply(state.call()));
     } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
-      worker
-          .ports
+      ports
           .warnings()
           .warnOnce(
-              worker.type.alias(),
+              type.alias(),
               "view",
               () ->
                   "roster_states has NULL for the state of %s, and maybe of others: %s; correct the function of withView, and run 'roster workers fill-view'"
-                      .formatted(worker.activation.name(), e));
+                      .formatted(name, e));
       return "";
     }
   }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the worker's process.
  */
-final class UserServer<S, M, A> {
+public final class UserServer<S, M, A> {
 
   private final MessageCodec codec;
   private final WorkerType<S, M, A> type;
@@ -39,7 +39,7 @@ final class UserServer<S, M, A> {
   /** Null before the first start, and always if the type stores no state. */
   private @Nullable StateSnapshot snapshot;
 
-  UserServer(MessageCodec codec, WorkerType<S, M, A> type, CallerPort callers) {
+  public UserServer(MessageCodec codec, WorkerType<S, M, A> type, CallerPort callers) {
     this.codec = codec;
     this.type = type;
     this.callers = callers;
@@ -54,7 +54,12 @@ final class UserServer<S, M, A> {
     return server == null && state != null;
   }
 
-  Optional<S> state() {
+  /** Whether only the mail of the worker is left. */
+  boolean isDeleted() {
+    return type.isMovable() && snapshot == null;
+  }
+
+  public Optional<S> state() {
     return Optional.ofNullable(state);
   }
 
@@ -220,7 +225,7 @@ final class UserServer<S, M, A> {
   }
 
   /** Runs {@code terminate} at most once for each start. */
-  void terminate(ExitReason reason) throws Exception {
+  public void terminate(ExitReason reason) throws Exception {
     GenServer<S, M> started = server;
     server = null;
     if (started != null && state != null) {

@@ -1,51 +1,54 @@
 package io.roster.node.fleet.internal.activation;
 
 import com.google.common.collect.Comparators;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.Pid;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.core.time.Timers;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.mail.Mail;
+import io.roster.node.fleet.internal.mail.StoredWork;
+import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.worker.Durability;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of an {@link Activation} that runs in its process: holds the messages and the output,
- * and takes the steps that the activation allows. Confined to the process, except for the methods
- * that send a {@link Task}, and for {@link #onExit} and {@link #onMoved}.
+ * The part of an {@link Activation} that runs in its process: takes the steps that the activation
+ * allows, and tells it the outcomes that {@link Starter} and {@link Handlers} return. Confined to
+ * the process, except for the {@link LoopPort}, {@link #onExit} and {@link #onMoved}.
  *
  * <p>If a handler throws, the process exits and this object continues in a new one. The held
  * messages and output stay, so a restart does not wait for the store.
  */
-public final class WorkerLoop<S> {
-  /** Work for the loop, which the process runs in order with its messages. */
-  public record Task(Runnable action) {}
-
+public final class WorkerLoop<S> implements LoopPort {
   private static final int PROVING_STEPS = 3;
+  private static final Duration RELOAD_DELAY = Duration.ofSeconds(1);
 
-  final Activation activation;
-  final WorkerType<S, ?, ?> type;
-  final ActivationPorts ports;
-  final ProcessPort process;
-  final UserServer<S, ?, ?> server;
-  final HeldMessages held = new HeldMessages();
-  final HeldOutput output;
-  final WorkerRow<S> row;
-  final Starter<S> starter = new Starter<>(this);
-  final Handlers<S> handlers = new Handlers<>(this);
+  private final Activation activation;
+  private final WorkerType<S, ?, ?> type;
+  private final ActivationPorts ports;
+  private final ProcessPort process;
+  private final HeldMessages held;
+  private final HeldOutput output;
+  private final UserServer<S, ?, ?> server;
+  private final WorkerRow<S> row;
+  private final Handlers<S> handlers;
+  private final Starter<S> starter;
 
-  /** The number of steps that have had output, with or without success. */
-  private long steps;
-
-  private @Nullable ExitReason stopRequest;
+  private @Nullable Ending stopRequest;
 
   /** Present once the activation has told the process to exit. */
-  private volatile @Nullable ExitMessages departure;
+  private volatile NextStep.@Nullable Exit exit;
+
+  /** What the next activation gets first. Null until the messages are passed on. */
+  private volatile @Nullable List<ShardEnvelope> unhandled;
 
   /** For the idle timeout, or for the next load of a lost row. */
   private volatile Timers.@Nullable Scheduled timer;
@@ -54,72 +57,38 @@ public final class WorkerLoop<S> {
   private volatile boolean hasQueuedNudge;
   private volatile boolean hasQueuedEviction;
   private volatile boolean hasFlushTimer;
-  volatile long usedNanos;
+  private volatile long usedNanos;
 
   public WorkerLoop(
-      Activation activation, WorkerType<S, ?, ?> type, ActivationPorts ports, ProcessPort process) {
+      Activation activation,
+      WorkerType<S, ?, ?> type,
+      ActivationPorts ports,
+      ProcessPort process,
+      HeldMessages held,
+      HeldOutput output,
+      UserServer<S, ?, ?> server,
+      WorkerRow<S> row,
+      Handlers<S> handlers) {
     this.activation = activation;
     this.type = type;
     this.ports = ports;
     this.process = process;
-    row = new WorkerRow<>(this);
-    server = new UserServer<>(ports.codec(), type, process.callers());
-    output = new HeldOutput(type.durability().holdsAnswers());
+    this.held = held;
+    this.output = output;
+    this.server = server;
+    this.row = row;
+    this.handlers = handlers;
+    starter = new Starter<>(activation, type, ports, process, held, server, row, handlers);
     usedNanos = ports.clocks().ticker().nowNanos();
-  }
-
-  public Activation activation() {
-    return activation;
-  }
-
-  public WorkerType<S, ?, ?> type() {
-    return type;
-  }
-
-  /** Takes the process's messages and signals. */
-  public HeldMessages held() {
-    return held;
-  }
-
-  /** Takes all that the user's code sends. */
-  public HeldOutput output() {
-    return output;
-  }
-
-  public Handlers<S> handlers() {
-    return handlers;
-  }
-
-  /** Empty while it has no server. */
-  public Optional<S> state() {
-    return server.state();
-  }
-
-  /** Whether an export needs its row to stay as it is. */
-  boolean isFrozen() {
-    return ports.limits().refuseChange(0, 0).isPresent();
-  }
-
-  /** Whether the worker must not restart after this exit. */
-  boolean isFinal(ExitReason reason) {
-    return switch (type.restart()) {
-      case PERMANENT -> false;
-      case TRANSIENT -> reason instanceof ExitReason.Normal;
-      case TEMPORARY -> !reason.isRelinquished();
-    };
   }
 
   // Tasks
 
-  void send(Runnable task) {
-    process.send(new Task(task));
-  }
-
-  /** Makes the process ask for its next step. */
-  void nudge() {
+  @Override
+  public void nudge() {
     if (!hasQueuedNudge) {
       hasQueuedNudge = true;
-      send(this::onNudge);
+      process.send(this::onNudge);
     }
   }
 
@@ -143,29 +112,31 @@ public final class WorkerLoop<S> {
     }
   }
 
-  void requestStop(ExitReason reason) {
-    send(() -> stopRequest = reason);
+  @Override
+  public void requestStop(Ending ending) {
+    process.send(() -> stopRequest = ending);
   }
 
-  /** Whether the store keeps up with the rows of its type. Otherwise a nudge follows. */
-  boolean hasRoom() {
+  @Override
+  public boolean hasRoom() {
     // The rest of a burst yields to later calls, and to workers that have stayed small.
-    boolean yields = awaitsRoom && (steps < PROVING_STEPS || activation.workBytes() > 0);
+    boolean yields = awaitsRoom && (handlers.steps() < PROVING_STEPS || activation.workBytes() > 0);
     awaitsRoom = !ports.limits().rows().mayServe(type.alias(), yields, new Nudge(this));
     return !awaitsRoom;
   }
 
-  private record Nudge(WorkerLoop<?> loop) implements Runnable {
+  private record Nudge(LoopPort loop) implements Runnable {
     @Override
     public void run() {
       loop.nudge();
     }
   }
 
-  void evict() {
+  @Override
+  public void evict() {
     if (!hasQueuedEviction) {
       hasQueuedEviction = true;
-      send(this::onEviction);
+      process.send(this::onEviction);
     }
   }
 
@@ -203,7 +174,7 @@ public final class WorkerLoop<S> {
   }
 
   private boolean mayStep() {
-    return departure == null && !handlers.hasCrashed() && !process.isKilled();
+    return exit == null && !handlers.hasCrashed() && !process.isKilled();
   }
 
   /**
@@ -217,25 +188,28 @@ public final class WorkerLoop<S> {
       case NextStep.Wait() -> {
         return mayStep() && onWait();
       }
-      case NextStep.Start start -> starter.start(start);
-      case NextStep.Serve() when server.isTerminated() -> starter.restart();
+      case NextStep.Start start -> onStart(starter.start(start));
+      case NextStep.Serve() when server.isTerminated() -> onStart(starter.restart());
       case NextStep.Serve() -> {
         serveNext(arrived);
         held.releaseCharge();
       }
-      case NextStep.Merge(List<Kept> states) -> starter.merge(states);
-      case NextStep.Move _, NextStep.Exit _ -> {
-        var leaving = new ExitMessages(this, step);
-        departure = leaving;
-        send(leaving::passOnMessages); // behind all that the activation has delivered
+      case NextStep.Merge(List<Kept> states) ->
+          starter
+              .merge(states, this::wake)
+              .ifPresent(ids -> activation.onMerged(ids, row.snapshot()));
+      case NextStep.Exit last -> {
+        exit = last;
+        var messages = new ExitMessages(last, process.callers(), held, output);
+        process.send(() -> leave(last.ending(), messages)); // behind all delivered messages
       }
     }
     return true;
   }
 
   private boolean onWait() {
-    if (Ending.STOPPED.equals(stopRequest)) {
-      stop(Ending.STOPPED);
+    if (stopRequest != null && stopRequest.isStop()) {
+      stop(stopRequest);
       return true;
     }
     Life life = activation.life();
@@ -251,9 +225,9 @@ public final class WorkerLoop<S> {
     return false;
   }
 
-  private void stop(ExitReason reason) {
+  private void stop(Ending ending) {
     stopRequest = null;
-    activation.stop(reason, false);
+    activation.stop(ending);
   }
 
   @SuppressWarnings("ReferenceEquality") // two messages may be equal
@@ -263,63 +237,83 @@ public final class WorkerLoop<S> {
     Object next = due == null ? held.next(process.callers()) : due;
     if (next == null) {
       if (mail != null && mail.takeCallbacks()) {
-        beginOutput();
-        endOutput(null);
+        handlers.beginOutput();
+        handlers.endOutput(null);
       }
-      endStep();
-    } else if (WorkerMail.isMail(next) && !admit((Signal.Message) next)) {
-      endStep();
-    } else if (!server.isStarted()) {
-      starter.startFor(next, due != null);
-    } else {
+      endStep(null);
+    } else if (HeldMessages.isMail(next) && !handlers.admit((Signal.Message) next)) {
+      endStep(null);
+    } else if (server.isStarted()) {
       usedNanos = ports.clocks().ticker().nowNanos();
-      handlers.serve(next, next == arrived);
+      onHandled(handlers.serve(next, next == arrived));
+    } else if (starter.wakesFor(next, due != null)) {
+      wake();
+    } else {
+      endStep(null);
     }
   }
 
-  /** Returns whether the server handles the message. */
-  private boolean admit(Signal.Message message) {
-    beginOutput();
-    WorkerMail.Verdict verdict = row.mail().admit(message.body());
-    if (verdict == WorkerMail.Verdict.ANSWERED) {
-      endOutput(message);
-    } else if (verdict == WorkerMail.Verdict.NOTED) {
-      output.begin(steps); // what other threads send must not wait for a step that never ends
+  private void wake() {
+    activation.onWoken();
+    onStart(starter.launch());
+  }
+
+  private void onStart(Starter.Outcome outcome) {
+    switch (outcome) {
+      case Starter.Outcome.Started started -> {
+        if (!started.isRestart() && !activation.isDeclared()) {
+          type.idleTimeout().ifPresent(this::setIdleTimer);
+        }
+        activation.onStarted();
+        onHandled(handlers.followStart(started.follow()));
+      }
+      case Starter.Outcome.Dormant() -> {
+        activation.onDormant();
+        endStep(null);
+      }
+      case Starter.Outcome.Unreachable() -> {
+        timer = ports.clocks().timers().after(RELOAD_DELAY, () -> process.send(activation::load));
+        activation.onUnreachable();
+      }
+      case Starter.Outcome.Spent() -> activation.stop(Ending.STOPPED.deletingIf(true));
+      case Starter.Outcome.Failed failed -> activation.failStart(failed.ending(), failed.refusal());
+      case Starter.Outcome.Killed() -> {} // its exit ends the activation
     }
-    return verdict == WorkerMail.Verdict.RUN;
   }
 
-  /** Makes all further output wait for the write of the current step. */
-  void beginOutput() {
-    output.begin(steps + 1);
-  }
-
-  /** Sends the outbox, and counts a step that has succeeded. */
-  void endOutput(@Nullable Object item) {
-    if (item instanceof Signal.Message message
-        && type.durability().holdsAnswers()
-        && !(message.body() instanceof WorkerMail.Due)) {
-      output.remember(message, held.takeCharge());
+  private void onHandled(Handlers.Outcome outcome) {
+    switch (outcome) {
+      case Handlers.Outcome.Done done -> endStep(done.stop());
+      case Handlers.Outcome.Crashed() -> {} // the process calls endCrashed
+      case Handlers.Outcome.Failed(Ending ending, boolean isAnswered, boolean isOfStart) -> {
+        if (isAnswered) {
+          endStep(null);
+        }
+        if (isOfStart) {
+          onStart(starter.fail(ending.reason()));
+        } else {
+          activation.stop(ending);
+        }
+      }
     }
-    WorkerMail mail = row.mailIfAny();
-    if (mail != null) {
-      mail.send();
-    }
-    steps++;
   }
 
-  /** Counts and ends a step whose message has failed or was refused. */
-  void endFailedStep() {
-    steps++;
-    endStep();
-  }
-
-  void endStep() {
+  /** Ends the step of a handler that has thrown. {@link #onReplaced} must follow. */
+  public Handlers.Crash endCrashed() {
+    ExitReason reason = handlers.terminateCrashed();
+    activation.onCrashed();
     endStep(null);
+    return handlers.reset(reason);
   }
 
-  /** Gives the row to the activation. {@code stop} is the reason if the handler wants to exit. */
-  void endStep(@Nullable ExitReason stop) {
+  /** A new process has the mailbox. */
+  public void onReplaced() {
+    starter.onReplaced(handlers.lastCrash());
+  }
+
+  /** Gives the row to the activation. {@code stop} is present if the handler wants to exit. */
+  private void endStep(@Nullable Ending stop) {
+    long steps = handlers.steps();
     Snapshot latest = row.snapshot();
     process.onRow(latest);
     if (!type.durability().holdsAnswers()) {
@@ -328,7 +322,7 @@ public final class WorkerLoop<S> {
     if (stop == null) {
       activation.onStep(steps, latest);
     } else {
-      activation.onLastStep(steps, latest, stop, isFinal(stop));
+      activation.onLastStep(steps, latest, stop);
     }
     WorkerMail mail = row.mailIfAny();
     if (mail != null) {
@@ -347,12 +341,8 @@ public final class WorkerLoop<S> {
 
   // Passivation and expiry
 
-  void setReloadTimer(Duration delay) {
-    timer = ports.clocks().timers().after(delay, () -> send(activation::load));
-  }
-
-  void setIdleTimer(Duration delay) {
-    timer = ports.clocks().timers().after(delay, () -> send(this::onIdleTimer));
+  private void setIdleTimer(Duration delay) {
+    timer = ports.clocks().timers().after(delay, () -> process.send(this::onIdleTimer));
   }
 
   private void onIdleTimer() {
@@ -381,7 +371,7 @@ public final class WorkerLoop<S> {
     boolean hasEnded =
         isDeclared ? isDormant && !mail.mailbox.mail().hasMessages() : mail.hasEnded();
     boolean isDone = hasEnded || (isDormant && !isDeclared && !mail.isDueSoon());
-    if (isDone && (isFrozen() || !endIfIdle(hasEnded))) {
+    if (isDone && (ports.limits().isFrozen() || !endIfIdle(hasEnded))) {
       mail.poll();
     }
   }
@@ -396,21 +386,27 @@ public final class WorkerLoop<S> {
 
   // The exit
 
+  private void leave(Ending ending, ExitMessages messages) {
+    Pid successor = ending.successor();
+    if (successor == null) {
+      unhandled = messages.takeBackAll(starter.refusal(), activation::isFollowedHere);
+      process.exit(ending.reason(), handlers.thrown());
+    } else if (messages.forwardAll(successor) && !process.isMailboxEmpty()) {
+      process.send(() -> leave(ending, messages));
+    } else {
+      unhandled = List.of();
+      process.exit(new ExitReason.Moved(successor), handlers.thrown());
+    }
+  }
+
   /** Whether the process exits because the worker has a successor on another node. */
   public boolean isMoving() {
-    ExitMessages leaving = departure;
-    return leaving != null && leaving.hasForwarded();
+    return exit != null && exit.ending().successor() != null && unhandled != null;
   }
 
   /** False if another process may run already, or this one has a state that was not stored. */
   public boolean maySendAtExit() {
-    ExitMessages leaving = departure;
-    return leaving == null || leaving.maySend();
-  }
-
-  /** Runs the user's {@code terminate}. */
-  public void terminate(ExitReason reason) throws Exception {
-    server.terminate(reason);
+    return exit == null || (exit.ending().successor() == null && !exit.isReplaced());
   }
 
   /** The worker's last process has exited, for any reason. */
@@ -423,11 +419,12 @@ public final class WorkerLoop<S> {
     if (mail != null) {
       mail.onExit();
     }
-    starter.onExit(reason);
+    // A kill, or an exception in terminate, overrides the planned cause.
+    starter.onExit(
+        exit != null && reason.isExpected() ? exit.ending().cause() : Ending.Cause.OTHER, reason);
     if (!isMoving()) {
-      ExitMessages leaving = departure;
       activation.onExited(
-          reason, isFinal(reason), leaving == null ? List.of() : leaving.unhandled());
+          Ending.byRule(type.restart(), reason), Objects.requireNonNullElse(unhandled, List.of()));
     }
   }
 
@@ -435,6 +432,86 @@ public final class WorkerLoop<S> {
    * The process of a worker that moves has released all that it had, so its successor may start.
    */
   public void onMoved(ExitReason reason) {
-    activation.onExited(reason, false, List.of());
+    activation.onExited(Ending.of(reason), List.of());
+  }
+
+  // What else the activation asks and tells
+
+  @Override
+  public Pid pid() {
+    return process.pid();
+  }
+
+  @Override
+  public boolean isAlive() {
+    return process.isAlive();
+  }
+
+  @Override
+  public int heldMessages() {
+    return held.size();
+  }
+
+  @Override
+  public long usedNanos() {
+    return usedNanos;
+  }
+
+  @Override
+  public void countRow(long workBytes, long unstoredBytes) {
+    ports.limits().rows().addWork(workBytes);
+    ports.limits().rows().addUnstored(activation.ownership().type(), unstoredBytes);
+  }
+
+  @Override
+  public boolean isOutputFull() {
+    return output.isFull();
+  }
+
+  @Override
+  public void releaseOutput(long steps) {
+    output.release(steps);
+  }
+
+  @Override
+  public Optional<Snapshot> remainsOf(Snapshot last) {
+    return row.remainsOf(last);
+  }
+
+  @Override
+  public Kept kept(ByteString unsaved, long baseHash) {
+    return starter.kept(unsaved, baseHash);
+  }
+
+  @Override
+  public void onCreated() {
+    starter.releaseId();
+  }
+
+  @Override
+  public void onRejected(Change.Result result) {
+    ports.listener().onRejected(activation, result);
+  }
+
+  @Override
+  public void onCutOff(Ending ending) {
+    if (ending.cause() == Ending.Cause.REPLACED) {
+      starter.releaseName();
+    } else if (ending.cause() == Ending.Cause.QUORUM_LOST) {
+      starter.releaseName();
+      process.killSoon(ending.reason());
+    }
+  }
+
+  @Override
+  public void onLeft(StoredWork work) {
+    if (row.mailIfAny() != null) {
+      ports.carrier().onGone(activation.name(), work);
+    }
+  }
+
+  @Override
+  public void onGone(boolean isDeleted) {
+    starter.onGone(isDeleted);
   }
 }

@@ -16,10 +16,11 @@ import io.roster.net.internal.mail.OnceCall;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.mail.Addressee;
+import io.roster.node.fleet.internal.mail.Callbacks;
 import io.roster.node.fleet.internal.mail.DeadLetter;
 import io.roster.node.fleet.internal.mail.DurableMailbox;
-import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.mail.Mail;
+import io.roster.worker.WorkerType;
 import io.roster.worker.internal.Traits;
 import java.time.Duration;
 import java.util.Optional;
@@ -53,7 +54,12 @@ final class WorkerMail implements DurableMailbox.Host {
 
   final DurableMailbox mailbox = new DurableMailbox(this);
   private final Callbacks callbacks = new Callbacks();
-  private final WorkerLoop<?> worker;
+  private final Activation activation;
+  private final WorkerType<?, ?, ?> type;
+  private final ActivationPorts ports;
+  private final ProcessPort process;
+  private final HeldOutput output;
+  private final UserServer<?, ?, ?> server;
 
   private volatile Timers.@Nullable Scheduled alarm;
 
@@ -68,14 +74,19 @@ final class WorkerMail implements DurableMailbox.Host {
   private boolean isPolling;
   private boolean isLeaving;
 
-  WorkerMail(WorkerLoop<?> worker) {
-    this.worker = worker;
-  }
-
-  /** Whether the item is for the durable mailbox before it is for the server. */
-  static boolean isMail(Object item) {
-    return item instanceof Signal.Message message
-        && (message.body() instanceof OnceCall || message.body() instanceof MailMessage);
+  WorkerMail(
+      Activation activation,
+      WorkerType<?, ?, ?> type,
+      ActivationPorts ports,
+      ProcessPort process,
+      HeldOutput output,
+      UserServer<?, ?, ?> server) {
+    this.activation = activation;
+    this.type = type;
+    this.ports = ports;
+    this.process = process;
+    this.output = output;
+    this.server = server;
   }
 
   // Steps
@@ -85,7 +96,7 @@ final class WorkerMail implements DurableMailbox.Host {
     if ((!hasRung || isLeaving) && !needsWrite && !mailbox.hasSends()) {
       return false;
     }
-    if (worker.isFrozen()) {
+    if (ports.limits().isFrozen()) {
       poll();
       return false;
     }
@@ -107,7 +118,7 @@ final class WorkerMail implements DurableMailbox.Host {
   void restFor(Runnable passivation) {
     isLeaving = true;
     mailbox.tidy();
-    worker.send(
+    process.send(
         () -> {
           isLeaving = false;
           passivation.run();
@@ -126,7 +137,7 @@ final class WorkerMail implements DurableMailbox.Host {
 
   /** At most one for each alarm, so that overdue timers take turns with the mailbox. */
   Signal.@Nullable Message takeDue() {
-    if (!hasRung || isLeaving || worker.isFrozen()) {
+    if (!hasRung || isLeaving || ports.limits().isFrozen()) {
       return null;
     }
     hasRung = false;
@@ -145,15 +156,15 @@ final class WorkerMail implements DurableMailbox.Host {
   private @Nullable Object read(Packed stored) {
     String problem;
     try {
-      Object message = worker.ports.codec().unpack(stored);
-      if (worker.type.messages().isInstance(message)) {
+      Object message = ports.codec().unpack(stored);
+      if (type.messages().isInstance(message)) {
         return message;
       }
-      problem = "expected a message of %s, got: %s".formatted(worker.type, stored.type());
+      problem = "expected a message of %s, got: %s".formatted(type, stored.type());
     } catch (CodecException e) {
       problem = String.valueOf(e.getMessage());
     }
-    worker.ports.carrier().onUnreadable(worker.activation.name(), problem);
+    ports.carrier().onUnreadable(activation.name(), problem);
     var _ = mailbox.fail("the message cannot be read: " + problem);
     storeSoon();
     return null;
@@ -161,19 +172,19 @@ final class WorkerMail implements DurableMailbox.Host {
 
   /** Whether a step without a message has something to store or to send. */
   boolean takeCallbacks() {
-    boolean isDue = (needsWrite || mailbox.hasSends()) && !worker.isFrozen();
+    boolean isDue = (needsWrite || mailbox.hasSends()) && !ports.limits().isFrozen();
     needsWrite &= !isDue;
     return isDue;
   }
 
-  /** Takes a message for which {@link #isMail} holds. */
+  /** Takes a message for which {@link HeldMessages#isMail} holds. */
   @SuppressWarnings("ReferenceEquality")
   Verdict admit(Object body) {
-    boolean isFrozen = worker.isFrozen();
+    boolean isFrozen = ports.limits().isFrozen();
     switch (body) {
       case OnceCall call -> {
         Mail before = mailbox.mail();
-        if (mailbox.admit(call, worker.row.isDeleted())) {
+        if (mailbox.admit(call, server.isDeleted())) {
           return Verdict.RUN;
         }
         if (isFrozen && mailbox.mail() != before) {
@@ -182,10 +193,10 @@ final class WorkerMail implements DurableMailbox.Host {
         }
       }
       case Post post when isFrozen -> answer(post.replyTo().alias(), Answer.BUSY);
-      case Post post when post.stampMillis() <= worker.ports.carrier().lostUntilMillis() ->
+      case Post post when post.stampMillis() <= ports.carrier().lostUntilMillis() ->
           answer(
               post.replyTo().alias(),
-              new Answer(Answer.Kind.STALE, worker.ports.carrier().lostUntilMillis()));
+              new Answer(Answer.Kind.STALE, ports.carrier().lostUntilMillis()));
       case Post post when !isIn(post.message().life()) ->
           answer(post.replyTo().alias(), Answer.DONE);
       case MailMessage.Probe probe ->
@@ -194,25 +205,20 @@ final class WorkerMail implements DurableMailbox.Host {
         if (!mailbox.admit(post)) {
           return Verdict.ANSWERED;
         }
-        if (worker.row.isDeleted()) {
+        if (server.isDeleted()) {
           warnIfResult(post);
           return Verdict.RUN; // it creates the worker, and is then admitted again
         }
         posted = read(post.message());
         return posted == null ? Verdict.ANSWERED : Verdict.RUN;
       }
-      case MailMessage.Notice notice -> {
-        return worker.row.hasLabel(Labels.topic(notice.topic())) ? Verdict.RUN : Verdict.NOTED;
-      }
       case Release release
-          when !isFrozen && release.stampMillis() > worker.ports.carrier().lostUntilMillis() -> {
+          when !isFrozen && release.stampMillis() > ports.carrier().lostUntilMillis() -> {
         mailbox.onRelease(release);
         return Verdict.NOTED;
       }
       case MailMessage.Decision it when isFrozen -> answer(it.replyTo().alias(), Answer.BUSY);
       case MailMessage.Decision decision -> mailbox.onDecision(decision);
-      case MailMessage.FillView it ->
-          answer(it.replyTo().alias(), isFrozen ? Answer.BUSY : worker.row.fillView());
       case MailMessage.Poke poke -> {
         hasRung = true;
         answer(poke.replyTo().alias(), Answer.DONE);
@@ -229,21 +235,20 @@ final class WorkerMail implements DurableMailbox.Host {
     if (life == Packed.ANY_LIFE) {
       return !isSurelyDeleted();
     }
-    return life == 0 || (!worker.row.isDeleted() && mailbox.mail().lives().contains(life));
+    return life == 0 || (!server.isDeleted() && mailbox.mail().lives().contains(life));
   }
 
   /** A worker that stores only changes may also have no state because it has had none. */
   private boolean isSurelyDeleted() {
-    return worker.row.isDeleted() && !worker.type.traits().storesOnChange();
+    return server.isDeleted() && !type.traits().storesOnChange();
   }
 
   private void warnIfResult(Post post) {
-    if (post.sender().startsWith("job.") && isSurelyDeleted() && !worker.activation.isDeclared()) {
-      worker
-          .ports
+    if (post.sender().startsWith("job.") && isSurelyDeleted() && !activation.isDeclared()) {
+      ports
           .warnings()
           .hintOnce(
-              worker.type.alias(),
+              type.alias(),
               "the result of a job has created a deleted id again;"
                   + " with JobType.withCancelOnDelete, a deletion ends the worker's jobs");
     }
@@ -251,7 +256,7 @@ final class WorkerMail implements DurableMailbox.Host {
 
   /** The message as the server gets it. */
   Object open(Object item) throws CodecException {
-    MessageCodec codec = worker.ports.codec();
+    MessageCodec codec = ports.codec();
     return switch (item instanceof Signal.Message message ? message.body() : item) {
       case OnceCall call -> new Signal.Message(call.body());
       case Post _ -> {
@@ -267,7 +272,7 @@ final class WorkerMail implements DurableMailbox.Host {
 
   /** Ends a step that waits for a write. */
   void send() {
-    if (!worker.isFrozen()) {
+    if (!ports.limits().isFrozen()) {
       mailbox.send();
     }
   }
@@ -277,7 +282,7 @@ final class WorkerMail implements DurableMailbox.Host {
   /** Sets the alarm after a step. */
   void setAlarm() {
     long due = mailbox.handlerMillis();
-    long end = due == 0 ? mailbox.mail().endMillis(worker.row.isDeleted()) : 0;
+    long end = due == 0 ? mailbox.mail().endMillis(server.isDeleted()) : 0;
     if ((due == 0 && end == 0) || hasRung) {
       return;
     }
@@ -288,16 +293,11 @@ final class WorkerMail implements DurableMailbox.Host {
     }
     cancelAlarm();
     alarmMillis = Math.max(1, Math.min(next, now + ALARM_MILLIS_MAX));
-    Runnable ring = this::ring;
     if (next <= now) {
-      worker.send(ring);
+      process.send(this::ring);
     } else {
-      alarm =
-          worker
-              .ports
-              .clocks()
-              .timers()
-              .after(Duration.ofMillis(alarmMillis - now), () -> worker.send(ring));
+      Duration delay = Duration.ofMillis(alarmMillis - now);
+      alarm = ports.clocks().timers().after(delay, () -> process.send(this::ring));
     }
   }
 
@@ -322,13 +322,13 @@ final class WorkerMail implements DurableMailbox.Host {
 
   /** Whether the next scan would start the worker again. */
   boolean isDueSoon() {
-    long due = mailbox.mail().dueMillis(worker.row.isDeleted());
+    long due = mailbox.mail().dueMillis(server.isDeleted());
     return due != 0 && due <= nowMillis() + Mail.AHEAD_MILLIS;
   }
 
   /** Whether the state has expired, or the row of a deleted worker may go. */
   boolean hasEnded() {
-    long end = mailbox.mail().endMillis(worker.row.isDeleted());
+    long end = mailbox.mail().endMillis(server.isDeleted());
     return end != 0 && end <= nowMillis();
   }
 
@@ -336,33 +336,33 @@ final class WorkerMail implements DurableMailbox.Host {
 
   @Override
   public String name() {
-    return worker.activation.name().value();
+    return activation.name().value();
   }
 
   @Override
   public Traits<?> traits() {
-    return worker.type.traits();
+    return type.traits();
   }
 
   @Override
   public long nowMillis() {
-    return worker.ports.clocks().wall().millis();
+    return ports.clocks().wall().millis();
   }
 
   @Override
   public long elapsedMillis() {
-    return worker.ports.clocks().protocolTicker().nowNanos() / 1_000_000;
+    return ports.clocks().protocolTicker().nowNanos() / 1_000_000;
   }
 
   @Override
   public long random() {
-    return worker.ports.carrier().random();
+    return ports.carrier().random();
   }
 
   @Override
   public Optional<Packed> pack(@Nullable Object reply) {
     try {
-      return Optional.of(worker.ports.codec().pack(reply));
+      return Optional.of(ports.codec().pack(reply));
     } catch (CodecException _) {
       return Optional.empty();
     }
@@ -370,15 +370,15 @@ final class WorkerMail implements DurableMailbox.Host {
 
   @Override
   public void answer(Alias to, @Nullable Object reply) {
-    Object own = reply == null ? null : worker.ports.codec().isolate(reply);
-    Pid from = worker.process.pid();
-    worker.output.execute(() -> worker.process.callers().reply(from, to, own));
+    Object own = reply == null ? null : ports.codec().isolate(reply);
+    Pid from = process.pid();
+    output.execute(() -> process.callers().reply(from, to, own));
   }
 
   @Override
   public void replay(Alias to, Packed reply) {
     try {
-      answer(to, worker.ports.codec().unpack(reply));
+      answer(to, ports.codec().unpack(reply));
     } catch (CodecException e) {
       answer(
           to,
@@ -389,8 +389,8 @@ final class WorkerMail implements DurableMailbox.Host {
 
   @Override
   public boolean mayPost(Addressee to, long weight, Runnable onTurn) {
-    Callbacks.Key<Boolean> key = callbacks.add(_ -> worker.send(onTurn));
-    boolean hasRoom = worker.ports.carrier().mayPost(to, weight, () -> key.run(true));
+    Callbacks.Key<Boolean> key = callbacks.add(_ -> process.send(onTurn));
+    boolean hasRoom = ports.carrier().mayPost(to, weight, () -> key.run(true));
     if (hasRoom) {
       var _ = key.take();
     }
@@ -399,55 +399,39 @@ final class WorkerMail implements DurableMailbox.Host {
 
   @Override
   public void post(Addressee to, Function<ReplyTo<Answer>, Post> build, Consumer<Answer> done) {
-    worker.output.execute(
-        () ->
-            worker
-                .ports
-                .carrier()
-                .call(
-                    to,
-                    build,
-                    callbacks.<Answer>add(it -> worker.send(() -> done.accept(it)))::run));
+    Consumer<Answer> inProcess = answer -> process.send(() -> done.accept(answer));
+    output.execute(() -> ports.carrier().call(to, build, callbacks.add(inProcess)::run));
   }
 
   @Override
   public void release(Addressee to, Release release) {
-    worker.output.execute(() -> worker.ports.carrier().cast(to, release));
+    output.execute(() -> ports.carrier().cast(to, release));
   }
 
   @Override
   public void later(long millis, boolean isUsers, Runnable task) {
-    Timers timers =
-        isUsers ? worker.ports.clocks().timers() : worker.ports.clocks().protocolTimers();
-    Callbacks.Key<Boolean> key = callbacks.add(_ -> worker.send(task));
+    Timers timers = isUsers ? ports.clocks().timers() : ports.clocks().protocolTimers();
+    Callbacks.Key<Boolean> key = callbacks.add(_ -> process.send(task));
     var _ = timers.after(Duration.ofMillis(millis), () -> key.run(true));
   }
 
   @Override
   public void onDeadLetter(DeadLetter letter) {
-    worker.output.execute(
-        () ->
-            worker
-                .ports
-                .listener()
-                .onWarning(
-                    worker.activation,
-                    "keeps a dead letter",
-                    "%s from %s: %s".formatted(letter.id(), letter.source(), letter.reason())));
+    String detail = "%s from %s: %s".formatted(letter.id(), letter.source(), letter.reason());
+    output.execute(() -> ports.listener().onWarning(activation, "keeps a dead letter", detail));
   }
 
   @Override
   public long fingerprint(Object request) {
-    return worker.ports.codec().fingerprint(request);
+    return ports.codec().fingerprint(request);
   }
 
   @Override
   public void onReusedKey() {
-    worker
-        .ports
+    ports
         .warnings()
         .warnOnce(
-            worker.type.alias(),
+            type.alias(),
             "reused key",
             () ->
                 "a key was used again for another request, which got the first reply and did not run;"
@@ -456,6 +440,6 @@ final class WorkerMail implements DurableMailbox.Host {
 
   @Override
   public void onStuck(Addressee to) {
-    worker.ports.carrier().onStuck(worker.activation.name(), to);
+    ports.carrier().onStuck(activation.name(), to);
   }
 }

@@ -4,7 +4,10 @@ import com.google.protobuf.ByteString;
 import io.roster.core.server.Next;
 import io.roster.core.time.Ticker;
 import io.roster.net.internal.codec.Snapshot;
+import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.internal.mail.MailMessage.Answer;
+import io.roster.node.fleet.internal.activation.ChangeGate.Refused;
+import io.roster.node.fleet.internal.activation.WorkerMail.Verdict;
 import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.DurableMailbox;
@@ -12,6 +15,7 @@ import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
+import io.roster.worker.WorkerType;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * to the worker's process.
  */
 @SuppressWarnings("ReferenceEquality") // what has not changed is the same instance
-final class WorkerRow<S> {
+public final class WorkerRow<S> {
 
   /** Encoding is worth a warning if it is slow so often in a row. Small states are not timed. */
   private static final int SLOW_ENCODINGS = 5;
@@ -32,7 +36,12 @@ final class WorkerRow<S> {
   private static final Snapshot NO_STATE =
       new StateSnapshot.Loaded(Row.NO_STATE, 1, ByteString.EMPTY);
 
-  private final WorkerLoop<S> worker;
+  private final Activation activation;
+  private final WorkerType<S, ?, ?> type;
+  private final ActivationPorts ports;
+  private final ProcessPort process;
+  private final HeldOutput output;
+  private final UserServer<S, ?, ?> server;
 
   /** Null until it is needed, because a node has many workers. */
   private @Nullable WorkerMail mail;
@@ -54,15 +63,27 @@ final class WorkerRow<S> {
 
   private byte slowEncodings;
 
-  WorkerRow(WorkerLoop<S> worker) {
-    this.worker = worker;
-    view =
-        worker.type.traits().view().isPresent() ? new StateView<>(worker, ByteString.EMPTY) : null;
+  public WorkerRow(
+      Activation activation,
+      WorkerType<S, ?, ?> type,
+      ActivationPorts ports,
+      ProcessPort process,
+      HeldOutput output,
+      UserServer<S, ?, ?> server) {
+    this.activation = activation;
+    this.type = type;
+    this.ports = ports;
+    this.process = process;
+    this.output = output;
+    this.server = server;
+    if (type.traits().view().isPresent()) {
+      view = new StateView<>(activation.name(), type, ports, ByteString.EMPTY);
+    }
   }
 
   WorkerMail mail() {
     if (mail == null) {
-      mail = new WorkerMail(worker);
+      mail = new WorkerMail(activation, type, ports, process, output, server);
     }
     return mail;
   }
@@ -80,32 +101,36 @@ final class WorkerRow<S> {
     }
     labels = List.copyOf(row.labels().stream().filter(it -> !it.equals(Labels.DEAD)).toList());
     if (!row.view().isEmpty()) {
-      view = new StateView<>(worker, row.view());
+      view = new StateView<>(activation.name(), type, ports, row.view());
     }
     Optional<StateSnapshot> state = StateSnapshot.of(row);
     asLoaded = state.orElse(null);
     current = compose(asLoaded).storedAs(bytes);
-    worker.process.onRow(current); // the start may take long
+    process.onRow(current); // the start may take long
 
     if (current.hasMuchMail()) {
-      worker.activation.onDecoded(current);
+      activation.onDecoded(current);
     }
     return state;
   }
 
-  /** Whether only its mail is left. */
-  boolean isDeleted() {
-    return worker.type.isMovable() && worker.server.good() == null;
-  }
-
-  boolean hasLabel(String label) {
-    return labels.contains(label);
+  /** Like {@link WorkerMail#admit}, and also for the mail that concerns the labels or the view. */
+  Verdict admit(Object body) {
+    WorkerMail own = mail();
+    if (body instanceof MailMessage.Notice notice) {
+      return labels.contains(Labels.topic(notice.topic())) ? Verdict.RUN : Verdict.NOTED;
+    }
+    if (body instanceof MailMessage.FillView fill) {
+      own.answer(fill.replyTo().alias(), ports.limits().isFrozen() ? Answer.BUSY : fillView());
+      return Verdict.ANSWERED;
+    }
+    return own.admit(body);
   }
 
   /** The server has started, or has merged a state. */
   void onStarted(boolean isNew) {
-    if (isNew && worker.type.traits().storesOnChange()) {
-      blank = worker.server.good();
+    if (isNew && type.traits().storesOnChange()) {
+      blank = server.good();
     }
     if (mail != null && mail.mailbox.prepare(() -> true) != DurableMailbox.Change.NONE) {
       mail.storeSoon();
@@ -115,20 +140,15 @@ final class WorkerRow<S> {
 
   /** Makes the state of the handlers that ran without rollback the last good one. */
   void encodeState() {
-    if (worker.activation.hasUnencodedState()) {
+    if (activation.hasUnencodedState()) {
       try {
-        worker.server.accept(worker.server.state().orElseThrow());
+        server.accept(server.state().orElseThrow());
         commit(labelsNow(), blank != null);
       } catch (RuntimeException e) {
-        worker
-            .ports
-            .listener()
-            .onWarning(
-                worker.activation,
-                "the store keeps an earlier state",
-                String.valueOf(e.getMessage()));
+        String detail = String.valueOf(e.getMessage());
+        ports.listener().onWarning(activation, "the store keeps an earlier state", detail);
       }
-      worker.activation.onEncoded(snapshot());
+      activation.onEncoded(snapshot());
     }
   }
 
@@ -139,20 +159,18 @@ final class WorkerRow<S> {
    * @throws ChangeGate.Refused if there is no room for them now
    */
   void accept(Next<S> next, ChangeGate gate, boolean mayOverfill) {
-    StateSnapshot before = worker.server.good();
-    if (worker.activation.hasUnencodedState()) {
-      worker.server.continueWith(next.state());
-    } else if (before == null
-        || worker.type.durability().holdsAnswers()
-        || before.size() < TIMED_BYTES) {
-      worker.server.accept(next.state(), forState(gate));
+    StateSnapshot before = server.good();
+    if (activation.hasUnencodedState()) {
+      server.continueWith(next.state());
+    } else if (before == null || type.durability().holdsAnswers() || before.size() < TIMED_BYTES) {
+      server.accept(next.state(), forState(gate));
     } else {
       acceptTimed(next.state(), gate);
     }
     try {
       acceptMail(before, next instanceof Next.Stop, gate, mayOverfill);
     } catch (RuntimeException | Error e) {
-      worker.server.revertTo(before);
+      server.revertTo(before);
       throw e;
     }
   }
@@ -167,9 +185,9 @@ final class WorkerRow<S> {
   }
 
   private void acceptTimed(S state, ChangeGate gate) {
-    Ticker ticker = worker.ports.clocks().protocolTicker();
+    Ticker ticker = ports.clocks().protocolTicker();
     long startNanos = ticker.nowNanos();
-    worker.server.accept(state, gate);
+    server.accept(state, gate);
     if (ticker.nowNanos() - startNanos < SLOW_ENCODING_NANOS) {
       slowEncodings = 0;
     } else if (++slowEncodings == SLOW_ENCODINGS) {
@@ -179,13 +197,10 @@ final class WorkerRow<S> {
 
   /** Thread-safe. */
   void adviseNoRollback(String cost) {
-    if (worker.type.traits().rollsBack()) {
+    if (type.traits().rollsBack()) {
       String advice =
           ", so that a handler that throws can be undone. withoutRollback() turns that off";
-      worker
-          .ports
-          .warnings()
-          .warnOnce(worker.type.alias(), "cost of the rollback", () -> cost + advice);
+      ports.warnings().warnOnce(type.alias(), "cost of the rollback", () -> cost + advice);
     }
   }
 
@@ -195,28 +210,17 @@ final class WorkerRow<S> {
     if (mail != null) {
       DurableMailbox mailbox = mail.mailbox;
       DurableMailbox.Change change =
-          mailbox.prepare(
-              () -> isStopping || worker.output.hasSeveralSends() || differsFrom(before));
-      Optional<String> refusal =
-          change == DurableMailbox.Change.NONE || gate == ChangeGate.OPEN
-              ? Optional.empty()
-              : gate.refuseChange(0, change == DurableMailbox.Change.GROWTH ? 1 : 0)
-                  .or(
-                      () ->
-                          mailbox
-                              .fullOutbox()
-                              .filter(_ -> !mayOverfill)
-                              .or(mailbox::excess)
-                              .or(
-                                  () ->
-                                      worker
-                                          .ports
-                                          .limits()
-                                          .rows()
-                                          .refuseWork(mailbox.grownWorkBytes()))
-                              .map(this::named));
-      if (refusal.isPresent()) {
-        throw new ChangeGate.Refused(refusal.get());
+          mailbox.prepare(() -> isStopping || output.hasSeveralSends() || differsFrom(before));
+      if (change != DurableMailbox.Change.NONE && gate != ChangeGate.OPEN) {
+        Refused.throwIfPresent(
+            gate.refuseChange(0, change == DurableMailbox.Change.GROWTH ? 1 : 0));
+        Refused.throwIfPresent(
+            mailbox
+                .fullOutbox()
+                .filter(_ -> !mayOverfill)
+                .or(mailbox::excess)
+                .or(() -> ports.limits().rows().refuseWork(mailbox.grownWorkBytes()))
+                .map(this::named));
       }
     }
     commit(next, true);
@@ -227,32 +231,32 @@ final class WorkerRow<S> {
     DurableMailbox mailbox = mail == null ? null : mail.mailbox;
     return mailbox == null || !mailbox.isSending()
         ? Optional.empty()
-        : worker.ports.limits().refuseChange(0, 1).or(() -> mailbox.fullOutbox().map(this::named));
+        : ports.limits().refuseChange(0, 1).or(() -> mailbox.fullOutbox().map(this::named));
   }
 
   private String named(String refusal) {
-    return "worker " + worker.activation.name() + ": " + refusal;
+    return "worker " + activation.name() + ": " + refusal;
   }
 
   private boolean differsFrom(@Nullable StateSnapshot other) {
-    StateSnapshot state = worker.server.good();
-    return state == null || other == null || !state.isSame(other, worker.type);
+    StateSnapshot state = server.good();
+    return state == null || other == null || !state.isSame(other, type);
   }
 
   /** A read must not change the row while an export has frozen it. */
   private List<String> labelsNow() {
-    return worker.server.good() == labelled || worker.isFrozen()
+    return server.good() == labelled || ports.limits().isFrozen()
         ? labels
-        : Labels.of(worker.type.alias(), worker.type.traits(), worker.server.state().orElseThrow());
+        : Labels.of(type.alias(), type.traits(), server.state().orElseThrow());
   }
 
   private void commit(List<String> next, boolean isUsed) {
     if (next != labels) {
-      labelled = worker.server.good();
+      labelled = server.good();
       labels = next.equals(labels) ? labels : next;
     }
     if (view != null) {
-      view.follow(asLoaded);
+      view.follow(server, asLoaded);
     }
     if (mail != null) {
       mail.mailbox.commit();
@@ -261,16 +265,25 @@ final class WorkerRow<S> {
         && (differsFrom(blank) || !mailNow().timers().isEmpty() || !mailNow().lives().isEmpty())) {
       blank = null;
     }
-    boolean mayExpire = worker.type.traits().expiry().isPresent() || mail != null;
-    if (mayExpire && blank == null && !worker.isFrozen()) {
+    boolean mayExpire = type.traits().expiry().isPresent() || mail != null;
+    if (mayExpire && blank == null && !ports.limits().isFrozen()) {
       mail().mailbox.touch(isUsed);
     }
   }
 
   /** Derives the view again, and lets the current step store it. */
-  Answer fillView() {
-    StateSnapshot state = worker.server.good();
-    return view == null || state == null || blank != null ? Answer.MISSING : view.fill(state);
+  private Answer fillView() {
+    StateSnapshot state = server.good();
+    if (view == null || state == null || blank != null) {
+      return Answer.MISSING;
+    }
+    if (view.fill(state)) {
+      process.send(() -> activation.demand(RowWriter.Demand.FLUSH));
+    } else {
+      // The row may be from a time when the database had no column for its view.
+      activation.demand(RowWriter.Demand.REWRITE);
+    }
+    return view.answerToFill();
   }
 
   private ByteString viewNow() {
@@ -283,10 +296,10 @@ final class WorkerRow<S> {
 
   /** An unchanged row is the same instance. */
   Snapshot snapshot() {
-    if (!worker.type.isMovable()) {
+    if (!type.isMovable()) {
       return NO_STATE;
     }
-    StateSnapshot state = blank != null ? null : worker.server.good();
+    StateSnapshot state = blank != null ? null : server.good();
     if (state == null && mailNow() == Mail.NONE) {
       return RowWriter.NOTHING;
     }
@@ -314,16 +327,12 @@ final class WorkerRow<S> {
               ? known.mail
               : Mail.decode(RowBytes.decode(last.bytes()).mail());
       var self =
-          new Addressee(
-              worker.activation.name().value(),
-              worker.activation.isDeclared() ? worker.type.alias() : "");
-      all.lives().forEach(life -> worker.ports.carrier().onDeleting(self, life));
-      return all.remains(worker.ports.clocks().wall().millis())
-          .filter(rest -> !worker.activation.isDeclared() || rest.hasMessages())
+          new Addressee(activation.name().value(), activation.isDeclared() ? type.alias() : "");
+      all.lives().forEach(life -> ports.carrier().onDeleting(self, life));
+      return all.remains(ports.clocks().wall().millis())
+          .filter(rest -> !activation.isDeclared() || rest.hasMessages())
           .map(
-              rest ->
-                  new RowSnapshot(
-                      worker.type, ByteString.EMPTY, null, List.of(), ByteString.EMPTY, rest));
+              it -> new RowSnapshot(type, ByteString.EMPTY, null, List.of(), ByteString.EMPTY, it));
     } catch (IllegalArgumentException _) {
       return Optional.empty(); // a damaged row can be deleted
     }
@@ -331,7 +340,7 @@ final class WorkerRow<S> {
 
   /** A row of an earlier format stays as it is until its worker changes. */
   private boolean hasState(RowSnapshot row, @Nullable StateSnapshot state) {
-    if (state != null && asLoaded != null && state.isSame(asLoaded, worker.type)) {
+    if (state != null && asLoaded != null && state.isSame(asLoaded, type)) {
       asLoaded = state;
       return true;
     }
@@ -339,7 +348,7 @@ final class WorkerRow<S> {
   }
 
   private RowSnapshot compose(@Nullable StateSnapshot state) {
-    ByteString layout = worker.ports.codec().layoutOf(worker.type);
-    return new RowSnapshot(worker.type, layout, state, labels, viewNow(), mailNow());
+    ByteString layout = ports.codec().layoutOf(type);
+    return new RowSnapshot(type, layout, state, labels, viewNow(), mailNow());
   }
 }

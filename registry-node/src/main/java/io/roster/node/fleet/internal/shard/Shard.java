@@ -6,9 +6,9 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.Ending;
+import io.roster.node.fleet.internal.activation.LoopPort;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.activation.ShardPort;
-import io.roster.node.fleet.internal.activation.WorkerLoop;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
@@ -37,7 +37,7 @@ public final class Shard implements ShardPort {
      * Starts the process of an activation. Throws {@link IllegalStateException} if the node is
      * full.
      */
-    WorkerLoop<?> spawn(Activation worker);
+    LoopPort spawn(Activation worker);
 
     /** Why a worker must not start now. */
     Optional<String> refusal(ProcessName worker);
@@ -253,16 +253,16 @@ public final class Shard implements ShardPort {
   synchronized void shutDown(ExitReason reason) {
     if (phase != Phase.LOST) {
       enter(Phase.ENDING);
-      activations().forEach(activation -> activation.requestStop(reason));
+      activations().forEach(activation -> activation.requestStop(Ending.of(reason)));
     }
   }
 
   /** Each worker exits without another write. */
   @Override
-  public synchronized void lose(ExitReason reason) {
+  public synchronized void lose(Ending ending) {
     if (phase != Phase.LOST) {
       phase = Phase.LOST;
-      activations().forEach(activation -> activation.lose(reason));
+      activations().forEach(activation -> activation.lose(ending));
       host.onChanged(this);
     }
   }
@@ -273,7 +273,7 @@ public final class Shard implements ShardPort {
   }
 
   @Override
-  public WorkerLoop<?> spawn(Activation worker) {
+  public LoopPort spawn(Activation worker) {
     return host.spawn(worker);
   }
 

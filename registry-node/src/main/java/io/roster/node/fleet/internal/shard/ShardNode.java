@@ -408,9 +408,9 @@ public final class ShardNode {
   }
 
   /** Gives up all shards now, without waiting for their workers. */
-  public void abandon(ExitReason reason) {
+  public void abandon(Ending ending) {
     for (Shard shard : List.copyOf(shards.values())) {
-      shard.lose(reason);
+      shard.lose(ending);
       onLost(shard);
     }
   }
@@ -673,8 +673,8 @@ public final class ShardNode {
     review(shard.ownership().shard());
   }
 
-  private void lose(Shard shard, ExitReason reason) {
-    shard.lose(reason);
+  private void lose(Shard shard, Ending ending) {
+    shard.lose(ending);
     onLost(shard);
   }
 
@@ -876,8 +876,8 @@ public final class ShardNode {
     }
 
     @Override
-    public void abandon(ExitReason reason) {
-      ShardNode.this.abandon(reason);
+    public void abandon(Ending ending) {
+      ShardNode.this.abandon(ending);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.side;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.internal.call.FailureCode;
+import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -274,7 +275,7 @@ public final class DatabaseSide implements WorkingSide {
       nodes = stored;
       host.onSide(stored);
       if (!contains(host.self())) {
-        host.abandon(REPLACED);
+        host.abandon(Ending.REPLACED);
       }
     }
     // A node that has paused does not know yet whether the store is away.
@@ -283,7 +284,7 @@ public final class DatabaseSide implements WorkingSide {
       if (standing != Standing.OUTSIDE) {
         outsideNanos = host.nowNanos();
       } else if (host.nowNanos() - outsideNanos >= PATIENCE_NANOS) {
-        host.abandon(REPLACED); // without the store, it would never learn of the new side
+        host.abandon(Ending.REPLACED); // without the store, it would never learn of the new side
       }
       standing = Standing.OUTSIDE;
     } else {

@@ -2,7 +2,7 @@ package io.roster.node.fleet.internal.side;
 
 import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
-import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.store.NodeTable;
 import java.util.HashMap;
 import java.util.List;
@@ -106,7 +106,7 @@ public sealed class MemorySide implements WorkingSide permits QuorumSide {
     NodeTable.Side now = ofStore.get();
     if (now.version() != version) {
       version = now.version();
-      leave(REPLACED);
+      leave(Ending.REPLACED);
     }
     Set<NodeId> sharing = isAdmitted ? now.nodes() : Set.of();
     heard.keySet().removeIf(peer -> !sharing.contains(peer) && !host.peers().contains(peer));
@@ -138,9 +138,9 @@ public sealed class MemorySide implements WorkingSide permits QuorumSide {
     standing = next;
   }
 
-  final void leave(ExitReason reason) {
+  final void leave(Ending ending) {
     hasStaleHeaders = true;
-    host.abandon(reason);
+    host.abandon(ending);
   }
 
   /** A node without a quorum in its options says nothing. */

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.side;
 import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.net.internal.call.FailureCode;
+import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import java.time.Duration;
@@ -100,7 +101,7 @@ public final class QuorumSide extends MemorySide {
   void enter(Standing next) {
     super.enter(next == Standing.WORKING || voters.isHeld() ? next : Standing.OUTSIDE);
     if (next != Standing.WORKING) {
-      leave(QUORUM_LOST);
+      leave(Ending.QUORUM_LOST);
     }
     tellPeers();
   }

@@ -1,7 +1,7 @@
 package io.roster.node.fleet.internal.side;
 
 import io.roster.core.identity.NodeId;
-import io.roster.core.signal.ExitReason;
+import io.roster.node.fleet.internal.activation.Ending;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -11,11 +11,6 @@ import java.util.Set;
  * {@link MemorySide} or {@link QuorumSide} at its start.
  */
 public interface WorkingSide {
-
-  /** The exit reason of a worker that another node may run. */
-  ExitReason REPLACED = new ExitReason.Shutdown("replaced");
-
-  ExitReason QUORUM_LOST = new ExitReason.QuorumLost("workers");
 
   /** What a side needs of its node. Nothing blocks. */
   interface Host {
@@ -35,7 +30,7 @@ public interface WorkingSide {
     void onSide(Set<NodeId> nodes);
 
     /** Gives up all shards without waiting for their workers. */
-    void abandon(ExitReason reason);
+    void abandon(Ending ending);
 
     /** Opens nothing until it has read all headers again. */
     void readAgain();

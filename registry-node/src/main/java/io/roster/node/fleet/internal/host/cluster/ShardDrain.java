@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.host.cluster;
 import com.google.common.collect.Comparators;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.DrainReport;
+import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.host.job.Jobs;
 import io.roster.node.fleet.internal.host.report.RunningWorkers;
@@ -140,7 +141,7 @@ public final class ShardDrain {
       int stuck = node.shards().stream().mapToInt(Shard::size).sum();
       LOG.warn("{}: could not move {} workers; they restart elsewhere", node.self.name(), stuck);
       workers.onShutDown(stuck);
-      node.abandon(new ExitReason.NodeLeaving(node.self.name()));
+      node.abandon(Ending.of(new ExitReason.NodeLeaving(node.self.name())));
     }
     DrainReport now = workers.departures();
     progress = new DrainReport(now.moved() - before.moved(), now.ended() - before.ended());

@@ -1,8 +1,8 @@
 package io.roster.node.fleet.internal.host.limit;
 
 import io.roster.node.fleet.internal.activation.ActivationPorts;
+import io.roster.node.fleet.internal.activation.ActivationPorts.RowRoom;
 import io.roster.node.fleet.internal.activation.ChangeGate;
-import io.roster.node.fleet.internal.activation.RowRoom;
 import io.roster.worker.WorkerType;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,6 +1,6 @@
 package io.roster.node.fleet.internal.host.limit;
 
-import io.roster.node.fleet.internal.activation.RowRoom;
+import io.roster.node.fleet.internal.activation.ActivationPorts.RowRoom;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.util.ArrayList;
 import java.util.HashMap;

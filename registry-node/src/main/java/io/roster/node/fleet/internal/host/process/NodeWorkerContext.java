@@ -13,7 +13,8 @@ import io.roster.core.server.ServerRef;
 import io.roster.core.time.Timers;
 import io.roster.net.codec.CodecException;
 import io.roster.net.internal.mail.Packed;
-import io.roster.node.fleet.internal.activation.WorkerLoop;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Handlers;
 import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.mail.Addressee;
@@ -41,9 +42,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 
 /** The services of this node for one process of a worker. */
-public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessContext self)
+public record NodeWorkerContext(
+    Services services,
+    Activation activation,
+    WorkerType<?, ?, ?> ownType,
+    Handlers<?> handlers,
+    Executor output,
+    ProcessContext self)
     implements WorkerContext {
 
   private static final int KEY_CHARS_MAX = 255;
@@ -78,18 +86,17 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
 
   /** Whether this thread runs code of the server whose changes are stored. */
   private boolean isInHandler() {
-    return self.system().self().equals(loop.activation().pid())
-        && loop.handlers().current() != null;
+    return self.system().self().equals(activation.pid()) && handlers.current() != null;
   }
 
   @Override
   public ProcessName name() {
-    return loop.activation().name();
+    return activation.name();
   }
 
   @Override
   public String id() {
-    return loop.type().idOf(name()).orElse(name().value());
+    return ownType.idOf(name()).orElse(name().value());
   }
 
   @Override
@@ -151,13 +158,12 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
               .formatted(node(), type, services.types.aliases()));
     }
     checkArgument(
-        loop.type().messages().isAssignableFrom(type.messages()),
+        ownType.messages().isAssignableFrom(type.messages()),
         "expected a job that ends with a message of %s, got: %s with %s",
-        loop.type(),
+        ownType,
         type,
         type.messages().getName());
-    var owner =
-        new Addressee(name().value(), loop.activation().isDeclared() ? loop.type().alias() : "");
+    var owner = new Addressee(name().value(), activation.isDeclared() ? ownType.alias() : "");
     try {
       byte[] encoded = services.types.codec().encodeValue(type.input(), input).toByteArray();
       long life = type.policy().cancelsOnDelete() ? mailbox.life() : 0;
@@ -173,7 +179,7 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
 
   @Override
   public void schedule(String key, Instant time, Object message) {
-    mailbox("schedule").schedule(checked(key), millisOf(time), 0, pack(loop.type(), message));
+    mailbox("schedule").schedule(checked(key), millisOf(time), 0, pack(ownType, message));
   }
 
   /** A timer starts its idle worker, and would never fire if that start put it off. */
@@ -181,7 +187,7 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
   public void schedule(String key, Duration delay, Object message) {
     Instant time =
         dueOf(key, Duration.ZERO)
-            .filter(_ -> loop.handlers().isStarting())
+            .filter(_ -> handlers.isStarting())
             .orElseGet(() -> now().plus(delay));
     schedule(key, time, message);
   }
@@ -202,11 +208,11 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
     long periodMillis = period.toMillis();
     Optional<TickRule> rule = TickRule.ofPeriod(missed);
     DurableMailbox mailbox = mailbox("schedule");
-    if (loop.handlers().isStarting()) {
+    if (handlers.isStarting()) {
       mailbox.scheduleAtStart(
-          checked(key), firstMillis, periodMillis, rule, pack(loop.type(), message));
+          checked(key), firstMillis, periodMillis, rule, pack(ownType, message));
     } else {
-      mailbox.schedule(checked(key), firstMillis, periodMillis, rule, pack(loop.type(), message));
+      mailbox.schedule(checked(key), firstMillis, periodMillis, rule, pack(ownType, message));
     }
   }
 
@@ -226,7 +232,7 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
       String key, String expression, ZoneId zone, MissedTicks missed, Object message) {
     mailbox("schedule")
         .scheduleCron(
-            checked(key), TickRule.ofCron(expression, zone, missed), pack(loop.type(), message));
+            checked(key), TickRule.ofCron(expression, zone, missed), pack(ownType, message));
   }
 
   /** When the timer with this key and period is next due. One that does not repeat has zero. */
@@ -250,12 +256,12 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
         name(),
         method);
     checkState(
-        loop.type().durability().holdsAnswers(),
+        ownType.durability().holdsAnswers(),
         "%s: expected the default durability for %s, got: %s",
-        loop.type(),
+        ownType,
         method,
-        loop.type().durability());
-    return loop.handlers().mailbox();
+        ownType.durability());
+    return handlers.mailbox();
   }
 
   private static String checked(String key) {
@@ -298,13 +304,13 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
   }
 
   private Optional<DurableMailbox> current() {
-    return isInHandler() ? loop.handlers().mailboxIfAny() : Optional.empty();
+    return isInHandler() ? handlers.mailboxIfAny() : Optional.empty();
   }
 
   @Override
   public Timers.Scheduled sendAfter(Duration delay, Object message) {
-    if (loop.type().idleTimeout().filter(idle -> delay.compareTo(idle) > 0).isPresent()) {
-      TypeAdvice.onFleetingTimer(services.warnings, loop.type());
+    if (ownType.idleTimeout().filter(idle -> delay.compareTo(idle) > 0).isPresent()) {
+      TypeAdvice.onFleetingTimer(services.warnings, ownType);
     }
     return WorkerContext.super.sendAfter(delay, message);
   }
@@ -318,8 +324,8 @@ public record NodeWorkerContext(Services services, WorkerLoop<?> loop, ProcessCo
   @Override
   public void subscribe(String topic) {
     var _ = topics().subscribe(topic, self.pid());
-    if (loop.type().isPerId()) {
-      TypeAdvice.onFleetingSubscription(services.warnings, loop.type());
+    if (ownType.isPerId()) {
+      TypeAdvice.onFleetingSubscription(services.warnings, ownType);
     }
   }
 

@@ -9,8 +9,11 @@ import io.roster.core.internal.process.Boundary;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
+import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.CallerPort;
 import io.roster.node.fleet.internal.activation.Handlers;
+import io.roster.node.fleet.internal.activation.HeldMessages;
+import io.roster.node.fleet.internal.activation.HeldOutput;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.host.routing.CallProbes;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
@@ -33,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class OpenCalls implements CallerPort {
 
   private final WorkerProcess process;
+  private final Activation activation;
+  private final HeldMessages held;
+  private final HeldOutput output;
 
   /**
    * Calls that came with a state or a backlog. Their callers may have followed a move, and their
@@ -47,8 +53,11 @@ final class OpenCalls implements CallerPort {
 
   private @Nullable MovePace pace;
 
-  OpenCalls(WorkerProcess process) {
+  OpenCalls(WorkerProcess process, Activation activation, HeldMessages held, HeldOutput output) {
     this.process = process;
+    this.activation = activation;
+    this.held = held;
+    this.output = output;
   }
 
   @Override
@@ -75,8 +84,8 @@ final class OpenCalls implements CallerPort {
             callerOf(message).ifPresent(calls::add);
           }
         };
-    process.loop.output().messages().forEach(add);
-    process.loop.held().messages().forEach(add);
+    output.messages().forEach(add);
+    held.messages().forEach(add);
     process.hosted.forEachUnread(add);
     return calls;
   }
@@ -117,11 +126,7 @@ final class OpenCalls implements CallerPort {
 
   /** The call in a message that ends with the process, unless the state has it too. */
   Optional<Alias> lostWith(Object body) {
-    return process
-        .shared
-        .ports()
-        .codec()
-        .replyAddressOf(body)
+    return callerOf(new Signal.Message(body))
         .filter(call -> restored == null || !restored.contains(call));
   }
 
@@ -181,14 +186,11 @@ final class OpenCalls implements CallerPort {
   @Override
   public void forward(Signal.Message message, Pid successor) {
     pace = pace == null ? new MovePace() : pace;
-    process
-        .shared
-        .envelopes()
-        .forward(process.loop.activation().ownership(), successor, message, pace);
+    process.shared.envelopes().forward(activation.ownership(), successor, message, pace);
   }
 
   @Override
   public Optional<ShardEnvelope> takeBack(Signal.Message message, boolean wasHandled) {
-    return process.shared.envelopes().takeBack(process.loop.activation(), message, wasHandled);
+    return process.shared.envelopes().takeBack(activation, message, wasHandled);
   }
 }

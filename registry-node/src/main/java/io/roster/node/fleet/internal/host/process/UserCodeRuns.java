@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.process;
 
 import io.roster.core.internal.process.FailureLog;
+import io.roster.node.fleet.internal.activation.Handlers;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,6 +12,7 @@ final class UserCodeRuns implements HandlerWatch.Watched {
   private static final Logger LOG = LoggerFactory.getLogger(UserCodeRuns.class);
 
   private final WorkerProcess process;
+  private final Handlers<?> handlers;
 
   // Guarded by this.
   private long runs;
@@ -18,8 +20,9 @@ final class UserCodeRuns implements HandlerWatch.Watched {
 
   private boolean isRunning;
 
-  UserCodeRuns(WorkerProcess process) {
+  UserCodeRuns(WorkerProcess process, Handlers<?> handlers) {
     this.process = process;
+    this.handlers = handlers;
   }
 
   synchronized void enter() {
@@ -49,7 +52,7 @@ final class UserCodeRuns implements HandlerWatch.Watched {
     }
 
     if (duration.isPositive()) {
-      process.loop.handlers().onLongRun(duration);
+      handlers.onLongRun(duration);
     }
     if (isReportDue) {
       var stack = new Throwable("the stack of worker " + process.name());

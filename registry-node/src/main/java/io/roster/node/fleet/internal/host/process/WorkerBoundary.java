@@ -8,9 +8,12 @@ import io.roster.core.internal.process.Boundary;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;
+import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.CodeRun;
+import io.roster.node.fleet.internal.activation.CodeRun.Origin;
 import io.roster.node.fleet.internal.activation.Handlers;
-import io.roster.node.fleet.internal.activation.Origin;
+import io.roster.node.fleet.internal.activation.HeldMessages;
+import io.roster.node.fleet.internal.activation.HeldOutput;
 import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.host.ShardLinks;
 import io.roster.node.fleet.internal.host.routing.CallProbes;
@@ -34,20 +37,29 @@ final class WorkerBoundary implements Boundary {
   }
 
   private final WorkerProcess process;
+  private final Activation activation;
+  private final Handlers<?> handlers;
+  private final HeldMessages held;
+  private final HeldOutput output;
 
   /** Confined to the process. */
   private CallProbes.@Nullable Wait wait;
 
-  WorkerBoundary(WorkerProcess process) {
+  WorkerBoundary(
+      WorkerProcess process,
+      Activation activation,
+      Handlers<?> handlers,
+      HeldMessages held,
+      HeldOutput output) {
     this.process = process;
+    this.activation = activation;
+    this.handlers = handlers;
+    this.held = held;
+    this.output = output;
   }
 
   private MessageCodec codec() {
     return process.shared.ports().codec();
-  }
-
-  private Handlers<?> handlers() {
-    return process.loop.handlers();
   }
 
   private boolean isOwnThread() {
@@ -61,7 +73,7 @@ final class WorkerBoundary implements Boundary {
 
   @Override
   public Own wrapOwn(Object message, boolean isTimer) {
-    CodeRun run = isOwnThread() ? handlers().run() : null;
+    CodeRun run = isOwnThread() ? handlers.run() : null;
     boolean endsWithProcess = isTimer || (run != null && run.origin() != Origin.OTHERS);
     return new OwnMessage(
         message, process.pid(), run, endsWithProcess ? Origin.PROCESS : Origin.OTHERS);
@@ -69,7 +81,7 @@ final class WorkerBoundary implements Boundary {
 
   @Override
   public void onEffect() {
-    CodeRun run = handlers().run();
+    CodeRun run = handlers.run();
     if (run != null) {
       run.onEffect();
     }
@@ -83,12 +95,12 @@ final class WorkerBoundary implements Boundary {
 
   @Override
   public long forwardingSerial() {
-    return ShardLinks.laneKey(process.loop.activation().ownership().shard());
+    return ShardLinks.laneKey(activation.ownership().shard());
   }
 
   @Override
   public boolean checksReceivers() {
-    return !process.loop.type().durability().holdsAnswers();
+    return !output.waitsForWrite();
   }
 
   @Override
@@ -99,15 +111,15 @@ final class WorkerBoundary implements Boundary {
   /** Otherwise a handler that hands over its data and then deletes it would lose that data. */
   @Override
   public void beforeReply(Alias call, Object reply) {
-    CodeRun run = handlers().run();
-    if (run == null || handlers().current() == null) {
+    CodeRun run = handlers.run();
+    if (run == null || handlers.current() == null) {
       return;
     }
-    DurableMailbox mailbox = handlers().mailboxIfAny().orElse(null);
+    DurableMailbox mailbox = handlers.mailboxIfAny().orElse(null);
     if (mailbox != null && isOwnThread()) {
       mailbox.onReply(call, reply);
     }
-    if (handlers().canUndo(call) && !FixedSize.isSmall(reply)) {
+    if (handlers.canUndo(call) && !FixedSize.isSmall(reply)) {
       codec()
           .refusalOf(reply, process.shared.messageBytesMax(), CodecException.Kind.LIMIT::equals)
           .map(it -> it + (it instanceof SendResult.TooLarge ? " (roster.message-max)" : ""))
@@ -117,7 +129,7 @@ final class WorkerBoundary implements Boundary {
 
   @Override
   public Optional<String> beforeCall() {
-    return handlers().beforeCall();
+    return handlers.beforeCall();
   }
 
   @Override
@@ -137,10 +149,10 @@ final class WorkerBoundary implements Boundary {
     if (!process.hosted.isAwaited(call)) {
       return CallProbes.Position.ELSEWHERE;
     }
-    if (handlers().current() instanceof Signal.Message message && call.equals(message.monitor())) {
+    if (handlers.current() instanceof Signal.Message message && call.equals(message.monitor())) {
       return CallProbes.Position.BEING_HANDLED;
     }
-    return process.loop.held().hasCall(call) || process.hosted.hasQueued(call)
+    return held.hasCall(call) || process.hosted.hasQueued(call)
         ? CallProbes.Position.QUEUED
         : CallProbes.Position.ELSEWHERE;
   }

@@ -27,10 +27,15 @@ import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ActivationPorts;
 import io.roster.node.fleet.internal.activation.CallerPort;
+import io.roster.node.fleet.internal.activation.CodeRun.Origin;
 import io.roster.node.fleet.internal.activation.Handlers;
-import io.roster.node.fleet.internal.activation.Origin;
+import io.roster.node.fleet.internal.activation.HeldMessages;
+import io.roster.node.fleet.internal.activation.HeldOutput;
+import io.roster.node.fleet.internal.activation.LoopPort;
 import io.roster.node.fleet.internal.activation.ProcessPort;
+import io.roster.node.fleet.internal.activation.UserServer;
 import io.roster.node.fleet.internal.activation.WorkerLoop;
+import io.roster.node.fleet.internal.activation.WorkerRow;
 import io.roster.node.fleet.internal.host.limit.HeapWatch;
 import io.roster.node.fleet.internal.host.routing.CallProbes;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
@@ -68,12 +73,21 @@ public final class WorkerProcess
       int messageBytesMax,
       NodeWorkerContext.Services services) {}
 
+  /** Work for the loop, which runs in order with the messages. */
+  record Task(Runnable action) {}
+
   private record Exit(ExitReason reason, @Nullable Throwable thrown) {}
 
   final Shared shared;
-  final WorkerLoop<?> loop;
-  private final OpenCalls calls = new OpenCalls(this);
-  private final UserCodeRuns runs = new UserCodeRuns(this);
+  private final Activation activation;
+  private final WorkerType<?, ?, ?> type;
+  private final HeldMessages held = new HeldMessages();
+  private final HeldOutput output;
+  private final Handlers<?> handlers;
+  private final UserServer<?, ?, ?> server;
+  private final WorkerLoop<?> loop;
+  private final OpenCalls calls;
+  private final UserCodeRuns runs;
   private final MessageMeter meter;
 
   private volatile Pid pid;
@@ -91,15 +105,24 @@ public final class WorkerProcess
   private long idleTimeoutNanos = Machine.NEVER;
   private volatile long weight;
 
-  private WorkerProcess(Shared shared, Activation activation, WorkerType<?, ?, ?> type) {
+  private <S> WorkerProcess(Shared shared, Activation activation, WorkerType<S, ?, ?> type) {
     this.shared = shared;
+    this.activation = activation;
+    this.type = type;
     meter = new MessageMeter(shared.services.meters().ofType(type.alias()));
-    loop = new WorkerLoop<>(activation, type, shared.ports, this);
+    output = new HeldOutput(type.durability().holdsAnswers());
+    calls = new OpenCalls(this, activation, held, output);
+    var user = new UserServer<>(shared.ports.codec(), type, calls);
+    var row = new WorkerRow<>(activation, type, shared.ports, this, output, user);
+    var code = new Handlers<>(activation, type, shared.ports, this, held, output, user, row);
+    loop = new WorkerLoop<>(activation, type, shared.ports, this, held, output, user, row, code);
+    handlers = code;
+    server = user;
+    runs = new UserCodeRuns(this, code);
   }
 
   /** Starts it outside the sender's process, which would become the worker's parent. */
-  public static WorkerLoop<?> start(
-      Shared shared, Activation activation, WorkerType<?, ?, ?> type) {
+  public static LoopPort start(Shared shared, Activation activation, WorkerType<?, ?, ?> type) {
     var process = new WorkerProcess(shared, activation, type);
     ThreadContext.runOutsideProcess(process::startFirst);
     return process.loop;
@@ -107,13 +130,13 @@ public final class WorkerProcess
 
   private synchronized void startFirst() {
     Pid first = spawn();
-    HostedProcess.setBoundary(shared.system, first, new WorkerBoundary(this));
+    var boundary = new WorkerBoundary(this, activation, handlers, held, output);
+    HostedProcess.setBoundary(shared.system, first, boundary);
     runAs(first);
   }
 
   private Pid spawn() {
-    return begin(shared.system, StartOptions.DEFAULT.withMailboxMax(loop.type().mailboxMax()))
-        .pid();
+    return begin(shared.system, StartOptions.DEFAULT.withMailboxMax(type.mailboxMax())).pid();
   }
 
   private void runAs(Pid process) {
@@ -128,12 +151,12 @@ public final class WorkerProcess
   }
 
   ProcessName name() {
-    return loop.activation().name();
+    return activation.name();
   }
 
   @Override
   public String label() {
-    return loop.type().alias();
+    return type.alias();
   }
 
   // The mailbox
@@ -152,12 +175,10 @@ public final class WorkerProcess
   @Override
   public Next<Object> handle(Object message, Object unused) throws Exception {
     return switch (message) {
-      case WorkerLoop.Task task -> work(task);
+      case Task task -> work(task);
       case WorkerBoundary.OwnMessage own when own.isVoidFor(pid) -> {
         if (!own.from().equals(pid)) {
-          calls
-              .lostWith(own.body())
-              .ifPresent(call -> calls.fail(call, loop.handlers().lastCrash()));
+          calls.lostWith(own.body()).ifPresent(call -> calls.fail(call, handlers.lastCrash()));
         }
         yield next();
       }
@@ -167,7 +188,7 @@ public final class WorkerProcess
         Ref call = envelope.monitor();
         // A call from another node has been encoded, so it has no null.
         if (call == null || call.node().equals(pid.node())) {
-          TypeAdvice.checkForNull(shared.ports, loop.type(), message);
+          TypeAdvice.checkForNull(shared.ports, type, message);
         }
         yield receive(envelope, Origin.OTHERS);
       }
@@ -183,27 +204,27 @@ public final class WorkerProcess
   }
 
   private Next<Object> receive(Object item, Origin origin) throws Exception {
-    loop.held().add(item, origin);
-    loop.held().setCharge(item, hosted.takeCharge());
+    held.add(item, origin);
+    held.setCharge(item, hosted.takeCharge());
     return work(item);
   }
 
   private Next<Object> work(Object arrived) throws Exception {
     try (var _ = MDC.putCloseable(MDC_KEY, name().value())) {
-      if (arrived instanceof WorkerLoop.Task(Runnable action)) {
+      if (arrived instanceof Task(Runnable action)) {
         action.run();
       }
       for (boolean goesOn = predecessor == null; goesOn; ) {
-        if (loop.held().size() > 0) {
+        if (held.size() > 0) {
           hosted.awaitRoomForOutput();
         }
         goesOn = loop.take(loop.next(), arrived);
       }
-      if (loop.handlers().hasCrashed()) {
-        return replace(loop.handlers().endCrashed());
+      if (handlers.hasCrashed()) {
+        return replace(loop.endCrashed());
       }
     }
-    if (loop.held().size() == 0) {
+    if (held.size() == 0) {
       meter.onNothingHeld();
     } else {
       meter.hold(arrived);
@@ -212,7 +233,7 @@ public final class WorkerProcess
   }
 
   private Next<Object> next() throws Exception {
-    Object visibleState = loop.state().<Object>map(state -> state).orElse(name());
+    Object visibleState = server.state().<Object>map(state -> state).orElse(name());
     if (exit != null) {
       return switch (exit.thrown) {
         case null -> Next.stop(exit.reason, visibleState);
@@ -221,8 +242,8 @@ public final class WorkerProcess
         case Throwable other -> throw new IllegalStateException(other);
       };
     }
-    if (postponed != loop.held().size()) {
-      postponed = loop.held().size();
+    if (postponed != held.size()) {
+      postponed = held.size();
       var _ = self.postponed(postponed);
     }
     if (idleTimeoutNanos == Machine.NEVER) {
@@ -243,8 +264,8 @@ public final class WorkerProcess
         calls.followers(),
         next -> {
           runAs(next);
-          send(new WorkerLoop.Task(() -> predecessor = null));
-          loop.handlers().onReplaced();
+          send(() -> predecessor = null);
+          loop.onReplaced();
         });
     failed.forEach(call -> calls.fail(call, crash.reason()));
     return Next.stop(crash.reason(), name());
@@ -271,13 +292,13 @@ public final class WorkerProcess
   }
 
   private void abandon(ExitReason reason) {
-    TypeAdvice.onSlowExit(shared.ports.warnings(), loop.type(), MOVE_EXIT_MAX);
+    TypeAdvice.onSlowExit(shared.ports.warnings(), type, MOVE_EXIT_MAX);
     killChildren();
     hosted.abandon(reason);
   }
 
   void onSpawn(Pid child) {
-    if (loop.handlers().isStarting()) {
+    if (handlers.isStarting()) {
       StartChildren begun =
           requireNonNullElseGet(children, () -> new StartChildren(shared.system, hosted));
       begun.add(child);
@@ -296,7 +317,7 @@ public final class WorkerProcess
   public void terminate(ExitReason reason, Object unused) throws Exception {
     self.sendThrough(loop.maySendAtExit() ? Runnable::run : _ -> {});
     try (var _ = MDC.putCloseable(MDC_KEY, name().value())) {
-      loop.terminate(reason);
+      server.terminate(reason);
     } catch (Throwable thrown) {
       if (!loop.isMoving()) {
         throw thrown;
@@ -315,9 +336,7 @@ public final class WorkerProcess
 
   /** A drain does not move a worker without a stored state, but starts it on another node. */
   private boolean restartsElsewhere(ExitReason reason) {
-    return reason instanceof ExitReason.NodeLeaving
-        && !loop.type().isMovable()
-        && loop.maySendAtExit();
+    return reason instanceof ExitReason.NodeLeaving && !type.isMovable() && loop.maySendAtExit();
   }
 
   @Override
@@ -352,8 +371,8 @@ public final class WorkerProcess
   }
 
   @Override
-  public void send(WorkerLoop.Task task) {
-    SignalGateway.of(shared.system).inform(pid, task);
+  public void send(Runnable task) {
+    SignalGateway.of(shared.system).inform(pid, new Task(task));
   }
 
   @Override
@@ -378,7 +397,7 @@ public final class WorkerProcess
 
   @Override
   public WorkerContext newContext() {
-    return new NodeWorkerContext(shared.services, loop, self);
+    return new NodeWorkerContext(shared.services, activation, type, handlers, output, self);
   }
 
   @Override
@@ -416,8 +435,8 @@ public final class WorkerProcess
 
   @Override
   public void afterHandler(Object item, long startNanos) {
-    meter.end(item, startNanos, loop.output());
-    if (!loop.type().isMovable()) {
+    meter.end(item, startNanos, output);
+    if (!type.isMovable()) {
       calls.addIfDeferred(item);
     }
   }
@@ -445,10 +464,10 @@ public final class WorkerProcess
   @Override
   public void onPassivated() {
     if (!hosted.timerMessages().isEmpty()) {
-      TypeAdvice.onFleetingTimer(shared.ports.warnings(), loop.type());
+      TypeAdvice.onFleetingTimer(shared.ports.warnings(), type);
     }
     if (PublicationTap.of(shared.system).isSubscriber(pid)) {
-      TypeAdvice.onFleetingSubscription(shared.ports.warnings(), loop.type());
+      TypeAdvice.onFleetingSubscription(shared.ports.warnings(), type);
     }
   }
 }

@@ -5,6 +5,7 @@ import io.roster.core.internal.process.FailureLog;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ActivationPorts;
+import io.roster.node.fleet.internal.activation.Ending.Cause;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.names.internal.WorkerNames;
@@ -106,8 +107,8 @@ public final class ActivationReports implements ActivationPorts.Listener {
   }
 
   @Override
-  public void onExited(Activation worker, ExitReason reason, boolean hasServed) {
-    running.onExited(worker, reason, hasServed);
+  public void onExited(Activation worker, Cause cause, ExitReason reason, boolean hasServed) {
+    running.onExited(worker, cause, reason, hasServed);
   }
 
   @Override

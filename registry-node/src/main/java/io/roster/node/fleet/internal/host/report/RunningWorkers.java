@@ -12,6 +12,7 @@ import io.roster.node.fleet.FleetStats;
 import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.Ending;
+import io.roster.node.fleet.internal.activation.Ending.Cause;
 import io.roster.node.fleet.internal.host.ShardLinks;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
@@ -98,18 +99,16 @@ public final class RunningWorkers {
     report(activation, reason, isDelayed ? Kind.CANNOT_START : Kind.RESTARTS);
   }
 
-  void onExited(Activation activation, ExitReason reason, boolean hasServed) {
-    if (hasServed || reason.equals(Ending.STOPPED)) {
+  void onExited(Activation activation, Cause cause, ExitReason reason, boolean hasServed) {
+    if (hasServed || cause == Cause.STOPPED) {
       delays.forget(activation.name());
     }
-    if (reason.isRelinquished()
-        || reason.equals(Ending.PASSIVATED)
-        || reason.equals(Ending.STOPPED)) {
+    if (reason.isRelinquished() || cause == Cause.PASSIVATED || cause == Cause.STOPPED) {
       return;
     }
     String text = Ending.describe(reason);
     boolean mayLoop = activation.ownership().shard().isDeclared() || !hasServed;
-    if (mayLoop && !reason.equals(Ending.REPLACED)) {
+    if (mayLoop && cause != Cause.REPLACED) {
       var _ = delays.add(activation.name(), text, part.nowNanos());
     }
     if (!reason.isExpected()) {
