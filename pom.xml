@@ -21,8 +21,9 @@
     <module>integrations/registry-client</module>
     <module>registry-node</module>
     <module>tools/registry-harness</module>
-    <module>integrations/registry-sql</module>
     <module>integrations/registry-junit</module>
+    <module>integrations/registry-sql</module>
+    <module>tools/registry-cluster-tests</module>
     <module>integrations/registry-spring-boot-starter</module>
     <module>tools/registry-testkit</module>
     <module>examples/registry-demo</module>
@@ -507,7 +508,7 @@
             <!-- One site for the API: ./mvnw -DskipTests javadoc:aggregate -->
             <doctitle>Roster ${project.version}</doctitle>
             <windowtitle>Roster</windowtitle>
-            <skippedModules>proto,registry-testlog,registry-fuzz,registry-harness,registry-sql,registry-testkit,registry-demo,registry-checks,registry-bench,deploy</skippedModules>
+            <skippedModules>proto,registry-testlog,registry-fuzz,registry-harness,registry-sql,registry-testkit,registry-demo,registry-checks,registry-cluster-tests,registry-bench,deploy</skippedModules>
             <!-- The jars have module names, but no descriptors that Javadoc could read. -->
             <legacyMode>true</legacyMode>
             <!-- What users do not need. The tag @hidden alone would leave the pages of nested types. -->

@@ -9,7 +9,7 @@ import io.roster.core.process.ExitWatch;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.quorum.internal.Leases;
+import io.roster.node.quorum.internal.QuorumLease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,11 @@ class QuorumIT {
     await()
         .atMost(TIMEOUT)
         .until(
-            () -> Leases.of(a.system()).status().disagreeing().contains(withoutQuorum.id().name()));
+            () ->
+                QuorumLease.of(a.system())
+                    .status()
+                    .disagreeing()
+                    .contains(withoutQuorum.id().name()));
 
     b.crash();
 

@@ -1,8 +1,8 @@
 package io.roster.junit;
 
 import io.roster.core.identity.NodeName;
-import io.roster.node.fleet.internal.memory.LocalPartitions;
-import io.roster.node.names.internal.InMemoryNameStore;
+import io.roster.junit.internal.InMemoryNameStore;
+import io.roster.junit.internal.LocalPartitions;
 
 /** Nodes that reach each other share one of these, with a full copy of both stores. */
 final class Side {

@@ -18,7 +18,7 @@ import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopThread;
-import io.roster.node.internal.registry.OwnSession;
+import io.roster.node.leases.internal.OwnSession;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.quorum.Quorum;

@@ -2,9 +2,9 @@ package io.roster.junit;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.roster.junit.internal.InMemoryDatabase;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.internal.Databases;
 import java.io.IOException;

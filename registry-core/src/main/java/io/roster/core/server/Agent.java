@@ -2,7 +2,7 @@ package io.roster.core.server;
 
 import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
-import io.roster.core.internal.process.Labelled;
+import io.roster.core.internal.hook.Labelled;
 import io.roster.core.naming.Via;
 import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessContext;

@@ -3,10 +3,10 @@ package io.roster.core.server;
 import static java.util.Objects.requireNonNull;
 
 import io.roster.core.identity.Pid;
-import io.roster.core.internal.process.Boundary;
-import io.roster.core.internal.process.Labelled;
+import io.roster.core.internal.hook.Boundary;
+import io.roster.core.internal.hook.Labelled;
+import io.roster.core.internal.hook.Reactor;
 import io.roster.core.internal.process.ProcessRuntime;
-import io.roster.core.internal.process.Reactor;
 import io.roster.core.internal.process.StartPromise;
 import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessContext;

@@ -1,6 +1,6 @@
 package io.roster.core.task;
 
-import io.roster.core.internal.process.Labelled;
+import io.roster.core.internal.hook.Labelled;
 import io.roster.core.internal.process.Request;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessContext;

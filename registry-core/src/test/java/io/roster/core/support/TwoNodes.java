@@ -6,7 +6,7 @@ import io.roster.core.identity.Destination;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
-import io.roster.core.internal.process.RemoteRouter;
+import io.roster.core.internal.hook.RemoteRouter;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessReport;
 import io.roster.core.process.ProcessSystem;

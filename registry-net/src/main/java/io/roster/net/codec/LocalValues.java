@@ -8,7 +8,20 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.CodecException.Kind;
-import io.roster.net.codec.WireReader.Source;
+import io.roster.net.codec.internal.Copier;
+import io.roster.net.codec.internal.LossyState;
+import io.roster.net.codec.internal.MessageBody;
+import io.roster.net.codec.internal.Shape;
+import io.roster.net.codec.internal.SharedParts;
+import io.roster.net.codec.internal.StatePart;
+import io.roster.net.codec.internal.StateWriter;
+import io.roster.net.codec.internal.WireReader;
+import io.roster.net.codec.internal.WireReader.Source;
+import io.roster.net.codec.internal.WireWriter;
+import io.roster.net.codec.internal.layout.LayoutCheck;
+import io.roster.net.codec.internal.layout.MessageLayouts;
+import io.roster.net.codec.internal.type.AliasTable;
+import io.roster.net.codec.internal.type.UserCode;
 import io.roster.net.internal.codec.Conversion;
 import io.roster.net.internal.codec.LocalCodec;
 import io.roster.net.internal.codec.Snapshot;
@@ -27,6 +40,7 @@ final class LocalValues implements LocalCodec<CodecException> {
 
   private final AliasTable table;
   private final MessageLayouts messages;
+  private final Map<Type, TypeCodec> codecs = new ConcurrentHashMap<>();
   private final Map<Type, LayoutCheck> layouts = new ConcurrentHashMap<>();
 
   LocalValues(AliasTable table) {
@@ -68,7 +82,7 @@ final class LocalValues implements LocalCodec<CodecException> {
         && before.size() <= bytesMax) {
       return before;
     }
-    MessageBody body = table.codecOf(type).body();
+    MessageBody body = codecOf(type).body();
     var shared = new SharedParts();
     var writer = new StateWriter(bytesMax, before, shared);
     StatePart snapshot = writer.write(body, Shape.requireValue(state, "a state"));
@@ -124,7 +138,7 @@ final class LocalValues implements LocalCodec<CodecException> {
       MessageBody body, Object state, boolean isImmutable, @Nullable Function<Object, ?> onLoad)
       throws CodecException {
     try {
-      Object copy = isImmutable ? state : copyForLoadCheck(body, state);
+      Object copy = isImmutable ? state : Copier.copyForLoadCheck(body, state);
       if (onLoad != null) {
         requireNonNull(onLoad.apply(copy), "the stored form was converted to null");
       }
@@ -133,24 +147,16 @@ final class LocalValues implements LocalCodec<CodecException> {
     }
   }
 
-  static Object copyForLoadCheck(ValueCodec codec, Object value) throws CodecException {
-    try {
-      return requireNonNull(new Copier().copy(codec, value));
-    } catch (Copier.Impossible e) {
-      return value;
-    }
-  }
-
   @Override
   public Object loadState(Type type, ByteString bytes, Function<Alias, ReplyTo<?>> replies)
       throws CodecException {
-    return table.codecOf(type).read(new WireReader(bytes, replies::apply, Source.STATE));
+    return codecOf(type).read(new WireReader(bytes, replies::apply, Source.STATE));
   }
 
   @Override
   public Object loadValue(Type type, ByteString bytes, Function<Alias, ReplyTo<?>> replies)
       throws CodecException {
-    return table.codecOf(type).read(new WireReader(bytes, replies::apply, Source.STORED_MESSAGE));
+    return codecOf(type).read(new WireReader(bytes, replies::apply, Source.STORED_MESSAGE));
   }
 
   @Override
@@ -165,12 +171,19 @@ final class LocalValues implements LocalCodec<CodecException> {
     }
   }
 
+  TypeCodec codecOf(Type type) {
+    TypeCodec known = codecs.get(type);
+    return known != null
+        ? known
+        : codecs.computeIfAbsent(type, it -> new TypeCodec(it.getTypeName(), table.newBody(it)));
+  }
+
   private LayoutCheck checkOf(Type type) {
     LayoutCheck known = layouts.get(type);
     return known != null
         ? known
         : layouts.computeIfAbsent(
-            type, absent -> new LayoutCheck(type.getTypeName(), table.codecOf(type).body()));
+            type, absent -> new LayoutCheck(type.getTypeName(), codecOf(type).body()));
   }
 
   @Override
@@ -182,7 +195,7 @@ final class LocalValues implements LocalCodec<CodecException> {
 
   @Override
   public Packed pack(Type type, Object value) throws CodecException {
-    return messages.pack("", table.codecOf(type).body(), value);
+    return messages.pack("", codecOf(type).body(), value);
   }
 
   @Override
@@ -192,13 +205,13 @@ final class LocalValues implements LocalCodec<CodecException> {
 
   @Override
   public void checkPacked(Type type, byte[] stored) throws CodecException {
-    messages.check(type.getTypeName(), table.codecOf(type).body(), stored);
+    messages.check(type.getTypeName(), codecOf(type).body(), stored);
   }
 
   @Override
   public long fingerprint(Object message) throws CodecException {
     var out = WireWriter.canonical();
-    TypeCodec.write(table.dynamic(), out, message);
+    table.dynamic().writeWhole(out, message);
     return Hashing.farmHashFingerprint64().hashBytes(out.cut(0)).asLong();
   }
 

@@ -4,6 +4,13 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.Alias;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
+import io.roster.net.codec.internal.Shape;
+import io.roster.net.codec.internal.WireReader;
+import io.roster.net.codec.internal.WireWriter;
+import io.roster.net.codec.internal.type.AliasTable;
+import io.roster.net.codec.internal.type.CodecFactory;
+import io.roster.net.codec.internal.type.DynamicCodec;
+import io.roster.net.codec.internal.type.ReplyTypes;
 import io.roster.net.internal.codec.Conversion;
 import java.lang.reflect.Type;
 import java.util.LinkedHashMap;
@@ -52,7 +59,7 @@ public final class MessageTypes {
     Object message = Shape.requireValue(value, "a message");
     var entry = table.entryOf(message);
     var out = new WireWriter();
-    TypeCodec.write(entry.body(), out, message);
+    entry.body().writeWhole(out, message);
     return new Encoded(entry.alias(), out.toByteString(), out.replyAlias());
   }
 
@@ -84,7 +91,7 @@ public final class MessageTypes {
    * @throws IllegalArgumentException if the type or one of its components is not supported
    */
   public TypeCodec codecOf(Type type) {
-    return table.codecOf(type);
+    return local.codecOf(type);
   }
 
   /** Throws unless {@code alias} is registered. */

@@ -2,6 +2,10 @@ package io.roster.net.codec;
 
 import com.google.protobuf.ByteString;
 import io.roster.net.codec.CodecException.Kind;
+import io.roster.net.codec.internal.MessageBody;
+import io.roster.net.codec.internal.Shape;
+import io.roster.net.codec.internal.WireReader;
+import io.roster.net.codec.internal.WireWriter;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -18,17 +22,8 @@ public final class TypeCodec {
 
   public ByteString encode(@Nullable Object value) throws CodecException {
     var out = new WireWriter();
-    write(body, out, Shape.requireValue(value, where));
+    body.writeWhole(out, Shape.requireValue(value, where));
     return out.toByteString();
-  }
-
-  static void write(MessageBody body, WireWriter out, Object value) throws CodecException {
-    try {
-      body.writeBody(out, value);
-    } catch (RuntimeException e) { // a value of another type, or a collection that fails
-      throw new CodecException(
-          Kind.NOT_ENCODABLE, "encoding a " + value.getClass().getName() + " failed: " + e, e);
-    }
   }
 
   MessageBody body() {

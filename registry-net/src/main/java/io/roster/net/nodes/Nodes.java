@@ -5,7 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.process.MonitorEvent;
+import io.roster.core.internal.hook.MonitorEvent;
 import io.roster.core.internal.process.Request;
 import io.roster.core.process.ExitHook;
 import io.roster.core.process.ProcessSystem;

@@ -6,6 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.roster.net.codec.internal.Scalars;
+import io.roster.net.codec.internal.layout.LayoutCheck;
+import io.roster.net.codec.internal.layout.LayoutFormat;
+import io.roster.net.codec.internal.type.IdentityCodecs;
+import io.roster.net.codec.internal.type.JdkValues;
+import io.roster.net.codec.internal.type.PrimitiveArrays;
 import io.roster.net.internal.codec.LocalCodec;
 import java.io.IOException;
 import java.lang.reflect.Type;

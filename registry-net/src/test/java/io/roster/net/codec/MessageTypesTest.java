@@ -18,6 +18,8 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.codec.CodecException.Kind;
+import io.roster.net.codec.internal.WireReader;
+import io.roster.net.codec.internal.WireWriter;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;

@@ -10,12 +10,12 @@ import io.javalin.http.HttpResponseException;
 import io.javalin.router.Endpoint;
 import io.javalin.router.EndpointNotFound;
 import io.roster.net.internal.input.UserText;
+import io.roster.node.admin.internal.StreamingHandler;
+import io.roster.node.admin.internal.list.ListPage;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.internal.http.HttpSocket;
-import io.roster.node.internal.http.JsonCall;
+import io.roster.node.http.internal.HttpSocket;
+import io.roster.node.http.internal.JsonCall;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -44,18 +44,6 @@ public final class AdminServer implements AutoCloseable {
   /** With this header, a request reaches Roster's route even if a module's route matches too. */
   private static final String OWN_ROUTE = "Roster-Route";
 
-  /** A handler for bodies that are not JSON and may be large. It sets its own limits. */
-  interface Streaming extends AdminRoutes.Handler {
-
-    /** Returns {@code streams} if it has written the response, or else like any handler. */
-    Object answer(AdminRoutes.Request request, Streams streams) throws Exception;
-
-    @Override
-    default Object answer(AdminRoutes.Request request) {
-      throw new IllegalStateException("invariant: a streaming route has a connection");
-    }
-  }
-
   /** A handler that also gets the header {@code Idempotency-Key}, or an empty text. */
   interface Keyed extends AdminRoutes.Handler {
     Object answer(AdminRoutes.Request request, String key);
@@ -63,19 +51,6 @@ public final class AdminServer implements AutoCloseable {
     @Override
     default Object answer(AdminRoutes.Request request) {
       return answer(request, "");
-    }
-  }
-
-  /** The bodies of one request and of its response. */
-  record Streams(Context context) {
-
-    InputStream request() throws IOException {
-      return context.req().getInputStream();
-    }
-
-    OutputStream response() throws IOException {
-      context.contentType("application/octet-stream");
-      return context.res().getOutputStream();
     }
   }
 
@@ -214,7 +189,8 @@ public final class AdminServer implements AutoCloseable {
 
   private static void answerOwn(
       Context context, RouteTable.Entry route, Map<String, String> segments) {
-    String body = hasBody(context) && !(route.handler() instanceof Streaming) ? text(context) : "";
+    String body =
+        hasBody(context) && !(route.handler() instanceof StreamingHandler) ? text(context) : "";
     answer(context, route.handler(), request(context, segments, body));
   }
 
@@ -241,13 +217,14 @@ public final class AdminServer implements AutoCloseable {
     try {
       var answer =
           switch (handler) {
-            case Streaming streaming -> streaming.answer(request, new Streams(context));
+            case StreamingHandler streaming ->
+                streaming.answer(request, new StreamingHandler.Streams(context));
             case Keyed keyed ->
                 keyed.answer(request, Strings.nullToEmpty(context.header(JsonCall.KEY_HEADER)));
             default -> handler.answer(request);
           };
       switch (answer) {
-        case Streams _ -> {}
+        case StreamingHandler.Streams _ -> {}
         case AdminRoutes.Answer(int status, Object body) -> respond(context, status, body);
         case ListPage<?> page -> {
           page.next()

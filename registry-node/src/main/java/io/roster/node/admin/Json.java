@@ -1,9 +1,7 @@
 package io.roster.node.admin;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
-import com.google.gson.Strictness;
+import io.roster.node.admin.internal.AdminGson;
 
 /**
  * The JSON format of the admin port and the command line.
@@ -12,25 +10,14 @@ import com.google.gson.Strictness;
  */
 public final class Json {
 
-  private static final Gson COMPACT =
-      new GsonBuilder()
-          .disableHtmlEscaping()
-          .serializeNulls()
-          .setStrictness(Strictness.STRICT)
-          .create();
-
   private Json() {}
 
   public static String line(Object value) {
-    return COMPACT.toJson(value);
-  }
-
-  static JsonElement tree(Object value) {
-    return COMPACT.toJsonTree(value);
+    return AdminGson.COMPACT.toJson(value);
   }
 
   /** Ignores unknown keys. */
   public static <T> T read(JsonElement json, Class<T> type) {
-    return COMPACT.fromJson(json, type);
+    return AdminGson.COMPACT.fromJson(json, type);
   }
 }

@@ -6,6 +6,7 @@ import io.roster.net.membership.internal.crypto.KeyRotation.Risk;
 import io.roster.net.membership.internal.crypto.KeyTable;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
+import io.roster.node.admin.internal.list.ListPager;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;

@@ -9,6 +9,15 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.internal.Waits;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
+import io.roster.node.admin.internal.CallTimeout;
+import io.roster.node.admin.internal.health.HazelcastChecks;
+import io.roster.node.admin.internal.health.LiveView;
+import io.roster.node.admin.internal.health.SchemaUpgrade;
+import io.roster.node.admin.internal.health.StoredWorkChecks;
+import io.roster.node.admin.internal.list.ListPager;
+import io.roster.node.admin.internal.workers.InspectionRoutes;
+import io.roster.node.common.internal.Words;
+import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.host.job.JobCounts;
@@ -16,12 +25,10 @@ import io.roster.node.fleet.internal.host.limit.ImportHolds;
 import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.http.internal.HttpFailure;
+import io.roster.node.http.internal.JsonCall;
 import io.roster.node.internal.NodeParts;
-import io.roster.node.internal.http.HttpFailure;
-import io.roster.node.internal.http.JsonCall;
-import io.roster.node.internal.json.JsonMessages;
 import io.roster.node.internal.metrics.NodeScans;
-import io.roster.node.internal.text.Words;
 import io.roster.node.names.claim.Claim;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
@@ -45,10 +52,6 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   private static final Duration DRAIN_MAX = Duration.ofMinutes(2);
   private static final Duration WAIT_MAX = Duration.ofSeconds(15);
   private static final Duration POLL_DELAY = Duration.ofMillis(20);
-  static final String FROZEN =
-      "the cluster is frozen and refuses all changes of state; 'roster unfreeze' ends that";
-  private static final long CALL_TIMEOUT_MS = 5_000;
-  private static final long CALL_TIMEOUT_MS_MAX = 60_000;
 
   void install(AdminRoutes routes, LiveView view, NodeScans scans) {
     var checks = new ListPager<>(NodeView.Check.class, NodeView.Check::name);
@@ -65,11 +68,12 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     routes.post("/workers/{name}", this::startWorker);
     routes.delete(
         "/workers/{name}",
-        it -> parts.fleet().isFrozen() ? Answer.conflict(FROZEN) : stopWorker(it));
+        it -> parts.fleet().isFrozen() ? Answer.conflict(InspectionRoutes.FROZEN) : stopWorker(it));
     routes.get("/kept-states/{worker}/{id}", this::readState);
     routes.delete(
         "/kept-states/{worker}/{id}",
-        it -> parts.fleet().isFrozen() ? Answer.conflict(FROZEN) : discardState(it));
+        it ->
+            parts.fleet().isFrozen() ? Answer.conflict(InspectionRoutes.FROZEN) : discardState(it));
   }
 
   private List<NodeView.Check> examine(LiveView view, NodeScans scans, Request request) {
@@ -100,7 +104,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
         .byTitle()
         .forEach((title, it) -> checks.add(new NodeView.Check(title, true, Doctor.WARNING + it)));
     if (parts.fleet().isFrozen()) {
-      checks.add(new NodeView.Check("not frozen", false, FROZEN));
+      checks.add(new NodeView.Check("not frozen", false, InspectionRoutes.FROZEN));
     }
     parts
         .fleet()
@@ -149,7 +153,8 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     var body = new LinkedHashMap<String, Object>();
     int status = 200;
     try {
-      Object reply = HttpFailure.valueOf(to.call(call::message, timeout(request)), "call " + name);
+      Object reply =
+          HttpFailure.valueOf(to.call(call::message, CallTimeout.of(request)), "call " + name);
       body.put("reply", JsonCall.write(reply, messages::write));
       var typed = JsonCall.write(reply, messages::writeReply);
       if (!typed.equals(body.get("reply"))) {
@@ -165,20 +170,11 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     return new Answer(status, body);
   }
 
-  static Duration timeout(Request request) {
-    long timeoutMs = request.number("timeout", CALL_TIMEOUT_MS);
-    if (timeoutMs < 1 || timeoutMs > CALL_TIMEOUT_MS_MAX) {
-      throw new IllegalArgumentException(
-          "expected a timeout from 1 to " + CALL_TIMEOUT_MS_MAX + " ms, got: " + timeoutMs);
-    }
-    return Duration.ofMillis(timeoutMs);
-  }
-
   private Object send(Request request) {
     var name = new ProcessName(request.segment("name"));
     var message = messages.read(request.required("type"), request.body(), Optional.empty());
     var to = parts.fleet().<Object>ref(name);
-    if (!(to.cast(message, timeout(request)) instanceof CallResult.Failed<?>(var failure))) {
+    if (!(to.cast(message, CallTimeout.of(request)) instanceof CallResult.Failed<?>(var failure))) {
       return Map.of("sent", true);
     }
     return failure instanceof CallFailure.NoSuchName

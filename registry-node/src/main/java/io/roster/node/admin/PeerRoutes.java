@@ -4,6 +4,8 @@ import com.google.gson.JsonParser;
 import io.roster.core.identity.NodeName;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
+import io.roster.node.admin.internal.workers.ExportRoutes;
+import io.roster.node.admin.internal.workers.WorkerTypeRoutes;
 import io.roster.node.admin.picture.AdminFrame.Ask;
 import io.roster.node.admin.picture.AdminFrame.Reply;
 import io.roster.node.admin.picture.PeerChannel;

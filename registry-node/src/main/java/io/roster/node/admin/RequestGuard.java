@@ -2,7 +2,7 @@ package io.roster.node.admin;
 
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
-import io.roster.node.internal.http.HttpSocket;
+import io.roster.node.http.internal.HttpSocket;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

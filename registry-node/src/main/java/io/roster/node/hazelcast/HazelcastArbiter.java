@@ -15,7 +15,25 @@ import io.roster.net.membership.NodeMetadata;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.hazelcast.internal.Copies;
+import io.roster.node.hazelcast.internal.Exclusions;
+import io.roster.node.hazelcast.internal.Failover;
+import io.roster.node.hazelcast.internal.Founding;
+import io.roster.node.hazelcast.internal.GossipDiscovery;
+import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
+import io.roster.node.hazelcast.internal.MemberAttributes;
+import io.roster.node.hazelcast.internal.MixedVersions;
+import io.roster.node.hazelcast.internal.PartitionBatches;
+import io.roster.node.hazelcast.internal.ReturnedNodes;
+import io.roster.node.hazelcast.internal.ViewGuard;
+import io.roster.node.hazelcast.internal.ViewRepair;
+import io.roster.node.hazelcast.internal.Views;
+import io.roster.node.hazelcast.internal.names.HazelcastNameStore;
+import io.roster.node.hazelcast.internal.workers.Departure;
+import io.roster.node.hazelcast.internal.workers.HazelcastPartitions;
+import io.roster.node.hazelcast.internal.workers.HazelcastRecordStore;
+import io.roster.node.hazelcast.internal.workers.ReplicaTable;
 import io.roster.node.hazelcast.port.MemberPort;
 import io.roster.node.names.internal.NameStore;
 import java.io.IOException;
@@ -261,7 +279,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   /** Neither admits nor joins members of a version whose memory store has no shards. */
   public void refuseOldMembers() {
     refusesOld = true;
-    port.requireAttribute(HazelcastConfigs.SHARDS_ATTRIBUTE);
+    port.requireAttribute(MemberAttributes.SHARDS);
   }
 
   /** The address that peers dial. It may change after a failed start. */
@@ -299,7 +317,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   /** The copies of the partition that has the fewest, if this member knows. Does not block. */
   public Optional<Integer> fewestCopies() {
     try {
-      return running().flatMap(member -> member.replicaTable().fewestCopies());
+      return running().flatMap(member -> new ReplicaTable(member.node()).fewestCopies());
     } catch (HazelcastInstanceNotActiveException e) {
       return Optional.empty();
     }

@@ -10,8 +10,12 @@ import com.hazelcast.config.ServerSocketEndpointConfig;
 import com.hazelcast.spi.discovery.integration.DiscoveryService;
 import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
+import io.roster.node.hazelcast.internal.MemberAddresses;
+import io.roster.node.hazelcast.internal.MemberAttributes;
+import io.roster.node.hazelcast.internal.TypeIds;
+import io.roster.node.hazelcast.internal.workers.Departure;
+import io.roster.node.hazelcast.internal.workers.HazelcastPartitions;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -19,33 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class HazelcastConfigs {
   static final String NAMES_MAP = "roster.names.default";
   static final String RECORDS_MAP = "roster.workers.default";
-
-  /** The member attribute that holds the node id. */
-  static final String NODE_ATTRIBUTE = "roster.node";
-
-  /** Members without it run an older version that cannot wait for backups of names. */
-  static final String REPLICATES_ATTRIBUTE = "roster.replicates";
-
-  /** Members without it run an older version that has no {@link NameWrites}. */
-  static final String NAME_WRITES_ATTRIBUTE = "roster.name-writes";
-
-  /** Members without it run an older version that cannot apply a write with several ranges. */
-  static final String RANGES_ATTRIBUTE = "roster.ranges";
-
-  /**
-   * The bytes that a member can spare for the states of workers. Members without it run an older
-   * version that has no {@link CopyService}.
-   */
-  static final String SHARDS_ATTRIBUTE = "roster.shards";
-
-  /**
-   * Hazelcast rejects a partition that takes longer to arrive, and would do so at every attempt. A
-   * partition can take 0.7 % of the heap and two move at once, so two seconds for each GiB need a
-   * network of 8 MB/s. It is no longer, because a partition takes no writes while a lost migration
-   * is awaited.
-   */
-  static final Duration MIGRATION_TIMEOUT =
-      Duration.ofSeconds(Math.clamp(Runtime.getRuntime().maxMemory() >> 29, 2, 60));
 
   /**
    * Timeouts are much shorter than the defaults. The merge timer is off because gossip triggers
@@ -84,7 +61,7 @@ final class HazelcastConfigs {
           Map.entry("hazelcast.invocation.retry.pause.millis", "100"),
           Map.entry(
               "hazelcast.partition.migration.timeout",
-              String.valueOf(MIGRATION_TIMEOUT.toSeconds())),
+              String.valueOf(Departure.MIGRATION_TIMEOUT.toSeconds())),
           // Departure ends the wait sooner, and reports it.
           Map.entry("hazelcast.graceful.shutdown.max.wait", "3600"),
           Map.entry("hazelcast.slow.operation.detector.enabled", "false"),
@@ -115,11 +92,11 @@ final class HazelcastConfigs {
     config.getJetConfig().setEnabled(false);
     config
         .getMemberAttributeConfig()
-        .setAttribute(NODE_ATTRIBUTE, self.toString())
-        .setAttribute(REPLICATES_ATTRIBUTE, "true")
-        .setAttribute(NAME_WRITES_ATTRIBUTE, "true")
-        .setAttribute(RANGES_ATTRIBUTE, "true")
-        .setAttribute(SHARDS_ATTRIBUTE, String.valueOf(HazelcastPartitions.BYTES_MAX));
+        .setAttribute(MemberAttributes.NODE, self.toString())
+        .setAttribute(MemberAttributes.REPLICATES, "true")
+        .setAttribute(MemberAttributes.NAME_WRITES, "true")
+        .setAttribute(MemberAttributes.RANGES, "true")
+        .setAttribute(MemberAttributes.SHARDS, String.valueOf(HazelcastPartitions.BYTES_MAX));
     var addresses = new MemberAddresses(bound, options.advertised(bound));
     // Hazelcast dials from its advertised address, which a machine behind NAT does not have.
     boolean isOwn = bound.getAddress().equals(addresses.advertised().getAddress());
@@ -127,7 +104,7 @@ final class HazelcastConfigs {
     network(config.getAdvancedNetworkConfig(), addresses, discovery);
     config
         .getSerializationConfig()
-        .addDataSerializableFactory(Serializables.FACTORY_ID, new Serializables())
+        .addDataSerializableFactory(TypeIds.FACTORY_ID, new Serializables())
         .setJavaSerializationFilterConfig(filter());
     config.addMapConfig(map(NAMES_MAP, NameMergePolicy.class, 500));
     config.addMapConfig(map(RECORDS_MAP, RecordMergePolicy.class, 100));

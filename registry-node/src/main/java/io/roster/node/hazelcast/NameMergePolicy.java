@@ -1,5 +1,8 @@
 package io.roster.node.hazelcast;
 
+import io.roster.node.hazelcast.internal.TypeIds;
+import io.roster.node.hazelcast.internal.names.HazelcastNameStore;
+
 /**
  * The {@link JoinPolicy} of names. Hazelcast creates it by its class name.
  *
@@ -9,11 +12,11 @@ public final class NameMergePolicy implements JoinPolicy {
 
   @Override
   public Schema<?, ?, ?> schema() {
-    return Schema.NAMES;
+    return new Schema<>(HazelcastNameStore.SCHEMA);
   }
 
   @Override
   public int getClassId() {
-    return Serializables.NAME_MERGE_POLICY;
+    return TypeIds.NAME_MERGE_POLICY;
   }
 }

@@ -1,5 +1,8 @@
 package io.roster.node.hazelcast;
 
+import io.roster.node.hazelcast.internal.TypeIds;
+import io.roster.node.hazelcast.internal.workers.HazelcastRecordStore;
+
 /**
  * The {@link JoinPolicy} of workers' records. Hazelcast creates it by its class name.
  *
@@ -9,11 +12,11 @@ public final class RecordMergePolicy implements JoinPolicy {
 
   @Override
   public Schema<?, ?, ?> schema() {
-    return Schema.RECORDS;
+    return new Schema<>(HazelcastRecordStore.SCHEMA);
   }
 
   @Override
   public int getClassId() {
-    return Serializables.RECORD_MERGE_POLICY;
+    return TypeIds.RECORD_MERGE_POLICY;
   }
 }

@@ -1,7 +1,4 @@
-/**
- * Stores names and worker records on an embedded Hazelcast member; start with {@link
- * io.roster.node.hazelcast.HazelcastArbiter}.
- */
+/** Starts the embedded Hazelcast member, and gives it the name store and the workers' copies. */
 @NullMarked
 package io.roster.node.hazelcast;
 

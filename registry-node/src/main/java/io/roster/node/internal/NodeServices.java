@@ -12,6 +12,7 @@ import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.rpc.Rpc;
 import io.roster.net.transport.Transport;
+import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.FleetOptions;
 import io.roster.node.fleet.internal.FleetPorts;
@@ -22,15 +23,14 @@ import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.mail.JobMessage;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
-import io.roster.node.internal.metrics.NodeMeters;
-import io.roster.node.internal.registry.OwnSession;
-import io.roster.node.internal.registry.RegistryService;
+import io.roster.node.leases.internal.OwnSession;
+import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.locks.Locks;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.internal.LeasedNames;
-import io.roster.node.names.internal.Replica;
-import io.roster.node.quorum.internal.Leases;
+import io.roster.node.names.internal.table.Replica;
+import io.roster.node.quorum.internal.QuorumLease;
 import io.roster.node.toolbox.Toolbox;
 import java.time.Duration;
 import java.util.Set;
@@ -43,7 +43,7 @@ public record NodeServices(
     Toolbox toolbox,
     NodeFleet fleet,
     NodeMeters meters,
-    Leases quorum,
+    QuorumLease quorum,
     Replica replica,
     LockHolders locks,
     RegistryService registry,
@@ -58,7 +58,7 @@ public record NodeServices(
       modules.addInternalMessages(JobMessage.ALIAS, JobMessage.class);
     }
     MessageTypes types = modules.messageTypes();
-    var quorum = Leases.create(system, options.quorumVoters());
+    var quorum = QuorumLease.create(system, options.quorumVoters());
     RemoteSignals.connect(system, transport, types);
 
     var names =

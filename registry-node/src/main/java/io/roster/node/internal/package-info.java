@@ -1,4 +1,4 @@
-/** Internal: the list of a node's parts, and their shutdown. */
+/** Assembles the topics into a node, and stops them in order. No topic depends on it. */
 @NullMarked
 package io.roster.node.internal;
 

@@ -9,17 +9,17 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
-import io.roster.node.internal.listeners.Inline;
+import io.roster.node.common.internal.Inline;
 import io.roster.node.locks.internal.LockHolder;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.locks.internal.LockHolders.Owned;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.gate.NameGate;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.quorum.Quorum;
-import io.roster.node.quorum.internal.Leases;
-import io.roster.node.quorum.internal.protocol.NameGate;
+import io.roster.node.quorum.internal.QuorumLease;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class Locks {
 
   private final ProcessSystem system;
   private final GlobalNames names;
-  private final Leases leases;
+  private final QuorumLease leases;
   private final StartGate gate;
   private final LockHolders held;
   private final HeadStarts headStarts = new HeadStarts();
@@ -86,7 +86,7 @@ public final class Locks {
   public Locks(ProcessSystem system, GlobalNames names) {
     this.system = system;
     this.names = names;
-    leases = Leases.of(system);
+    leases = QuorumLease.of(system);
     gate = StartGate.of(system);
     held = LockHolders.of(system);
   }

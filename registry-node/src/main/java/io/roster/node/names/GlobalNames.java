@@ -15,7 +15,7 @@ import io.roster.net.internal.ListenerQueue;
 import io.roster.net.internal.Waits;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
-import io.roster.node.internal.listeners.Inline;
+import io.roster.node.common.internal.Inline;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.LeasedNames;
 import io.roster.node.names.internal.NameStore;

@@ -37,14 +37,14 @@ import io.roster.node.names.internal.NamesMessage.TransferRequest;
 import io.roster.node.names.internal.NamesMessage.UnregisterAnswer;
 import io.roster.node.names.internal.NamesMessage.UnregisterRequest;
 import io.roster.node.names.internal.NamesMessage.UpdateRequest;
-import io.roster.node.names.internal.Replica;
-import io.roster.node.names.internal.WorkerNames;
+import io.roster.node.names.internal.gate.NameGate;
 import io.roster.node.names.internal.start.StartGate;
+import io.roster.node.names.internal.table.Replica;
+import io.roster.node.names.internal.table.WorkerNames;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
-import io.roster.node.quorum.internal.Leases;
+import io.roster.node.quorum.internal.QuorumLease;
 import io.roster.node.quorum.internal.QuorumPart;
-import io.roster.node.quorum.internal.protocol.NameGate;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,7 +87,7 @@ final class NamesPart {
   private final NodeId self;
   private final Part part;
   private final NameTable table;
-  private final Leases leases;
+  private final QuorumLease leases;
   private final StartGate gate;
   private final Optional<QuorumPart> quorum;
   private final Host<NamesInput, NamesEffect> host;
@@ -125,14 +125,20 @@ final class NamesPart {
     lossLog = new LogLimit(part, LOSSES_GAP);
     table = new NameTable(self, options.resolver(), part.nowNanos());
     replica = new Replica(table.table(), WorkerNames.of(system));
-    leases = Leases.of(system);
+    leases = QuorumLease.of(system);
     gate = StartGate.of(system);
     var machine =
         leases.isEnabled() ? new NameGate(self, leases.voters(), table, part.nowNanos()) : table;
     host = new Host<>(machine, part, this::perform);
     quorum =
         leases.isEnabled()
-            ? Optional.of(new QuorumPart(system, transport, leases, host::send, table::localOwners))
+            ? Optional.of(
+                new QuorumPart(
+                    system,
+                    transport,
+                    leases,
+                    it -> host.send(new NamesInput.ForGate(it)),
+                    table::localOwners))
             : Optional.empty();
   }
 
@@ -420,7 +426,7 @@ final class NamesPart {
       case NamesEffect.Scan() -> store.scan(held -> host.send(new NamesInput.Scanned(held)));
       case NamesEffect.Reply(long id, var result) -> registrations.complete(id, result);
       case NamesEffect.Unregistered(long id, boolean held) -> removals.complete(id, held);
-      case NamesEffect.OfGate ofGate -> quorum.orElseThrow().performForGate(ofGate);
+      case NamesEffect.OfGate(var ofGate) -> quorum.orElseThrow().performForGate(ofGate);
       case NamesEffect.StopLoser(var lost, var winner) -> stopLoser(lost, winner);
       case NamesEffect.Resolved(var lost, var winner) ->
           record(new Conflict(lost.name(), lost, winner, HybridClock.millis(clock.next())));

@@ -3,7 +3,7 @@ package io.roster.node.quorum;
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.internal.ListenerQueue;
-import io.roster.node.quorum.internal.Leases;
+import io.roster.node.quorum.internal.QuorumLease;
 import java.time.Duration;
 import java.util.SortedSet;
 import java.util.concurrent.CountDownLatch;
@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class Quorum {
   private final ProcessSystem system;
-  private final Leases leases;
+  private final QuorumLease leases;
 
   /** Called on a virtual thread, one change at a time and in order. It may block. */
   @FunctionalInterface
@@ -35,7 +35,7 @@ public final class Quorum {
 
   private Quorum(ProcessSystem system) {
     this.system = system;
-    leases = Leases.of(system);
+    leases = QuorumLease.of(system);
   }
 
   /** The quorum of the node that runs {@code system}. */

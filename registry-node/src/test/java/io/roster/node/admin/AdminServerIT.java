@@ -3,10 +3,11 @@ package io.roster.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.node.admin.internal.metrics.NodeMetrics;
+import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
-import io.roster.node.internal.metrics.NodeMeters;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

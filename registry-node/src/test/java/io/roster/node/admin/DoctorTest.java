@@ -6,7 +6,7 @@ import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.NameRow;
 import io.roster.node.admin.NodeView.WorkerRow;
-import io.roster.node.internal.metrics.QuorumHealth;
+import io.roster.node.quorum.internal.QuorumHealth;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.core.Hazelcast;
+import io.roster.node.hazelcast.internal.HazelcastInternals;
+import io.roster.node.hazelcast.internal.MemberAttributes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +18,7 @@ class ForeignMembersIT {
   @Timeout(60)
   void a_member_without_a_node_is_reported_by_its_address() {
     var node = config();
-    node.getMemberAttributeConfig().setAttribute(HazelcastConfigs.NODE_ATTRIBUTE, "a#7");
+    node.getMemberAttributeConfig().setAttribute(MemberAttributes.NODE, "a#7");
     var ours = Hazelcast.newHazelcastInstance(node);
     var plain = Hazelcast.newHazelcastInstance(config());
     try {
@@ -27,7 +29,7 @@ class ForeignMembersIT {
 
       assertThat(internals.members()).containsExactly("a#7");
       assertThat(internals.foreignMembers()).containsExactly("127.0.0.1:" + address.getPort());
-      assertThat(internals.doAllHave(HazelcastConfigs.NODE_ATTRIBUTE)).isFalse();
+      assertThat(internals.doAllHave(MemberAttributes.NODE)).isFalse();
     } finally {
       plain.getLifecycleService().terminate();
       ours.getLifecycleService().terminate();

@@ -10,7 +10,11 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.node.hazelcast.internal.Batch;
+import io.roster.node.hazelcast.internal.Founding;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
+import io.roster.node.hazelcast.internal.TypeIds;
+import io.roster.node.hazelcast.internal.ViewGuard;
 import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.names.InMemoryCluster;
 import java.lang.reflect.Proxy;
@@ -234,8 +238,8 @@ class GossipDrivenTest {
   void classes_that_cross_the_wire_have_numbers() {
     var types = new Serializables();
 
-    for (int type = 1; type <= Serializables.REPLICATED_BATCH; type++) {
-      assertThat(types.create(type).getFactoryId()).isEqualTo(Serializables.FACTORY_ID);
+    for (int type = 1; type <= TypeIds.REPLICATED_BATCH; type++) {
+      assertThat(types.create(type).getFactoryId()).isEqualTo(TypeIds.FACTORY_ID);
       assertThat(types.create(type).getClassId()).isEqualTo(type);
     }
     assertThatThrownBy(() -> types.create(99)).hasMessageContaining("got: 99");

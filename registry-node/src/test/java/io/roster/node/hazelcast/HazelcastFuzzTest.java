@@ -5,6 +5,10 @@ import com.hazelcast.internal.serialization.impl.DefaultSerializationServiceBuil
 import io.roster.fuzz.Fuzz;
 import io.roster.node.fleet.internal.upgrade.format.RecordOperation;
 import io.roster.node.fleet.internal.upgrade.format.Records;
+import io.roster.node.hazelcast.internal.Batch;
+import io.roster.node.hazelcast.internal.MapSchema;
+import io.roster.node.hazelcast.internal.names.HazelcastNameStore;
+import io.roster.node.hazelcast.internal.workers.HazelcastRecordStore;
 import io.roster.node.names.claim.SampleClaims;
 import io.roster.node.names.internal.StoreOperation;
 import java.io.IOException;
@@ -21,26 +25,26 @@ class HazelcastFuzzTest {
   @Test
   void batches_of_operations_on_names() throws Exception {
     var claim = SampleClaims.claim("a", 3, 7);
-    var batch = new Batch<>(Schema.NAMES);
+    var batch = new Batch<>(HazelcastNameStore.SCHEMA);
     batch.add(new StoreOperation.Take(claim, Set.of(claim.id())));
     batch.add(new StoreOperation.Release(SampleClaims.NAME, claim.id()));
 
     Fuzz.codec(
         List.of(encode(batch)),
-        bytes -> decode(Schema.NAMES, bytes),
+        bytes -> decode(HazelcastNameStore.SCHEMA, bytes),
         this::encode,
         IOException.class);
   }
 
   @Test
   void batches_of_operations_on_records() throws Exception {
-    var batch = new Batch<>(Schema.RECORDS);
+    var batch = new Batch<>(HazelcastRecordStore.SCHEMA);
     batch.add(Records.first(1));
     batch.add(new RecordOperation.Restore(Records.stored("a")));
 
     Fuzz.codec(
         List.of(encode(batch)),
-        bytes -> decode(Schema.RECORDS, bytes),
+        bytes -> decode(HazelcastRecordStore.SCHEMA, bytes),
         this::encode,
         IOException.class);
   }
@@ -51,7 +55,8 @@ class HazelcastFuzzTest {
     return out.toByteArray();
   }
 
-  private <V, O, A> Batch<V, O, A> decode(Schema<V, O, A> schema, byte[] bytes) throws IOException {
+  private <V, O, A> Batch<V, O, A> decode(MapSchema<V, O, A> schema, byte[] bytes)
+      throws IOException {
     var batch = new Batch<>(schema);
     batch.readData(hazelcast.createObjectDataInput(bytes));
     return batch;

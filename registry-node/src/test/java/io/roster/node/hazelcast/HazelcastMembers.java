@@ -15,6 +15,7 @@ import com.hazelcast.internal.partition.impl.MigrationManagerImpl;
 import com.hazelcast.internal.util.scheduler.CoalescingDelayedTrigger;
 import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import com.hazelcast.spi.impl.operationservice.impl.OperationServiceImpl;
+import io.roster.node.hazelcast.internal.MemberAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,12 +24,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Access to the Hazelcast members of this JVM. */
-final class HazelcastMembers {
+public final class HazelcastMembers {
 
   private HazelcastMembers() {}
 
   /** The members that have joined. Only Hazelcast's handler of a full heap has a list of them. */
-  static List<HazelcastInstance> all() {
+  public static List<HazelcastInstance> all() {
     try {
       var list = OutOfMemoryErrorDispatcher.class.getDeclaredMethod("current");
       var proxy = HazelcastInstanceProxy.class.getDeclaredConstructor(HazelcastInstanceImpl.class);
@@ -45,7 +46,7 @@ final class HazelcastMembers {
   }
 
   /** Backups of the entry's partition are not written until {@code released}. */
-  static void blockBackups(String key, CountDownLatch released) {
+  public static void blockBackups(String key, CountDownLatch released) {
     for (var instance : all()) {
       var partition = instance.getPartitionService().getPartition(key);
       if (!requireNonNull(partition.getOwner()).localMember()) {
@@ -115,7 +116,7 @@ final class HazelcastMembers {
   }
 
   /** Freezes the node's cluster, once its migrations have ended. */
-  static void freeze(String node) {
+  public static void freeze(String node) {
     var cluster = memberOf(node).getCluster();
     await()
         .atMost(Duration.ofMinutes(1))
@@ -123,15 +124,12 @@ final class HazelcastMembers {
         .untilAsserted(() -> cluster.changeClusterState(ClusterState.FROZEN));
   }
 
-  static HazelcastInstance memberOf(String node) {
+  public static HazelcastInstance memberOf(String node) {
     return all().stream()
         .filter(
             instance ->
                 node.equals(
-                    instance
-                        .getCluster()
-                        .getLocalMember()
-                        .getAttribute(HazelcastConfigs.NODE_ATTRIBUTE)))
+                    instance.getCluster().getLocalMember().getAttribute(MemberAttributes.NODE)))
         .findFirst()
         .orElseThrow();
   }

@@ -16,6 +16,8 @@ import io.roster.node.fleet.internal.upgrade.format.RecordOperation.Confirm;
 import io.roster.node.fleet.internal.upgrade.format.RecordOperation.Open;
 import io.roster.node.fleet.internal.upgrade.format.RecordOperation.Write;
 import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
+import io.roster.node.hazelcast.internal.names.HazelcastNameStoreIT;
+import io.roster.node.hazelcast.internal.workers.HazelcastRecordStore;
 import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.names.InMemoryCluster;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
+import io.roster.node.hazelcast.internal.names.HazelcastNameStoreIT;
 import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.names.InMemoryCluster;
 import io.roster.node.names.NamesCluster;

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.hazelcast.core.Hazelcast;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.node.hazelcast.internal.GossipDiscovery;
+import io.roster.node.hazelcast.internal.names.HazelcastNameStoreIT;
 import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.names.InMemoryCluster;
 import java.io.ByteArrayOutputStream;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.junit.internal.InMemoryNameStore;
 import io.roster.net.transport.LoopbackNetwork;
 import io.roster.node.names.claim.SampleClaims;
-import io.roster.node.names.internal.InMemoryNameStore;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NameStoreContract;
 import io.roster.node.names.internal.StoreAnswer;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.ProcessName;
+import io.roster.junit.internal.InMemoryNameStore;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.names.claim.Resolver;
-import io.roster.node.names.internal.InMemoryNameStore;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -18,8 +18,10 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Checks the dependencies in {@code docs/ARCHITECTURE.md} against the compiled code of all modules.
@@ -27,6 +29,9 @@ import java.util.Set;
 @ArchTag("full")
 @AnalyzeClasses(packages = "io.roster", importOptions = DoNotIncludeTests.class)
 class ArrowsTest {
+
+  private static final String NODE = "io.roster.node";
+  private static final int FILES_MAX = 27;
 
   @ArchTest
   static final ArchRule the_core_needs_nothing_but_the_jdk_and_a_logging_api =
@@ -99,7 +104,7 @@ class ArrowsTest {
       noClasses()
           .that(not(resideInAnyPackage("io.roster.proto..", "..wire", "..fleet.internal.memory")))
           .and()
-          .haveNameNotMatching(".*\\.hazelcast\\.(CopyOperations|HazelcastPartitions)(\\$.*)?")
+          .haveNameNotMatching(".*\\.workers\\.(CopyOperations|HazelcastPartitions)(\\$.*)?")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.roster.proto..");
@@ -113,9 +118,83 @@ class ArrowsTest {
           .dependOnClassesThat()
           .resideInAnyPackage("io.roster.net.membership..", "io.roster.net.internal.entry..");
 
+  /**
+   * In three packages, both the entry point and the types that its parts use are released, so they
+   * cannot be separated: {@code Main} and {@code RosterCommand}, for example.
+   */
   @ArchTest
   static final ArchRule packages_have_no_cycles =
-      slices().matching("io.roster.(**)").should().beFreeOfCycles();
+      slices()
+          .matching("io.roster.(**)")
+          .should()
+          .beFreeOfCycles()
+          .ignoreDependency(
+              resideInAPackage(NODE + ".admin.internal.."), resideInAPackage(NODE + ".admin"))
+          .ignoreDependency(
+              resideInAPackage(NODE + ".cli.internal.."), resideInAPackage(NODE + ".cli"))
+          .ignoreDependency(
+              resideInAPackage("..net.codec.internal.."), resideInAPackage("..net.codec"));
+
+  @ArchTest
+  static void no_package_is_a_flat_list(JavaClasses classes) {
+    var sizes =
+        classes.stream()
+            .filter(type -> type.isTopLevelClass() && !type.getName().endsWith("package-info"))
+            .filter(type -> !type.getName().startsWith("io.roster.proto"))
+            .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
+
+    assertThat(sizes)
+        .allSatisfy((name, size) -> assertThat(size).as(name).isLessThanOrEqualTo(FILES_MAX));
+  }
+
+  /** The registry ends with the leases. The empty name is the package of {@code RosterNode}. */
+  private static final List<String> TOPICS =
+      List.of(
+          "common",
+          "quorum",
+          "names",
+          "config",
+          "cluster",
+          "groups",
+          "locks",
+          "toolbox",
+          "leases",
+          "fleet",
+          "hazelcast",
+          "http",
+          "internal",
+          "admin",
+          "",
+          "cli");
+
+  @ArchTest
+  static void a_topic_of_the_node_imports_only_those_before_it(JavaClasses classes) {
+    var backwards =
+        classes.that(resideInAPackage(NODE + "..")).stream()
+            .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+            .filter(arrow -> arrow.getTargetClass().getPackageName().startsWith(NODE))
+            .filter(arrow -> rank(arrow.getTargetClass()) > rank(arrow.getOriginClass()))
+            .map(Dependency::getDescription);
+
+    assertThat(backwards).isEmpty();
+  }
+
+  private static int rank(JavaClass type) {
+    String topic = type.getPackageName().replaceFirst(NODE + "\\.?(\\w*).*", "$1");
+    assertThat(TOPICS).contains(topic);
+    return TOPICS.indexOf(topic);
+  }
+
+  @ArchTest
+  static final ArchRule the_hazelcast_member_and_the_name_store_know_no_workers =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "..hazelcast.internal", "..hazelcast.internal.names", "..hazelcast.port")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage(
+              NODE + ".fleet..", "io.roster.worker..", "..hazelcast.internal.workers");
 
   private static final Set<String> API = Set.of("identity", "time", "signal", "naming", "process");
 
@@ -132,6 +211,7 @@ class ArrowsTest {
           Map.entry("internal.carrier", Set.of("time", "internal.jdk")),
           Map.entry("internal.pace", Set.of("time")),
           Map.entry("internal.budget", apiAnd("internal.pace")),
+          Map.entry("internal.hook", apiAnd("internal.budget")),
           Map.entry(
               "internal.scheduler",
               Set.of("identity", "time", "process", "internal.carrier", "internal.jdk")),
@@ -140,16 +220,18 @@ class ArrowsTest {
               apiAnd(
                   "internal.budget",
                   "internal.collection",
+                  "internal.hook",
                   "internal.carrier",
                   "internal.scheduler")),
-          Map.entry("server", apiAnd("internal.process")),
-          Map.entry("supervisor", apiAnd("internal.pace", "internal.process", "server")),
-          Map.entry("task", apiAnd("internal.process", "server", "supervisor")),
+          Map.entry("server", apiAnd("internal.hook", "internal.process")),
+          Map.entry(
+              "supervisor", apiAnd("internal.hook", "internal.pace", "internal.process", "server")),
+          Map.entry("task", apiAnd("internal.hook", "internal.process", "server", "supervisor")),
           Map.entry(
               "partition",
               Set.of("identity", "signal", "naming", "process", "server", "supervisor")),
           Map.entry("machine", apiAnd("server", "supervisor")),
-          Map.entry("registry", apiAnd("internal.process", "internal.carrier")));
+          Map.entry("registry", apiAnd("internal.hook", "internal.process", "internal.carrier")));
 
   private static Set<String> apiAnd(String... others) {
     return union(API, others);
@@ -188,6 +270,8 @@ class ArrowsTest {
           Map.entry("host.job", hostAnd("host.routing", "host.process")),
           Map.entry("host.cluster", hostAnd("host.routing", "host.job", "wire")),
           Map.entry("query", hostAnd("host.routing", "host.delivery", "host.job")),
+          Map.entry("export.wire", Set.of("store")),
+          Map.entry("export", hostAnd("query", "export.wire")),
           Map.entry("upgrade.format", Set.of("store")),
           Map.entry("upgrade.wire", Set.of("store", "upgrade.format")),
           Map.entry("record", Set.of("upgrade.format")),
@@ -216,7 +300,7 @@ class ArrowsTest {
           .and()
           .haveNameNotMatching(".*\\.(NodeStarter|NodePorts|ShardSetup|FleetAssembly)(\\$.*)?")
           .and()
-          .resideOutsideOfPackage("io.roster.node.hazelcast")
+          .resideOutsideOfPackage(NODE + ".hazelcast.internal.workers")
           .should()
           .dependOnClassesThat()
           .resideInAPackage(FLEET + ".upgrade..");

@@ -44,7 +44,7 @@ class HouseRulesTest {
           .that()
           .resideInAnyPackage("io.roster.core..", "io.roster.net..", "io.roster.node..")
           .and()
-          .resideOutsideOfPackage("io.roster.node.cli")
+          .resideOutsideOfPackage("io.roster.node.cli..")
           .should(ACCESS_STANDARD_STREAMS)
           .orShould(USE_JAVA_UTIL_LOGGING);
 
@@ -75,9 +75,12 @@ class HouseRulesTest {
               "io.roster.node.fleet.internal.side",
               "io.roster.node.fleet.internal.store",
               "io.roster.node.fleet.internal.upgrade.format",
-              "io.roster.node.internal.registry.lease",
+              "io.roster.node.leases.internal.message",
+              "io.roster.node.leases.internal.protocol",
               "io.roster.node.names.claim",
               "io.roster.node.names.internal",
+              "io.roster.node.names.internal.gate",
+              "io.roster.node.names.internal.table",
               "io.roster.node.quorum.internal.protocol")
           .should()
           .callMethod(System.class, "nanoTime")

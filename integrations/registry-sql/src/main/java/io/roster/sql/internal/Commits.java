@@ -2,6 +2,8 @@ package io.roster.sql.internal;
 
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.sql.internal.backend.Backend;
+import io.roster.sql.internal.backend.Failures;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.roster.sql.internal;
 
 import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
 import static io.roster.node.fleet.internal.store.Change.Result.FENCED;
-import static io.roster.sql.internal.Backend.Access.WRITE;
+import static io.roster.sql.internal.backend.Backend.Access.WRITE;
 
 import com.google.common.collect.Comparators;
 import com.google.common.collect.ImmutableList;
@@ -22,8 +22,16 @@ import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
-import io.roster.sql.internal.Backend.Session;
 import io.roster.sql.internal.RowReads.Found;
+import io.roster.sql.internal.backend.Backend;
+import io.roster.sql.internal.backend.Backend.Session;
+import io.roster.sql.internal.backend.ClusterKey;
+import io.roster.sql.internal.backend.Columns;
+import io.roster.sql.internal.backend.Failures;
+import io.roster.sql.internal.backend.RowPatches;
+import io.roster.sql.internal.backend.Schemas;
+import io.roster.sql.internal.backend.SqlRequest;
+import io.roster.sql.internal.postgres.PostgresHeartbeat;
 import java.security.SecureRandom;
 import java.sql.SQLException;
 import java.time.Instant;

@@ -1,12 +1,18 @@
 package io.roster.sql.internal;
 
-import static io.roster.sql.internal.Backend.Access.HEARTBEAT;
-import static io.roster.sql.internal.Backend.Access.READ;
-import static io.roster.sql.internal.Backend.Access.WRITE;
+import static io.roster.sql.internal.backend.Backend.Access.HEARTBEAT;
+import static io.roster.sql.internal.backend.Backend.Access.READ;
+import static io.roster.sql.internal.backend.Backend.Access.WRITE;
 
 import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.sql.internal.backend.Backend;
+import io.roster.sql.internal.backend.Columns;
+import io.roster.sql.internal.backend.Failures;
+import io.roster.sql.internal.backend.SqlRequest;
+import io.roster.sql.internal.postgres.PostgresHeartbeat;
+import io.roster.sql.internal.postgres.PostgresSession;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.ResultSet;

@@ -6,6 +6,8 @@ import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.JsonOption;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.config.internal.StoreUrl;
+import io.roster.sql.internal.backend.Schemas;
+import io.roster.sql.internal.postgres.PostgresSetup;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

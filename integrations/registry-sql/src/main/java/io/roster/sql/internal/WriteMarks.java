@@ -1,13 +1,16 @@
 package io.roster.sql.internal;
 
-import static io.roster.sql.internal.Backend.Access.READ;
-import static io.roster.sql.internal.Backend.Access.WRITE;
+import static io.roster.sql.internal.backend.Backend.Access.READ;
+import static io.roster.sql.internal.backend.Backend.Access.WRITE;
 
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.StoreException;
-import io.roster.sql.internal.Backend.Marked;
-import io.roster.sql.internal.Backend.Session;
-import io.roster.sql.internal.Backend.Work;
+import io.roster.sql.internal.backend.Backend;
+import io.roster.sql.internal.backend.Backend.Marked;
+import io.roster.sql.internal.backend.Backend.Session;
+import io.roster.sql.internal.backend.Backend.Work;
+import io.roster.sql.internal.backend.ClusterKey;
+import io.roster.sql.internal.backend.MarkRequest;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -12,6 +12,7 @@ import io.roster.core.server.ReplyTo;
 import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
 import io.roster.node.config.NodeOptions;
+import io.roster.sql.internal.backend.Schemas;
 import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;

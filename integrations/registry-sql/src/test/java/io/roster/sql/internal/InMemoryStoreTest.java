@@ -1,7 +1,7 @@
 package io.roster.sql.internal;
 
+import io.roster.junit.internal.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.InMemoryDatabase;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -39,15 +39,15 @@ import org.junit.jupiter.api.TestInstance;
 /** A server for each class. Each test has a cluster in which node A has stored the worker x. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // set before the tests
-abstract class PostgresFixture {
+public abstract class PostgresFixture {
 
   static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
-  LocalPostgres server;
+  public LocalPostgres server;
   NodeOptions options;
-  Database store;
-  Header ownership;
+  public Database store;
+  public Header ownership;
 
   @BeforeAll
   void startServer() {
@@ -79,7 +79,7 @@ abstract class PostgresFixture {
     }
   }
 
-  <T extends AutoCloseable> T closeLater(T resource) {
+  public <T extends AutoCloseable> T closeLater(T resource) {
     opened.push(resource);
     return resource;
   }
@@ -106,12 +106,12 @@ abstract class PostgresFixture {
     return node.commit(List.of(put(ownership, "x", base, state))).getFirst();
   }
 
-  Row read(Database node) throws StoreException {
+  public Row read(Database node) throws StoreException {
     return node.load(List.of(new Load(ownership, name("x"), false))).getFirst();
   }
 
   /** Completes with the call's failure, or with null. */
-  static CompletableFuture<StoreException> inBackground(ThrowingCallable call) {
+  public static CompletableFuture<StoreException> inBackground(ThrowingCallable call) {
     return CompletableFuture.supplyAsync(() -> failureOf(call), Thread::startVirtualThread);
   }
 

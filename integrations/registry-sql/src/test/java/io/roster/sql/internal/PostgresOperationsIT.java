@@ -23,6 +23,7 @@ import io.roster.node.fleet.internal.store.NodeTable.Presence;
 import io.roster.node.fleet.internal.store.NodeTable.Side;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.sql.internal.backend.Columns;
 import io.roster.testkit.postgres.LocalPgBouncer;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;

@@ -24,6 +24,7 @@ import io.roster.node.fleet.internal.store.StateChange;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.internal.Databases;
+import io.roster.sql.internal.backend.Schemas;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.sql.Connection;
@@ -45,7 +46,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 
 /** What both SQL stores do. */
-abstract class SqlStoreContract extends StoreContract {
+public abstract class SqlStoreContract extends StoreContract {
 
   static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
 
@@ -405,7 +406,7 @@ abstract class SqlStoreContract extends StoreContract {
     store = closeLater(Databases.open(options.withStoreTimeout(SHORT_TIMEOUT)).orElseThrow());
   }
 
-  static StoreException failureOf(ThrowingCallable call) {
+  public static StoreException failureOf(ThrowingCallable call) {
     return catchThrowableOfType(StoreException.class, call);
   }
 

@@ -54,10 +54,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * shards.
  */
 @SuppressWarnings("NullAway.Init") // set before each test
-abstract class StoreContract {
+public abstract class StoreContract {
 
-  static final NodeId A = new NodeId(new NodeName("a"), 1);
-  static final NodeId B = new NodeId(new NodeName("b"), NodeId.INCARNATION_MAX);
+  public static final NodeId A = new NodeId(new NodeName("a"), 1);
+  public static final NodeId B = new NodeId(new NodeName("b"), NodeId.INCARNATION_MAX);
   static final ShardId SHARD = new ShardId("cart", 7);
   static final Set<String> CARTS = Set.of("cart");
 
@@ -509,15 +509,15 @@ abstract class StoreContract {
     return store.load(List.of(new Load(ownership, name(name), true))).getFirst();
   }
 
-  static Opening opening(Header over, NodeId node) {
+  public static Opening opening(Header over, NodeId node) {
     return new Opening(over.term(), over.openedBy(node, over.term() + 1));
   }
 
-  static Change put(Header ownership, String name, long base, String state) {
+  public static Change put(Header ownership, String name, long base, String state) {
     return put(ownership, name, base, ByteString.copyFromUtf8(state));
   }
 
-  static Change put(Header ownership, String name, long base, ByteString state) {
+  public static Change put(Header ownership, String name, long base, ByteString state) {
     return new Change(ownership, name(name), Change.Kind.PUT, base, state, List.of());
   }
 
@@ -525,7 +525,7 @@ abstract class StoreContract {
     return new Change(ownership, name(name), kind, base, ByteString.EMPTY, List.of());
   }
 
-  static Row row(long version, String state) {
+  public static Row row(long version, String state) {
     return new Row(
         version, Optional.of(ByteString.copyFromUtf8(state)), ByteString.EMPTY, List.of());
   }

@@ -5,6 +5,8 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.collection.ForwardingTable;
+import io.roster.core.internal.hook.Boundary;
+import io.roster.core.internal.hook.MonitorEvent;
 import io.roster.core.internal.process.Mailbox.SystemTask;
 import io.roster.core.internal.process.Relations.MonitorTarget;
 import io.roster.core.internal.process.Relations.Watcher;

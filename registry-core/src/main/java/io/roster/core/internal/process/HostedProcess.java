@@ -4,6 +4,7 @@ import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.budget.Charge;
+import io.roster.core.internal.hook.Boundary;
 import io.roster.core.internal.scheduler.ThreadContext;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;

@@ -3,6 +3,8 @@ package io.roster.core.internal.process;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.budget.Charge;
 import io.roster.core.internal.collection.PidChain;
+import io.roster.core.internal.hook.Labelled;
+import io.roster.core.internal.hook.MonitorEvent;
 import io.roster.core.internal.process.Mailbox.SystemTask;
 import io.roster.core.internal.scheduler.Deadlines;
 import io.roster.core.internal.scheduler.ThreadContext;

@@ -11,6 +11,7 @@ import io.roster.core.identity.Ref;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.budget.Weight;
 import io.roster.core.internal.collection.PidChain;
+import io.roster.core.internal.hook.Boundary;
 import io.roster.core.internal.process.Relations.MonitorTarget;
 import io.roster.core.internal.scheduler.AdaptiveSpin;
 import io.roster.core.internal.scheduler.Alarm;
@@ -272,7 +273,7 @@ final class ProcessCell implements Schedulable {
     return new SendResult.Overloaded(to, mailbox.length());
   }
 
-  /** Whether the message is a call that should be refused: see {@link LateCalls}. */
+  /** Whether the message is a call that should be refused: see {@code LateCalls}. */
   boolean wouldBeLate(Object message) {
     return runner instanceof ReactorRunner server && server.wouldBeLate(this, message) && isAlive();
   }

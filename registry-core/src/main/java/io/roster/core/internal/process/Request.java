@@ -12,6 +12,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.collection.PidChain;
+import io.roster.core.internal.hook.Boundary;
 import io.roster.core.internal.process.Mailbox.SystemTask;
 import io.roster.core.internal.scheduler.Deadlines;
 import io.roster.core.internal.scheduler.Dispatcher;

@@ -6,6 +6,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.carrier.Carriers;
+import io.roster.core.internal.hook.RemoteRouter;
 import io.roster.core.internal.process.Relations.Watcher;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;

@@ -5,6 +5,8 @@ import io.roster.core.identity.Destination;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.budget.Weight;
 import io.roster.core.internal.carrier.Carriers;
+import io.roster.core.internal.hook.Boundary;
+import io.roster.core.internal.hook.SteppedOutput;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.ExitReason;

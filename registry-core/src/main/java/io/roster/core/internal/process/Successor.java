@@ -1,6 +1,8 @@
 package io.roster.core.internal.process;
 
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.hook.Boundary;
+import io.roster.core.internal.hook.MonitorEvent;
 import io.roster.core.internal.process.Mailbox.SystemTask;
 import io.roster.core.internal.process.Relations.Watcher;
 import io.roster.core.signal.Signal;

@@ -8,6 +8,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.hook.RemoteRouter;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.ExitReason;

@@ -7,7 +7,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.budget.ByteBudget;
-import io.roster.core.internal.process.RemoteRouter;
+import io.roster.core.internal.hook.RemoteRouter;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;

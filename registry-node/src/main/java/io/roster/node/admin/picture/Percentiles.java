@@ -1,6 +1,6 @@
 package io.roster.node.admin.picture;
 
-import io.roster.node.internal.metrics.Distribution;
+import io.roster.node.common.internal.meters.Distribution;
 import java.util.function.LongToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import static io.roster.node.admin.picture.LoadHistory.SLOT_MILLIS;
 import static io.roster.node.admin.picture.LoadHistory.SPAN_MILLIS;
 
 import io.roster.node.admin.picture.UsageFrame.Usage;
-import io.roster.node.internal.metrics.Distribution;
-import io.roster.node.internal.metrics.TypeUsage;
+import io.roster.node.common.internal.meters.Distribution;
+import io.roster.node.common.internal.meters.TypeUsage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

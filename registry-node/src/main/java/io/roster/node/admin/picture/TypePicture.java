@@ -1,7 +1,7 @@
 package io.roster.node.admin.picture;
 
 import io.roster.node.admin.picture.TypeHistory.Figures;
-import io.roster.node.internal.metrics.NodeMeters;
+import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.internal.metrics.WorkerCensus;

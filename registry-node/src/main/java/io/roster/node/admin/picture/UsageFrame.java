@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.TypeCodec;
-import io.roster.node.internal.metrics.Distribution;
-import io.roster.node.internal.metrics.TypeUsage;
+import io.roster.node.common.internal.meters.Distribution;
+import io.roster.node.common.internal.meters.TypeUsage;
 import java.util.Map;
 import java.util.Optional;
 

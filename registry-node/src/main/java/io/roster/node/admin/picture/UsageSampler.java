@@ -3,7 +3,7 @@ package io.roster.node.admin.picture;
 import com.sun.management.OperatingSystemMXBean;
 import io.roster.node.admin.picture.UsageFrame.Resources;
 import io.roster.node.admin.picture.UsageFrame.Usage;
-import io.roster.node.internal.metrics.NodeMeters;
+import io.roster.node.common.internal.meters.NodeMeters;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;
 

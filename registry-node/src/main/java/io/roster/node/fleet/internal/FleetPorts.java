@@ -3,10 +3,10 @@ package io.roster.node.fleet.internal;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
+import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.internal.codec.MessageCodec;
-import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.names.GlobalNames;
-import io.roster.node.quorum.internal.Leases;
+import io.roster.node.quorum.internal.QuorumLease;
 import java.time.InstantSource;
 import java.util.Map;
 
@@ -18,6 +18,6 @@ public record FleetPorts(
     GlobalNames names,
     MessageCodec messages,
     NodeMeters meters,
-    Leases quorum,
+    QuorumLease quorum,
     Map<Class<?>, Object> provided,
     InstantSource clock) {}

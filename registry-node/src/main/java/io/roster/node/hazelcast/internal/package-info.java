@@ -1,4 +1,4 @@
-/** Checks the version of Hazelcast on the class path, and compares it with those of other nodes. */
+/** The Hazelcast member: follows gossip, and sends batches of operations to partitions. */
 @NullMarked
 package io.roster.node.hazelcast.internal;
 

@@ -1,4 +1,4 @@
-/** Internal: the meters that the parts of a node record. */
+/** What the admin port learns from scanning a node's workers and their store. */
 @NullMarked
 package io.roster.node.internal.metrics;
 

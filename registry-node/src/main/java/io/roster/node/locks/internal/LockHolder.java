@@ -1,17 +1,17 @@
 package io.roster.node.locks.internal;
 
 import io.roster.core.identity.Pid;
-import io.roster.core.internal.process.Labelled;
+import io.roster.core.internal.hook.Labelled;
+import io.roster.core.internal.hook.SteppedOutput;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.process.SignalGateway;
-import io.roster.core.internal.process.SteppedOutput;
 import io.roster.core.process.ExitHook;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
-import io.roster.node.quorum.internal.Leases;
+import io.roster.node.quorum.internal.QuorumLease;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 public final class LockHolder {
 
   private final ProcessSystem system;
-  private final Leases leases;
+  private final QuorumLease leases;
   private final Pid pid;
   private final CountDownLatch exited = new CountDownLatch(1);
   private volatile boolean isReleased;
@@ -34,7 +34,7 @@ public final class LockHolder {
   private int unreleased;
   private long closedInStep;
 
-  private LockHolder(ProcessSystem system, Leases leases, Pid pid) {
+  private LockHolder(ProcessSystem system, QuorumLease leases, Pid pid) {
     this.system = system;
     this.leases = leases;
     this.pid = pid;
@@ -57,7 +57,7 @@ public final class LockHolder {
   }
 
   /** Starts a holder that exits with {@code owner}, a {@link Pid} or a {@link Thread}. */
-  public static LockHolder start(ProcessSystem system, Leases leases, Object owner) {
+  public static LockHolder start(ProcessSystem system, QuorumLease leases, Object owner) {
     var holder = new LockHolder(system, leases, system.spawn(new Waiting(owner)));
     system.whenExited(holder.pid, _ -> holder.exited.countDown());
     if (owner instanceof Pid process) {

@@ -3,6 +3,7 @@ package io.roster.node.names.internal;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.table.ClaimRow;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.function.Predicate;

@@ -5,6 +5,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.table.Replica;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;

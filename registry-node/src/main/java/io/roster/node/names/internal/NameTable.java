@@ -8,6 +8,8 @@ import io.roster.core.machine.Machine;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NamesMessage.Registered;
+import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.names.internal.table.Reservations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +23,7 @@ import java.util.function.Predicate;
  * <ol>
  *   <li>Each node is the only writer of its processes' claims ({@link OwnStream}). Peers replicate
  *       them ({@link PeerStream}), so a released name cannot come back.
- *   <li>Every node picks the same winner from the claims' own fields ({@link ClaimIndex}). Only the
+ *   <li>Every node picks the same winner from the claims' own fields ({@code ClaimIndex}). Only the
  *       loser's node acts ({@link Disputes}).
  *   <li>The store decides between concurrent {@link Registrations}. Owners restore what it loses
  *       ({@link StoreSync}), and lookups never use it.

@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.quorum.internal.protocol.GateEffect;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,7 +28,7 @@ public sealed interface NamesEffect {
   record Reply(long request, Registration registration) implements NamesEffect {}
 
   /** An effect of the quorum's gate, which wraps the table. */
-  non-sealed interface OfGate extends NamesEffect {}
+  record OfGate(GateEffect effect) implements NamesEffect {}
 
   record Unregistered(long request, boolean held) implements NamesEffect {}
 

@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.quorum.internal.protocol.GateInput;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -47,9 +48,9 @@ public sealed interface NamesInput {
   record Scanned(List<StoredName.Held> held) implements NamesInput {}
 
   /** An input of the quorum's gate, which wraps the table. */
-  non-sealed interface ForGate extends NamesInput {}
+  record ForGate(GateInput input) implements NamesInput {}
 
-  /** What the leases of clients tell the table. See {@link Reservations}. */
+  /** What the leases of clients tell the table. See {@code Reservations}. */
   sealed interface FromLeases extends NamesInput {}
 
   /** A local claim of the same process gets the metadata of the reservation. */

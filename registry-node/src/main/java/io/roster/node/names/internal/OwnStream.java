@@ -6,6 +6,9 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage.Change;
+import io.roster.node.names.internal.table.ClaimRow;
+import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.names.internal.table.RowMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +21,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The claims of local processes and the numbered log of their changes, which peers replicate. */
-final class OwnStream {
+public final class OwnStream {
 
   /** The most claims or changes in one message. */
   static final int BATCH_MAX = 500;
@@ -171,19 +174,11 @@ final class OwnStream {
   }
 
   /** The same on every node. A digest carries the sum over all claims. */
-  static long hash(Claim claim) {
+  public static long hash(Claim claim) {
     long hash = claim.name().value().hashCode();
-    hash = mix(hash ^ claim.id().node().incarnation());
-    hash = mix(hash ^ claim.id().number());
-    hash = mix(hash ^ claim.epoch());
-    return mix(hash ^ claim.owner().serial());
-  }
-
-  /** The SplitMix64 finalizer. */
-  static long mix(long value) {
-    long z = value + 0x9e3779b97f4a7c15L;
-    z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
-    z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
-    return z ^ (z >>> 31);
+    hash = RowMap.mix(hash ^ claim.id().node().incarnation());
+    hash = RowMap.mix(hash ^ claim.id().number());
+    hash = RowMap.mix(hash ^ claim.epoch());
+    return RowMap.mix(hash ^ claim.owner().serial());
   }
 }

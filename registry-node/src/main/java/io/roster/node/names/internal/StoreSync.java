@@ -4,6 +4,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage.Registered;
+import io.roster.node.names.internal.table.ClaimRow;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

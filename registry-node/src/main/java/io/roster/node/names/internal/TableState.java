@@ -5,6 +5,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
+import io.roster.node.names.internal.table.ClaimIndex;
+import io.roster.node.names.internal.table.ClaimTable;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

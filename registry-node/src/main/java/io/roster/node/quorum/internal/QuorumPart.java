@@ -10,7 +10,6 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
-import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.quorum.internal.protocol.GateEffect;
 import io.roster.node.quorum.internal.protocol.GateInput;
 import io.roster.node.quorum.internal.protocol.LeaseEffect;
@@ -37,7 +36,7 @@ public final class QuorumPart {
   private final Transport transport;
   private final Consumer<GateInput> gate;
   private final Supplier<List<Pid>> owners;
-  private final Leases leases;
+  private final QuorumLease leases;
   private final Part part;
   private final Host<LeaseInput, LeaseEffect> host;
   private final CompletableFuture<Boolean> left = new CompletableFuture<>();
@@ -53,7 +52,7 @@ public final class QuorumPart {
   public QuorumPart(
       ProcessSystem system,
       Transport transport,
-      Leases leases,
+      QuorumLease leases,
       Consumer<GateInput> gate,
       Supplier<List<Pid>> owners) {
     this.system = system;
@@ -86,8 +85,8 @@ public final class QuorumPart {
   }
 
   /** Performs an effect of the gate, on the names thread. */
-  public void performForGate(NamesEffect.OfGate effect) {
-    switch ((GateEffect) effect) {
+  public void performForGate(GateEffect effect) {
+    switch (effect) {
       case GateEffect.Send(var to, var message) -> {
         var _ = transport.send(to.name(), Lane.control(), frame(to, message));
       }

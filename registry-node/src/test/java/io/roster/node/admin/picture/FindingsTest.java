@@ -3,10 +3,10 @@ package io.roster.node.admin.picture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.admin.picture.NodeStatus.State;
-import io.roster.node.internal.metrics.DeadLetterCount;
-import io.roster.node.internal.metrics.QuorumHealth;
+import io.roster.node.common.internal.meters.DeadLetterCount;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
+import io.roster.node.quorum.internal.QuorumHealth;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,13 +1,13 @@
 package io.roster.node.admin.picture;
 
-import static io.roster.node.internal.metrics.Distribution.EMPTY;
+import static io.roster.node.common.internal.meters.Distribution.EMPTY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.admin.picture.TypeHistory.Figures;
 import io.roster.node.admin.picture.UsageFrame.Resources;
 import io.roster.node.admin.picture.UsageFrame.Usage;
-import io.roster.node.internal.metrics.Distribution;
-import io.roster.node.internal.metrics.TypeUsage;
+import io.roster.node.common.internal.meters.Distribution;
+import io.roster.node.common.internal.meters.TypeUsage;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -7,12 +7,14 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.process.RemoteRouter;
+import io.roster.core.internal.hook.RemoteRouter;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.Signal;
+import io.roster.junit.internal.InMemoryNameStore;
+import io.roster.junit.internal.LocalPartitions;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.mail.Packed;
 import io.roster.net.membership.Member;
@@ -26,10 +28,10 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.LoopbackNetwork;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
+import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.memory.Keys;
-import io.roster.node.fleet.internal.memory.LocalPartitions;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
@@ -39,15 +41,13 @@ import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.wire.ShardWire;
-import io.roster.node.internal.metrics.NodeMeters;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NamesOptions;
-import io.roster.node.names.internal.InMemoryNameStore;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
-import io.roster.node.quorum.internal.Leases;
+import io.roster.node.quorum.internal.QuorumLease;
 import io.roster.proto.memory.wire.MemoryCommand.Kind;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import java.net.InetAddress;
@@ -317,7 +317,7 @@ final class FleetCluster implements AutoCloseable {
                   names,
                   codec,
                   new NodeMeters(id.name().value()),
-                  Leases.of(processes),
+                  QuorumLease.of(processes),
                   Map.of(),
                   InstantSource.system()),
               new ShardSetup(

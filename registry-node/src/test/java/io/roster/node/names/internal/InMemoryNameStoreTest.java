@@ -2,6 +2,7 @@ package io.roster.node.names.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.junit.internal.InMemoryNameStore;
 import io.roster.node.names.claim.SampleClaims;
 import org.junit.jupiter.api.Test;
 

@@ -8,7 +8,7 @@ import io.roster.bench.Harness;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Requests;
 import io.roster.core.identity.NodeName;
-import io.roster.node.internal.http.HttpSocket;
+import io.roster.node.http.internal.HttpSocket;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

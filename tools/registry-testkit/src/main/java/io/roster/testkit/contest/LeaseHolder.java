@@ -8,7 +8,7 @@ import io.roster.net.wire.RegistryReply.Opened;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
-import io.roster.node.internal.registry.RegistryService;
+import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.quorum.Quorum;
 import java.time.Duration;
 import java.util.Map;

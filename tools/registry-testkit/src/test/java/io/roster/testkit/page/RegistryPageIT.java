@@ -11,7 +11,7 @@ import io.roster.net.wire.RegistryRequest.Open;
 import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.internal.registry.RegistryService;
+import io.roster.node.leases.internal.RegistryService;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
 import java.nio.file.Path;

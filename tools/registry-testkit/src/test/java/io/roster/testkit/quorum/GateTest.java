@@ -12,7 +12,7 @@ import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.NamesMessage;
 import io.roster.node.names.internal.NamesMessage.Verdict;
-import io.roster.node.quorum.internal.protocol.NameGate;
+import io.roster.node.names.internal.gate.NameGate;
 import io.roster.testkit.quorum.Owners.Candidate;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.internal.NamesInput.Mode;
-import io.roster.node.quorum.internal.protocol.NameGate;
+import io.roster.node.names.internal.gate.NameGate;
 import io.roster.testkit.quorum.Owners.Candidate;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;

@@ -14,7 +14,7 @@ import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
-import io.roster.node.internal.registry.lease.ClientLeaseInput;
+import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeId;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest;
-import io.roster.node.internal.registry.lease.ClientLeaseInput;
+import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -9,19 +9,19 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Host;
 import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
-import io.roster.node.internal.registry.lease.ClientLeaseInput;
+import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.gate.NameGate;
 import io.roster.node.quorum.internal.protocol.GateEffect;
 import io.roster.node.quorum.internal.protocol.GateInput;
 import io.roster.node.quorum.internal.protocol.LeaseEffect;
 import io.roster.node.quorum.internal.protocol.LeaseInput;
 import io.roster.node.quorum.internal.protocol.LeaseMachine;
 import io.roster.node.quorum.internal.protocol.LeaseStatus;
-import io.roster.node.quorum.internal.protocol.NameGate;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
 import io.roster.testkit.quorum.Owners.Candidate;
 import io.roster.testkit.sim.SimScheduler;
@@ -228,7 +228,7 @@ final class SimQuorumNode {
         } else if (input instanceof GateInput.Lost) {
           clients.send(new ClientLeaseInput.Quorum(Long.MIN_VALUE));
         }
-        names.send(input);
+        names.send(new NamesInput.ForGate(input));
       }
       case LeaseEffect.Publish(var next) -> {
         cluster.simulation.note(() -> id + ": " + next);
@@ -250,8 +250,8 @@ final class SimQuorumNode {
         var input = new NamesInput.Received(id, message);
         peers.forEach(to -> cluster.send(this, to, peer -> peer.deliver(input)));
       }
-      case NamesEffect.OfGate ofGate -> {
-        switch ((GateEffect) ofGate) {
+      case NamesEffect.OfGate(var ofGate) -> {
+        switch (ofGate) {
           case GateEffect.Send(var to, var message) -> send(to, message);
           case GateEffect.ToLeases(var input) -> leases.send(input);
           case GateEffect.EndOwners(var owners) -> owners.forEach(this::end);

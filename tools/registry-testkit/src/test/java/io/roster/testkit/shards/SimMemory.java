@@ -5,9 +5,9 @@ import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toList;
 
 import io.roster.core.identity.NodeId;
+import io.roster.junit.internal.LocalPartitions;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.memory.Keys;
-import io.roster.node.fleet.internal.memory.LocalPartitions;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.store.NodeTable;

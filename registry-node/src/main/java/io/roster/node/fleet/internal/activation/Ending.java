@@ -6,7 +6,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.ExitReason.QuorumLost;
 import io.roster.core.signal.ExitReason.Shutdown;
 import io.roster.core.supervisor.Restart;
-import io.roster.node.internal.text.Words;
+import io.roster.node.common.internal.Words;
 import org.jspecify.annotations.Nullable;
 
 /**

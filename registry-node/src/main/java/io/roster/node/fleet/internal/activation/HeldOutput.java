@@ -1,7 +1,7 @@
 package io.roster.node.fleet.internal.activation;
 
 import io.roster.core.internal.budget.Charge;
-import io.roster.core.internal.process.SteppedOutput;
+import io.roster.core.internal.hook.SteppedOutput;
 import io.roster.core.signal.Signal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
-import io.roster.node.names.internal.WorkerNames;
+import io.roster.node.names.internal.table.WorkerNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

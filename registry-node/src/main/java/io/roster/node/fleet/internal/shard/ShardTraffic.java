@@ -7,7 +7,7 @@ import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
-import io.roster.node.names.internal.WorkerNames;
+import io.roster.node.names.internal.table.WorkerNames;
 import java.util.List;
 import java.util.Set;
 

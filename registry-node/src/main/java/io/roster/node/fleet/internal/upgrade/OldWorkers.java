@@ -14,7 +14,7 @@ import io.roster.node.fleet.internal.upgrade.format.DesiredWorker;
 import io.roster.node.fleet.internal.upgrade.format.Epoch;
 import io.roster.node.fleet.internal.upgrade.format.WorkerRecord;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.WorkerNames;
+import io.roster.node.names.internal.table.WorkerNames;
 import java.util.List;
 import java.util.Optional;
 

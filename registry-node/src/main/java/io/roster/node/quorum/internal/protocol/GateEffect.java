@@ -2,11 +2,10 @@ package io.roster.node.quorum.internal.protocol;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
-import io.roster.node.names.internal.NamesEffect;
 import java.util.Set;
 
-/** An effect that the {@link NameGate} adds to those of its table. */
-public sealed interface GateEffect extends NamesEffect.OfGate {
+/** What the gate of the names asks of the quorum. */
+public sealed interface GateEffect {
   record Send(NodeId to, QuorumMessage message) implements GateEffect {}
 
   record ToLeases(LeaseInput input) implements GateEffect {}

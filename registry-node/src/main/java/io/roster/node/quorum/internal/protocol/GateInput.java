@@ -1,12 +1,11 @@
 package io.roster.node.quorum.internal.protocol;
 
 import io.roster.core.identity.NodeId;
-import io.roster.node.names.internal.NamesInput;
 import java.util.List;
 import java.util.Set;
 
-/** What the {@link LeaseMachine} tells the {@link NameGate}. */
-public sealed interface GateInput extends NamesInput.ForGate {
+/** What the {@link LeaseMachine} tells the gate of the names. */
+public sealed interface GateInput {
   /** The lease has begun, or its end or the other possible holders have changed. */
   record Held(long untilNanos, Set<NodeId> otherHolders) implements GateInput {}
 

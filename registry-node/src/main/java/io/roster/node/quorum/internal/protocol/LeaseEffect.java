@@ -6,7 +6,7 @@ import io.roster.core.identity.NodeId;
 public sealed interface LeaseEffect {
   record Send(NodeId to, QuorumMessage message) implements LeaseEffect {}
 
-  /** Queues an input for the {@link NameGate}. Safety depends on the order of these inputs. */
+  /** Queues an input for the {@code NameGate}. Safety depends on the order of these inputs. */
   record ToGate(GateInput input) implements LeaseEffect {}
 
   record Publish(LeaseStatus status) implements LeaseEffect {}

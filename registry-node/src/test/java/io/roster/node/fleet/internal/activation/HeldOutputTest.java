@@ -6,7 +6,7 @@ import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.budget.Charge;
 import io.roster.core.internal.budget.Weight;
-import io.roster.core.internal.process.SteppedOutput;
+import io.roster.core.internal.hook.SteppedOutput;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.Signal;
 import java.util.List;

@@ -8,6 +8,7 @@ import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.junit.internal.LocalPartitions;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Change.Kind;
 import io.roster.node.fleet.internal.store.Change.Result;

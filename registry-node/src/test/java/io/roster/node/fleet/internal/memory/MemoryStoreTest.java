@@ -10,6 +10,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.junit.internal.LocalPartitions;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Change.Kind;
 import io.roster.node.fleet.internal.store.Change.Result;

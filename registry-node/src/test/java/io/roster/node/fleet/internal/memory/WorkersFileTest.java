@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeName;
+import io.roster.junit.internal.LocalPartitions;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.proto.fleet.DesiredEntry;
 import io.roster.proto.fleet.DesiredStatus;

@@ -8,6 +8,8 @@ import io.roster.testkit.bank.BankModule;
 import io.roster.testkit.bank.BankPlan;
 import io.roster.testkit.bank.TransferResults;
 import io.roster.testkit.drill.Poll;
+import io.roster.testkit.drill.internal.workers.BankClient;
+import io.roster.testkit.drill.internal.workers.WorkerCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

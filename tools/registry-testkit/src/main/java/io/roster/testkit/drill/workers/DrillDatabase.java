@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.net.HostAndPort;
+import io.roster.testkit.drill.internal.workers.RelayedUrl;
 import io.roster.testkit.network.NetnsNetwork;
 import io.roster.testkit.network.PortRelay;
 import io.roster.testkit.postgres.LocalPostgres;

@@ -1,5 +1,7 @@
 package io.roster.testkit.drill.workers;
 
+import io.roster.testkit.drill.internal.workers.CpuTimes;
+import io.roster.testkit.drill.internal.workers.WorkerCluster;
 import io.roster.testkit.network.NetnsNetwork;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package io.roster.testkit.drill.workers;
 
 import com.google.common.util.concurrent.RateLimiter;
+import io.roster.testkit.drill.internal.workers.WorkerCluster;
 import io.roster.testkit.overload.LoadWorker;
 import io.roster.testkit.overload.SubscribersMain;
 import java.io.IOException;

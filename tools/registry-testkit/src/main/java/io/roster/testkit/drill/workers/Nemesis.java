@@ -2,6 +2,7 @@ package io.roster.testkit.drill.workers;
 
 import com.google.common.collect.Range;
 import io.roster.testkit.cluster.JvmNode;
+import io.roster.testkit.drill.internal.workers.WorkerCluster;
 import io.roster.testkit.drill.workers.Step.Kind;
 import java.time.Duration;
 import java.util.ArrayList;

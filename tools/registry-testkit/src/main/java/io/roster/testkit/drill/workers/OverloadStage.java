@@ -5,6 +5,7 @@ import io.roster.core.server.ReplyTo;
 import io.roster.net.client.RosterClient;
 import io.roster.node.config.internal.TestTimeouts;
 import io.roster.testkit.drill.Poll;
+import io.roster.testkit.drill.internal.workers.WorkerCluster;
 import io.roster.testkit.overload.LoadWorker;
 import io.roster.testkit.overload.OverloadModule;
 import io.roster.worker.WorkerRef;

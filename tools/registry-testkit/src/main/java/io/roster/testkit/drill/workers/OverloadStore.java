@@ -1,5 +1,6 @@
 package io.roster.testkit.drill.workers;
 
+import io.roster.testkit.drill.internal.workers.RelayedUrl;
 import io.roster.testkit.network.LoopbackRelay;
 import io.roster.testkit.postgres.LocalPostgres;
 import java.io.Closeable;

@@ -1,5 +1,6 @@
 package io.roster.testkit.drill.workers;
 
+import io.roster.testkit.drill.internal.workers.RelayedUrl;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,12 @@
 package io.roster.testkit.drill.workers;
 
+import io.roster.testkit.drill.internal.workers.JournalClient;
+import io.roster.testkit.drill.internal.workers.WorkerCluster;
 import io.roster.testkit.drill.workers.WorkerHistory.Attempts;
 import io.roster.testkit.drill.workers.WorkerHistory.Kept;
 import io.roster.testkit.journal.JournalModule;
 import io.roster.testkit.journal.WriteResult;
+import io.roster.testkit.journal.WriterEntries;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,7 +132,8 @@ public final class WorkerDrill {
     Map<String, Integer> processes = Map.of();
     var kept = new Kept(0, List.of());
     try {
-      kept = cluster.kept();
+      var entries = new ArrayList<WriterEntries>();
+      kept = new WorkerHistory.Kept(cluster.readKept(entries), entries);
       processes = cluster.processes();
     } catch (IllegalStateException e) {
       problems.add(String.valueOf(e.getMessage()));

@@ -2,6 +2,7 @@ package io.roster.testkit.drill.workers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.testkit.drill.internal.workers.RelayedUrl;
 import java.util.EnumSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

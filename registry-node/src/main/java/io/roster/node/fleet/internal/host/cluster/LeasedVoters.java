@@ -3,11 +3,11 @@ package io.roster.node.fleet.internal.host.cluster;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.side.Voters;
-import io.roster.node.quorum.internal.Leases;
+import io.roster.node.quorum.internal.QuorumLease;
 import java.util.Set;
 
 /** The quorum of a running node, as its shards see it. */
-public record LeasedVoters(Leases leases) implements Voters {
+public record LeasedVoters(QuorumLease leases) implements Voters {
 
   @Override
   public boolean isHeld() {

@@ -10,7 +10,7 @@ import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
-import io.roster.node.names.internal.WorkerNames;
+import io.roster.node.names.internal.table.WorkerNames;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal.host.job;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.process.FailureLog;
+import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.JobMessage;
 import io.roster.node.fleet.internal.store.ShardId;

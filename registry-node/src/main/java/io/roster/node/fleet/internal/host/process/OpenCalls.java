@@ -5,7 +5,7 @@ import com.google.common.collect.Iterables;
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
-import io.roster.core.internal.process.Boundary;
+import io.roster.core.internal.hook.Boundary;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;

@@ -4,7 +4,7 @@ import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.budget.FixedSize;
-import io.roster.core.internal.process.Boundary;
+import io.roster.core.internal.hook.Boundary;
 import io.roster.core.process.SendResult;
 import io.roster.core.signal.Signal;
 import io.roster.net.codec.CodecException;

@@ -8,7 +8,7 @@ import io.roster.node.fleet.internal.activation.ActivationPorts;
 import io.roster.node.fleet.internal.activation.Ending.Cause;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.names.internal.WorkerNames;
+import io.roster.node.names.internal.table.WorkerNames;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;

@@ -13,7 +13,7 @@ import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.host.ShardLinks;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
-import io.roster.node.names.internal.WorkerNames;
+import io.roster.node.names.internal.table.WorkerNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

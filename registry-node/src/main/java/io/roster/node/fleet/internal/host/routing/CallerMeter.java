@@ -8,13 +8,13 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.Encoded;
 import io.roster.net.internal.mail.OnceCall;
+import io.roster.node.common.internal.Words;
+import io.roster.node.common.internal.meters.NodeMeters;
+import io.roster.node.common.internal.meters.TypeMeters;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.store.Header;
-import io.roster.node.internal.metrics.NodeMeters;
-import io.roster.node.internal.metrics.TypeMeters;
-import io.roster.node.internal.text.Words;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 

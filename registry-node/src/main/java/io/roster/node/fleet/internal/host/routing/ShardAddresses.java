@@ -9,7 +9,7 @@ import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.WorkerNames;
+import io.roster.node.names.internal.table.WorkerNames;
 import io.roster.worker.WorkerType;
 import java.util.Optional;
 

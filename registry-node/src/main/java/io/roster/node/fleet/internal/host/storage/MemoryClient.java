@@ -2,13 +2,13 @@ package io.roster.node.fleet.internal.host.storage;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.machine.Part;
+import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
-import io.roster.node.internal.metrics.NodeMeters;
 import java.time.Duration;
 
 /**

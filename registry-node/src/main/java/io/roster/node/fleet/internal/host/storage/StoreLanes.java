@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.storage;
 
 import io.roster.core.machine.Part;
+import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Row;
@@ -8,7 +9,6 @@ import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
-import io.roster.node.internal.metrics.NodeMeters;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,13 +1,13 @@
 package io.roster.node.fleet.internal.host.storage;
 
 import com.google.protobuf.ByteString;
+import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
-import io.roster.node.internal.metrics.NodeMeters;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;

@@ -1,7 +1,7 @@
 package io.roster.testkit.drill.internal.lease;
 
-import io.roster.node.internal.http.HttpToken.Verb;
-import io.roster.node.internal.http.HttpTokens;
+import io.roster.node.http.internal.HttpToken.Verb;
+import io.roster.node.http.internal.HttpTokens;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.drill.NetnsHosts;

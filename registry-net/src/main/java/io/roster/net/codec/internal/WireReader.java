@@ -1,0 +1,108 @@
+package io.roster.net.codec.internal;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import io.roster.net.codec.CodecException;
+import io.roster.net.codec.CodecException.Kind;
+import io.roster.net.codec.ReplyAddresses;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one message in protobuf wire format and enforces the limits. Not thread-safe. */
+public final class WireReader {
+
+  /** Deeper nesting could overflow the stack. */
+  static final int DEPTH_MAX = 64;
+
+  /** For all collections of a message together. A single byte can allocate an element. */
+  public static final int ELEMENTS_MAX = 1_000_000;
+
+  private final CodedInputStream in;
+  private final int size;
+  private final ReplyAddresses replies;
+  private int depth;
+  private int elements;
+  private final Source source;
+  private @Nullable Map<Integer, Object> shared;
+
+  public enum Source {
+    /** Untrusted input. */
+    MESSAGE,
+    /** A message that a node has accepted and stored. */
+    STORED_MESSAGE,
+    STATE
+  }
+
+  public WireReader(ByteString bytes, ReplyAddresses replies, Source source) {
+    this.source = source;
+    this.in = bytes.newCodedInput();
+    this.size = bytes.size();
+    this.replies = replies;
+  }
+
+  public CodedInputStream in() {
+    return in;
+  }
+
+  public ReplyAddresses replies() {
+    return replies;
+  }
+
+  public boolean isLimited() {
+    return source == Source.MESSAGE;
+  }
+
+  boolean isState() {
+    return source == Source.STATE;
+  }
+
+  /** The first object that was read with this id. Only the parts of a state can be shared. */
+  Object share(int id, Object value) {
+    if (!isState()) {
+      return value;
+    }
+    if (shared == null) {
+      shared = new HashMap<>();
+    }
+    Object first = shared.putIfAbsent(id, value);
+    return first != null && first.getClass() == value.getClass() ? first : value;
+  }
+
+  /** Starts an embedded message. Pass the result to {@link #end}. */
+  public int begin() throws CodecException, IOException {
+    if (++depth > DEPTH_MAX) {
+      throw new CodecException(Kind.LIMIT, "expected at most " + DEPTH_MAX + " levels, got more");
+    }
+    int length = in.readRawVarint32();
+    return in.pushLimit(length);
+  }
+
+  public void end(int start) throws CodecException, IOException {
+    if (!in.isAtEnd()) {
+      throw new CodecException(Kind.MALFORMED, "expected the end of a message, got more bytes");
+    }
+    in.popLimit(start);
+    depth--;
+  }
+
+  /** The unread bytes of the innermost message. */
+  public int bytesLeft() {
+    int untilLimit = in.getBytesUntilLimit();
+    return untilLimit >= 0 ? untilLimit : size - in.getTotalBytesRead();
+  }
+
+  void countElement() throws CodecException {
+    if (isLimited()) {
+      requireElements(++elements);
+    }
+  }
+
+  static void requireElements(int count) throws CodecException {
+    if (count > ELEMENTS_MAX) {
+      throw new CodecException(
+          Kind.LIMIT, "expected at most " + ELEMENTS_MAX + " elements, got more");
+    }
+  }
+}

@@ -1,0 +1,239 @@
+package io.roster.node.admin.internal.health;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.net.membership.Member;
+import io.roster.net.transport.internal.netty.LinkProblem;
+import io.roster.node.admin.Doctor;
+import io.roster.node.admin.NodeView.Check;
+import io.roster.node.admin.NodeView.Members;
+import io.roster.node.admin.NodeView.Readiness;
+import io.roster.node.fleet.internal.host.storage.StoreStatus;
+import io.roster.node.fleet.internal.side.SeedSearch;
+import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.hazelcast.internal.HazelcastVersion;
+import io.roster.node.internal.NodeParts;
+import io.roster.node.quorum.internal.QuorumHealth;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Evaluates the readiness checks. A node that was ready can become not ready. Thread-safe. */
+public final class NodeReadiness {
+
+  private static final String QUORUM = "quorum";
+
+  /** How long a starting node waits for its last few links. */
+  private static final Duration LINKS_WAIT = Duration.ofSeconds(15);
+
+  private final NodeParts parts;
+  private final long startNanos;
+  private final SeedSearch seeds;
+  private volatile boolean wasReady;
+
+  public NodeReadiness(NodeParts parts, boolean hasSeeds) {
+    this.parts = parts;
+    startNanos = parts.system().ticker().nowNanos();
+    seeds = new SeedSearch(hasSeeds, startNanos);
+  }
+
+  /** The failed checks that have no finding of their own in the verdict. */
+  public String failingForVerdict() {
+    var checks = now().checks().stream().filter(check -> !check.name().equals(QUORUM));
+    return Readiness.of(checks.toList()).failing();
+  }
+
+  Readiness now() {
+    var replaced = replaced();
+    // A replaced node has a stale view, and its parts are closing.
+    if (!replaced.ok()) {
+      return Readiness.of(List.of(replaced));
+    }
+    var checks = new ArrayList<>(List.of(replaced, joined(), linked(), arbiter(), healed()));
+    var store = parts.fleet().storeStatus();
+    store.map(NodeReadiness::side).ifPresent(checks::add);
+    var quorum = parts.quorum();
+    if (quorum.enabled()) {
+      checks.add(quorum(quorum, store.isPresent()));
+    }
+
+    if (!parts.fleet().standIn().isReady()) {
+      checks.add(new Check("workers", false, "has not yet found the workers of its cluster"));
+    }
+    // Only at the start: otherwise a heal would take both sides away from their load balancer.
+    List<NodeId> unheard = wasReady ? List.of() : peersWithMissingNames();
+    if (!unheard.isEmpty()) {
+      checks.add(new Check("names", false, "waiting for the names of " + unheard));
+    }
+    var readiness = Readiness.of(checks);
+    if (readiness.ready()) {
+      wasReady = true;
+    }
+    return readiness;
+  }
+
+  private List<NodeId> peersWithMissingNames() {
+    var transport = parts.transport();
+    var workers = parts.services().replica().workers;
+    // Nodes without shards register their workers like other processes.
+    Predicate<NodeId> hasWorkersOf =
+        peer -> workers.hasListOf(peer) || transport.protocol(peer.name()) < StandIn.PROTOCOL;
+    return parts.membership().members().stream()
+        .filter(Member::isUp)
+        .map(Member::id)
+        .filter(transport::isLinked)
+        .filter(peer -> !parts.names().hasClaimsOf(peer) || !hasWorkersOf.test(peer))
+        .toList();
+  }
+
+  /**
+   * An outage of the store leaves a node ready: it still has names, and tells callers the reason.
+   */
+  private static Check side(StoreStatus store) {
+    return switch (store.standing()) {
+      case WORKING -> new Check("side", true, "it is among the nodes that run the workers");
+      case JOINING ->
+          new Check(
+              "side", false, store.problem().orElse("joining the nodes that run the workers"));
+      case OUTSIDE -> new Check("side", false, "cut off from the nodes that run the workers");
+    };
+  }
+
+  /** Like Hazelcast, the quorum is needed for names, also where workers do not need it. */
+  static Check quorum(QuorumHealth quorum, boolean hasDatabase) {
+    if (quorum.held()) {
+      return new Check(QUORUM, true, "it " + quorum.count());
+    }
+    String refused =
+        hasDatabase
+            ? "names and locks are refused, while workers follow the database"
+            : "names, locks and calls to workers are refused";
+    String cause = quorum.disagreement().map(it -> ", and " + it).orElse("");
+    return new Check(QUORUM, false, "it %s%s, so %s".formatted(quorum.count(), cause, refused));
+  }
+
+  private Check replaced() {
+    return parts.replacedBy().isDone()
+        ? new Check(
+            "replaced", false, "by " + parts.replacedBy().join() + ", a newer node with this name")
+        : new Check("replaced", true, "no newer node has this name");
+  }
+
+  private Check joined() {
+    long up = parts.membership().members().stream().filter(Member::isUp).count();
+    boolean waits = seeds.isWaiting(parts.membership(), parts.system().ticker().nowNanos());
+    return new Check(
+        "joined",
+        !waits,
+        waits ? "looking for the seeds" : up + (up == 1 ? " member is up" : " members are up"));
+  }
+
+  private Check linked() {
+    var self = parts.system().node();
+    var linked = parts.transport().peers();
+    var missing =
+        parts.membership().members().stream()
+            .filter(Member::isUp)
+            .map(Member::id)
+            .filter(id -> !id.equals(self) && !linked.contains(id))
+            .toList();
+    if (missing.isEmpty()) {
+      return new Check("linked", true, linked.size() + " links are up" + relays());
+    }
+    var problems = parts.transport().problems();
+    boolean hasWaited =
+        wasReady || parts.system().ticker().nowNanos() - startNanos >= LINKS_WAIT.toNanos();
+    return linked(
+        linked.size(),
+        missing.stream().map(id -> "no link to " + id + reason(problems, id)).toList(),
+        hasWaited);
+  }
+
+  /**
+   * A node with three quarters of its links is ready, or one unreachable node would take all others
+   * out of service.
+   */
+  static Check linked(int links, List<String> missing, boolean hasWaited) {
+    boolean isEnough = hasWaited && links >= 3 * missing.size();
+    return new Check(
+        "linked", isEnough, (isEnough ? Doctor.WARNING : "") + String.join("; ", missing));
+  }
+
+  private String relays() {
+    return parts.transport().relays().entrySet().stream()
+        .map(link -> ", to " + link.getKey() + " via " + link.getValue())
+        .collect(Collectors.joining());
+  }
+
+  private static String reason(Map<NodeName, LinkProblem> problems, NodeId id) {
+    var problem = problems.get(id.name());
+    return problem == null ? "" : " (" + problem.reason() + ")";
+  }
+
+  private Check arbiter() {
+    boolean hasDatabase = parts.fleet().storeStatus().isPresent();
+    // Before isReady, because this wait ends after the member has joined.
+    if (parts.arbiter().isWaitingForVersion()) {
+      // With a database, workers do not need Hazelcast, and other nodes register the names.
+      return new Check(
+          "arbiter",
+          hasDatabase,
+          "waiting until no other version runs: "
+              + HazelcastVersion.describe(parts.membership().members()));
+    }
+    boolean ready = parts.arbiter().isReady();
+    // Only a node that has just joined waits for the copies. That holds a rolling restart, while
+    // the survivors of a crash stay ready.
+    if (ready && !hasDatabase && !parts.arbiter().hasReceivedCopies()) {
+      return new Check("arbiter", false, "waiting for its copies of the states");
+    }
+    return new Check(
+        "arbiter",
+        ready,
+        ready
+            ? "Hazelcast has joined, " + parts.arbiter().members().size() + " members"
+            : "Hazelcast has not joined yet");
+  }
+
+  private Check healed() {
+    var missing = parts.arbiter().workingWithout();
+    if (!missing.isEmpty() && parts.arbiter().foreignMembers().isEmpty()) {
+      return new Check(
+          "healed",
+          true,
+          "Hazelcast lacks " + missing + "; its larger part stores names and workers");
+    }
+    var unknown =
+        UnknownMembers.of(parts.membership().members(), parts.arbiter().members()).stream()
+            .map(NodeId::toString)
+            .toList();
+    return healed(parts.arbiter().disagreement(), unknown, parts.arbiter().foreignMembers());
+  }
+
+  /**
+   * Compares the members of gossip and Hazelcast.
+   *
+   * @param unknown nodes that Hazelcast counts and gossip does not know; they may be joining
+   * @param foreigners addresses of Hazelcast members that belong to no node
+   */
+  static Check healed(Duration differing, List<String> unknown, List<String> foreigners) {
+    boolean lasting = differing.compareTo(Members.DISAGREEMENT_MAX) >= 0;
+    var unexpected = new ArrayList<>(foreigners);
+    if (lasting) {
+      unexpected.addAll(unknown);
+    }
+    if (!unexpected.isEmpty()) {
+      return new Check(
+          "healed", false, "Hazelcast has members that gossip does not know: " + unexpected);
+    }
+    return new Check(
+        "healed",
+        !lasting,
+        differing.isZero()
+            ? "gossip and Hazelcast list the same members"
+            : "gossip and Hazelcast have disagreed for " + differing.toMillis() + " ms");
+  }
+}

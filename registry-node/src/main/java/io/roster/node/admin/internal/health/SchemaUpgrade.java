@@ -1,0 +1,39 @@
+package io.roster.node.admin.internal.health;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import io.roster.net.membership.Member;
+import io.roster.node.admin.Doctor;
+import io.roster.node.admin.NodeView;
+import io.roster.node.fleet.internal.store.Database;
+import io.roster.node.fleet.internal.store.StoreException;
+import java.util.List;
+
+/** The last step of an upgrade, for a database that keeps its schema for earlier versions. */
+public record SchemaUpgrade(Database database, List<Member> members) {
+
+  /** The link protocol of the nodes that can use the current schema. */
+  private static final int PROTOCOL = 4;
+
+  public static final NodeView.Check REMINDER =
+      new NodeView.Check(
+          "store schema",
+          true,
+          Doctor.WARNING
+              + "the database keeps its schema for earlier versions, so each write stores all keys, timers and sends of its worker; run 'roster finish-upgrade' once all nodes are upgraded and you need no rollback");
+
+  /** Throws {@link IllegalStateException} with the reason if it fails. */
+  public void finish() {
+    var old =
+        members.stream()
+            .filter(it -> it.isUp() && it.metadata().protocols().newest() < PROTOCOL)
+            .map(it -> it.id().name())
+            .toList();
+    checkState(old.isEmpty(), "expected no old node to be up, got: %s", old);
+    try {
+      database.finishUpgrade();
+    } catch (StoreException e) {
+      throw new IllegalStateException(e.getMessage(), e);
+    }
+  }
+}

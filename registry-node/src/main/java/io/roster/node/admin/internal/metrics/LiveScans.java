@@ -1,0 +1,131 @@
+package io.roster.node.admin.internal.metrics;
+
+import static java.util.stream.Collectors.toSet;
+
+import com.google.common.hash.Hashing;
+import com.google.common.math.IntMath;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.process.SystemStats;
+import io.roster.core.time.Ticker;
+import io.roster.node.common.internal.meters.CachedScan;
+import io.roster.node.fleet.WorkerView;
+import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.fleet.internal.host.storage.MemoryStatus;
+import io.roster.node.internal.NodeParts;
+import io.roster.node.internal.metrics.NodeScans;
+import io.roster.node.internal.metrics.StoreHealth;
+import io.roster.node.internal.metrics.StoredStates;
+import io.roster.node.internal.metrics.WorkerCensus;
+import io.roster.node.internal.metrics.WorkerSample;
+import io.roster.node.names.internal.table.WorkerNames;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Counts a running node's workers and stored states for the metrics and the status page. */
+public final class LiveScans implements NodeScans {
+  /** A sample has at most so many running workers, and as many that do not run. */
+  private static final int SAMPLE_MAX = 2_000;
+
+  private final NodeFleet fleet;
+  private final WorkerNames running;
+  private final StoreWatch store;
+  private final Supplier<SystemStats.Mailboxes> mailboxes;
+  private final Supplier<WorkerCensus> workers;
+  private final Supplier<WorkerSample> sample;
+  private final Supplier<Integer> names;
+
+  public LiveScans(NodeParts parts) {
+    fleet = parts.fleet();
+    running = parts.services().replica().workers;
+    store = new StoreWatch(fleet, parts.membership(), parts.system().ticker());
+    // Mailboxes are scanned all the time, workers and names only for a reader.
+    mailboxes = new CachedScan<>(parts.system()::mailboxes, Ticker.SYSTEM, 200);
+    int ratio = 50;
+    workers = new CachedScan<>(this::count, Ticker.SYSTEM, ratio);
+    sample = new CachedScan<>(() -> select(workers.get()), Ticker.SYSTEM, ratio);
+    names = new CachedScan<>(() -> Math.toIntExact(parts.names().count("")), Ticker.SYSTEM, ratio);
+  }
+
+  @Override
+  public SystemStats.Mailboxes mailboxes() {
+    return mailboxes.get();
+  }
+
+  @Override
+  public WorkerCensus workers() {
+    return workers.get();
+  }
+
+  @Override
+  public WorkerSample sample() {
+    return sample.get();
+  }
+
+  @Override
+  public int names() {
+    return names.get();
+  }
+
+  @Override
+  public Optional<StoreHealth> store() {
+    return store.read();
+  }
+
+  @Override
+  public Optional<StoredStates> states() {
+    return fleet
+        .storeStatus()
+        .map(it -> StoredStates.inDatabase(it.ids(), it.kept()))
+        .or(() -> fleet.memoryStatus().map(LiveScans::describe));
+  }
+
+  private static StoredStates describe(MemoryStatus it) {
+    return new StoredStates(
+        it.ids(), it.kept(), it.fill(), it.bytes(), it.lostPercent(), it.lostAtStop());
+  }
+
+  @Override
+  public void observeSide() {
+    store.observe();
+  }
+
+  private WorkerCensus count() {
+    List<WorkerView> listed = fleet.activeWorkers(_ -> false);
+    var byNode = new HashMap<NodeId, Integer>();
+    var byType = new HashMap<String, Integer>();
+    Set<ProcessName> declared = listed.stream().map(WorkerView::name).collect(toSet());
+    running
+        .names()
+        .forEach(
+            name -> {
+              int slash = name.value().indexOf('/');
+              Pid pid = running.whereis(name).orElse(null);
+              if (pid != null && slash > 0 && !declared.contains(name)) {
+                byNode.merge(pid.node(), 1, Integer::sum);
+                byType.merge(name.value().substring(0, slash), 1, Integer::sum);
+              }
+            });
+    return new WorkerCensus(listed, byNode, byType);
+  }
+
+  /** Selects by the hash of the name, so that the same workers stay in the sample. */
+  private WorkerSample select(WorkerCensus census) {
+    int all = census.listed().size() + census.runningIds().values().stream().mapToInt(n -> n).sum();
+    // Half of the limit leaves room for an uneven hash.
+    int stride = IntMath.ceilingPowerOfTwo(Math.max(1, Math.ceilDiv(all, SAMPLE_MAX / 2)));
+    Predicate<ProcessName> isDrawn =
+        name -> Hashing.murmur3_32_fixed().hashInt(name.value().hashCode()).asInt() % stride == 0;
+    List<WorkerView> active = fleet.activeWorkers(isDrawn);
+    var absent = active.stream().filter(it -> it.pid().isEmpty());
+    var running = active.stream().filter(it -> it.pid().isPresent() && isDrawn.test(it.name()));
+    return new WorkerSample(
+        Stream.concat(absent.limit(SAMPLE_MAX), running.limit(SAMPLE_MAX)).toList(), stride);
+  }
+}

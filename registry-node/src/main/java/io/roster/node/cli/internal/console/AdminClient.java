@@ -1,0 +1,188 @@
+package io.roster.node.cli.internal.console;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonSyntaxException;
+import io.roster.net.tls.Certificates;
+import io.roster.node.admin.Json;
+import io.roster.node.cli.CommandFailure;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+
+/**
+ * A blocking client for one admin port. Failures are thrown as {@link CommandFailure}. It uses
+ * {@link HttpURLConnection}, which starts faster than the JDK's newer client.
+ *
+ * @param token empty for none
+ * @param certificates contain the trusted authority; if empty, the JDK's trust store is used
+ */
+public record AdminClient(AdminAddress address, String token, Optional<Certificates> certificates) {
+
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+  private static final String TOKEN_HINT =
+      " (run the command as the node's user on its machine, or see --token-file)";
+
+  /**
+   * A response.
+   *
+   * @param link the header with the next page of a list, or empty
+   * @param hasFilters whether the route knows the filters of lists
+   */
+  record Response(JsonElement body, String link, boolean hasFilters) {}
+
+  public JsonElement get(String path) {
+    return getPage(path).body();
+  }
+
+  Response getPage(String path) {
+    return exchange("GET", path, "", Duration.ofSeconds(10));
+  }
+
+  public <T> List<T> rows(String path, Class<T> type) {
+    return get(path).getAsJsonArray().asList().stream().map(row -> Json.read(row, type)).toList();
+  }
+
+  public <T> T value(String path, Class<T> type) {
+    return Json.read(get(path), type);
+  }
+
+  public JsonElement request(String method, String path, String body, Duration timeout) {
+    return exchange(method, path, body, timeout).body();
+  }
+
+  /** The body of a GET that is not JSON. The caller closes it. */
+  public InputStream download(String path, Duration timeout) {
+    return connect(
+        "GET",
+        path,
+        timeout,
+        connection -> {
+          if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
+            var _ = read(connection);
+          }
+          return connection.getInputStream();
+        });
+  }
+
+  /** Writes a body that is not JSON. */
+  public interface Upload {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  public JsonElement upload(String path, Upload body, Duration timeout) {
+    return connect(
+        "POST",
+        path,
+        timeout,
+        connection -> {
+          connection.setDoOutput(true);
+          connection.setChunkedStreamingMode(64 << 10);
+          connection.setRequestProperty("Content-Type", "application/octet-stream");
+          body.writeTo(connection.getOutputStream());
+          return read(connection);
+        });
+  }
+
+  private Response exchange(String method, String path, String body, Duration timeout) {
+    return connect(
+        method,
+        path,
+        timeout,
+        connection -> {
+          if (!body.isEmpty()) {
+            connection.setDoOutput(true);
+            connection.setRequestProperty("Content-Type", "application/json");
+            connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
+          }
+          return new Response(
+              read(connection),
+              Objects.requireNonNullElse(connection.getHeaderField("Link"), ""),
+              connection.getHeaderField("Roster-List") != null);
+        });
+  }
+
+  private interface Exchange<T> {
+    T on(HttpURLConnection connection) throws IOException;
+  }
+
+  private <T> T connect(String method, String path, Duration timeout, Exchange<T> exchange) {
+    try {
+      var connection = (HttpURLConnection) URI.create(address + path).toURL().openConnection();
+      if (connection instanceof HttpsURLConnection tls) {
+        certificates.ifPresent(present -> trust(tls, present));
+      }
+      connection.setRequestMethod(method);
+      connection.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
+      connection.setReadTimeout((int) timeout.toMillis());
+      connection.setRequestProperty("Roster-Route", "own"); // a module may have the same path
+      if (!token.isEmpty()) {
+        connection.setRequestProperty("Authorization", "Bearer " + token);
+      }
+      return exchange.on(connection);
+    } catch (SSLHandshakeException e) {
+      throw CommandFailure.failed(
+          "expected a certificate of the cluster's authority from "
+              + address
+              + " (see --certs), got: "
+              + reason(e));
+    } catch (SSLException e) {
+      throw CommandFailure.failed(
+          "expected TLS at " + address + ", got: something else (try http://" + address.at() + ")");
+    } catch (IOException e) {
+      throw CommandFailure.failed(
+          "expected a node's admin port at " + address + " (see --admin), got: " + reason(e));
+    } catch (JsonSyntaxException e) {
+      throw CommandFailure.failed(
+          "expected a node's admin port at " + address + " (see --admin), got: no JSON");
+    }
+  }
+
+  /** The URL of the status page. Browsers do not send the fragment with the token. */
+  public String page() {
+    return address + "/" + (token.isEmpty() ? "" : "#token=" + segment(token));
+  }
+
+  /** Encodes {@code text} as one path segment. */
+  public static String segment(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  /** The authority signs only for this cluster, so host names need not be verified. */
+  private static void trust(HttpsURLConnection connection, Certificates certificates) {
+    connection.setSSLSocketFactory(certificates.context().getSocketFactory());
+    connection.setHostnameVerifier((_, session) -> Certificates.isNode(session));
+  }
+
+  private static JsonElement read(HttpURLConnection connection) throws IOException {
+    int status = connection.getResponseCode();
+    var stream = status < 400 ? connection.getInputStream() : connection.getErrorStream();
+    try (var body = stream == null ? InputStream.nullInputStream() : stream) {
+      var json = JsonParser.parseString(new String(body.readAllBytes(), StandardCharsets.UTF_8));
+      if (status / 100 == 2) {
+        return json;
+      }
+      var reason =
+          json instanceof JsonObject object && object.has("error")
+              ? object.get("error").getAsString()
+              : "status " + status;
+      throw CommandFailure.failed(status == 401 ? reason + TOKEN_HINT : reason);
+    }
+  }
+
+  private static String reason(IOException e) {
+    return e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+  }
+}

@@ -1,0 +1,203 @@
+package io.roster.node.cli.internal.console;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.roster.net.internal.input.Secrets;
+import io.roster.net.internal.input.UserText;
+import io.roster.net.internal.input.UserValues;
+import io.roster.net.tls.Certificates;
+import io.roster.node.admin.TokenFile;
+import io.roster.node.cli.CommandFailure;
+import io.roster.node.cli.JsonOption;
+import io.roster.node.cli.RosterCommand;
+import io.roster.node.cli.Table;
+import io.roster.node.config.HostPort;
+import io.roster.node.config.internal.IpAddresses;
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The picocli mixin of commands that query an admin port: connection options and output. */
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before use
+public final class AdminConsole {
+
+  private static final int PORT = 7201;
+  private static final String DEFAULT = "127.0.0.1:" + PORT;
+
+  /**
+   * Only these commands go to a substitute. Scripts rely on the others to fail while the node is
+   * down, and the substitute may belong to another cluster.
+   */
+  private static final Set<String> FOR_ANY_NODE = Set.of("names", "locks", "leases", "end");
+
+  /** Longer than any timeout that a node accepts for a call. */
+  private static final Duration POST_TIMEOUT = Duration.ofSeconds(65);
+
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
+  @Mixin private JsonOption json;
+
+  @Option(
+      names = "--admin",
+      paramLabel = "HOST:PORT",
+      description = {
+        "Admin port of the node. Default: ROSTER_ADMIN, or " + DEFAULT + ".",
+        "https://HOST:PORT or http://HOST:PORT chooses the protocol. Default: http on this machine,"
+            + " https elsewhere."
+      })
+  private @Nullable String address;
+
+  @Option(
+      names = "--certs",
+      paramLabel = "DIR",
+      description =
+          "Folder with tls.crt, tls.key and ca.crt, for HTTPS. Default: ROSTER_CLUSTER_CERTS.")
+  private @Nullable Path certificates;
+
+  @Option(
+      names = "--token-file",
+      paramLabel = "FILE",
+      description =
+          "File with the admin token. Default: ROSTER_ADMIN_TOKEN, or the token of your local node.")
+  private @Nullable Path tokenFile;
+
+  public AdminClient client() {
+    if (address == null) {
+      address = variable("ROSTER_ADMIN").orElseGet(this::localDefault);
+    }
+    return client(address);
+  }
+
+  private String localDefault() {
+    // A machine without IPv4 has only ::1.
+    var first = new InetSocketAddress(IpAddresses.loopbacks().getFirst(), PORT);
+    var chosen =
+        FOR_ANY_NODE.contains(spec.name())
+            ? LocalAdminPorts.substituteFor(first).orElse(first)
+            : first;
+    if (!chosen.equals(first)) {
+      err().println("no node at " + HostPort.of(first) + ", using " + HostPort.of(chosen));
+    }
+    return HostPort.of(chosen).toString();
+  }
+
+  public AdminClient client(String other) {
+    AdminAddress node = option("--admin", () -> AdminAddress.parse(other));
+    return new AdminClient(
+        node, token(node), node.tls() ? option("--certs", this::certificates) : Optional.empty());
+  }
+
+  private Optional<Certificates> certificates() {
+    return Optional.ofNullable(certificates)
+        .or(() -> variable("ROSTER_CLUSTER_CERTS").map(UserValues::path))
+        .map(Certificates::in);
+  }
+
+  private String token(AdminAddress node) {
+    Path file = tokenFile;
+    if (file == null) {
+      return Optional.ofNullable(System.getenv("ROSTER_ADMIN_TOKEN"))
+          .map(token -> UserText.withoutMark(token).trim())
+          .filter(token -> !token.isEmpty())
+          .or(() -> node.resolved().flatMap(TokenFile::find))
+          .orElse("");
+    }
+    return option("--token-file", () -> Secrets.lines(file)).stream()
+        .map(String::trim)
+        .filter(line -> !line.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  public static Optional<String> variable(String name) {
+    return Optional.ofNullable(System.getenv(name))
+        .map(UserValues::unquoted)
+        .filter(value -> !value.isEmpty());
+  }
+
+  public static <T> T option(String name, Supplier<T> reader) {
+    try {
+      return reader.get();
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("option " + name + ": " + e.getMessage());
+    }
+  }
+
+  public boolean isJson() {
+    return json.isOn();
+  }
+
+  /** Gets a page of a list and prints it. A column is a JSON key, or {@code key:heading}. */
+  public int list(String what, String path, ListOptions options, String... columns) {
+    var selection = options.select(client(), path);
+    list(selection.rows(), columns);
+    selection.hint(what).ifPresent(this::hint);
+    return RosterCommand.OK;
+  }
+
+  private int list(JsonElement rows, String... columns) {
+    if (isJson()) {
+      return print(rows.toString());
+    }
+    var table =
+        new Table(
+            Stream.of(columns)
+                .map(column -> column.replaceFirst(".*:", ""))
+                .toArray(String[]::new));
+    var keys = Stream.of(columns).map(column -> column.replaceFirst(":.*", "")).toList();
+    for (var row : rows.getAsJsonArray()) {
+      table.row(
+          keys.stream()
+              .map(key -> row.getAsJsonObject().get(key))
+              .map(cell -> cell == null ? "" : cell.getAsString()) // an older node has fewer keys
+              .map(cell -> cell.isEmpty() ? "-" : cell)
+              .toArray());
+    }
+    table.print(out());
+    return RosterCommand.OK;
+  }
+
+  public int post(String path, String body, Function<JsonObject, String> text) {
+    return print(client().request("POST", path, body, POST_TIMEOUT), text);
+  }
+
+  /** Prints a response as JSON, or as formatted by {@code text}. */
+  public int print(JsonElement response, Function<JsonObject, String> text) {
+    return print(isJson() ? response.toString() : text.apply(response.getAsJsonObject()));
+  }
+
+  /** Prints a line and returns the exit code for success. */
+  public int print(String line) {
+    out().println(line);
+    out().flush();
+    return RosterCommand.OK;
+  }
+
+  /** Prints a line beside the result. With {@code --json}, it goes to standard error. */
+  public void hint(String line) {
+    var to = isJson() ? spec.commandLine().getErr() : out();
+    to.println(line);
+    to.flush();
+  }
+
+  /** For progress and warnings. */
+  public PrintWriter err() {
+    return spec.commandLine().getErr();
+  }
+
+  public PrintWriter out() {
+    return spec.commandLine().getOut();
+  }
+}

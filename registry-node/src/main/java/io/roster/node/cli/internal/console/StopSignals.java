@@ -1,0 +1,90 @@
+package io.roster.node.cli.internal.console;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.lang.invoke.MethodHandleProxies;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.InvocationTargetException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Handles Ctrl-C and SIGTERM: the first signal stops gracefully, the second halts the JVM. A
+ * shutdown hook cannot do this, because the JVM ignores signals during shutdown.
+ *
+ * <p>Uses {@code sun.misc.Signal} by reflection, because javac's warning cannot be suppressed.
+ */
+public final class StopSignals {
+
+  public static final int FORCED = 130;
+
+  private StopSignals() {}
+
+  /** Runs {@code stop} on a new thread at the first signal, and {@code again} at the second. */
+  public static void onStop(Runnable stop, Runnable again) {
+    var count = new AtomicInteger();
+    Runnable onSignal =
+        () -> {
+          if (count.getAndIncrement() == 0) {
+            Thread.ofPlatform().name("stop").start(stop);
+          } else {
+            again.run();
+            Runtime.getRuntime().halt(FORCED);
+          }
+        };
+    handle("INT", onSignal);
+    handle("TERM", onSignal);
+  }
+
+  /**
+   * Interrupts this thread at each signal, and at the first SIGHUP. After the second signal, it has
+   * five seconds to exit.
+   */
+  public static void interruptOnStop() {
+    Thread thread = Thread.currentThread();
+    onStop(
+        thread::interrupt,
+        () -> {
+          thread.interrupt();
+          Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(5));
+        });
+    // A terminal that closes can send two, which must not count as a second request.
+    var hasHungUp = new AtomicBoolean();
+    handle(
+        "HUP",
+        () -> {
+          if (!hasHungUp.getAndSet(true)) {
+            thread.interrupt();
+          }
+        });
+  }
+
+  /** Disables Ctrl-Z. */
+  public static void ignoreSuspend() {
+    handle("TSTP", () -> {});
+  }
+
+  private static void handle(String name, Runnable action) {
+    try {
+      var signal = Class.forName("sun.misc.Signal");
+      var handler = Class.forName("sun.misc.SignalHandler");
+      var run =
+          MethodHandles.publicLookup()
+              .findVirtual(Runnable.class, "run", MethodType.methodType(void.class))
+              .bindTo(action);
+      var proxy =
+          MethodHandleProxies.asInterfaceInstance(
+              handler, MethodHandles.dropArguments(run, 0, signal));
+      signal
+          .getMethod("handle", signal, handler)
+          .invoke(null, signal.getConstructor(String.class).newInstance(name), proxy);
+    } catch (ReflectiveOperationException e) {
+      if (e instanceof InvocationTargetException broken
+          && broken.getCause() instanceof IllegalArgumentException) {
+        return; // The JVM was started with -Xrs, which disables signal handlers.
+      }
+      throw new IllegalStateException("invariant: the JDK has sun.misc.Signal", e);
+    }
+  }
+}

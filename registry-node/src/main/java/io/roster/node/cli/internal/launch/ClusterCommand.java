@@ -1,0 +1,153 @@
+package io.roster.node.cli.internal.launch;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import io.roster.net.internal.input.Quantities;
+import io.roster.node.cli.CommandFailure;
+import io.roster.node.cli.JsonOption;
+import io.roster.node.cli.RosterCommand;
+import io.roster.node.cli.internal.console.StopSignals;
+import io.roster.node.cli.internal.launch.ClusterLayout.Node;
+import io.roster.node.cli.internal.launch.ClusterLayout.Port;
+import io.roster.node.http.internal.HttpToken.Verb;
+import io.roster.node.http.internal.HttpTokens;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.JarFile;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code roster cluster}: runs several nodes on this machine, each in its own JVM. */
+@Command(
+    name = "cluster",
+    description = {
+      "Runs a cluster for development on loopback, until Ctrl-C.",
+      "Each node is a JVM of its own, votes in the quorum, and has the HTTP port and the status"
+          + " page. Clients may own any name. At the end, the nodes are killed and their logs deleted."
+    })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before call
+public final class ClusterCommand implements RosterCommand {
+
+  private static final String TOKENS = "http-tokens.jsonl";
+
+  @Spec private CommandSpec spec;
+  @Mixin private JsonOption json;
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "1 to " + ClusterLayout.NODES_MAX + " nodes, named a, b and so on. Default: 3.")
+  private int nodes = 3;
+
+  @Option(
+      names = "--module",
+      paramLabel = "JAR",
+      description = "Jar with a RosterModule, for every node. Repeatable.")
+  private List<Path> modules = new ArrayList<>();
+
+  @Option(
+      names = "--port",
+      paramLabel = "N",
+      description =
+          "Node a has gossip at N, links at N+100, admin at N+200, Hazelcast at N+300 and HTTP at"
+              + " N+400. The others count upwards. Default: ${DEFAULT-VALUE}.")
+  private int port = ClusterLayout.DEFAULT_PORT;
+
+  @Option(
+      names = "--restart-after",
+      paramLabel = "SECONDS",
+      description =
+          "When to bring back a node that has exited. 0: never. Default: ${DEFAULT-VALUE}.")
+  private String restartAfter = "10";
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    var layout = new ClusterLayout(nodes, port);
+    Duration delay = restartDelay();
+    modules.forEach(ClusterCommand::requireJar);
+    layout.nodes().forEach(ClusterCommand::requireFreePorts);
+    var output =
+        new ClusterOutput(spec.commandLine().getOut(), spec.commandLine().getErr(), json.isOn());
+    for (String variable : ChildNode.withheldVariables()) {
+      output.note("roster: this cluster ignores " + variable + "; unset it for other commands too");
+    }
+
+    Path folder = Files.createTempDirectory("roster-cluster-");
+    var all = List.of("*");
+    String token =
+        HttpTokens.issue(folder.resolve(TOKENS), "cluster", List.of(Verb.values()), all, all);
+    var runner =
+        new ClusterRunner(layout.nodes(), node -> start(layout, node, folder), delay, output);
+    StopSignals.onStop(runner::stop, () -> {});
+    output.starting(nodes, folder);
+    runner.run(() -> output.ready(layout, token));
+    // A failure keeps the logs.
+    if (Files.exists(folder)) {
+      MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
+    }
+    output.stopped();
+    return OK;
+  }
+
+  private ChildNode start(ClusterLayout layout, Node node, Path folder) throws IOException {
+    var flags = new ArrayList<>(layout.flagsOf(node));
+    flags.add("--client-owns=*");
+    flags.add("--http-tokens-file=" + folder.resolve(TOKENS));
+    modules.forEach(jar -> flags.add("--module=" + jar.toAbsolutePath()));
+    return ChildNode.start(flags, folder.resolve(node.name() + ".log"));
+  }
+
+  private Duration restartDelay() {
+    try {
+      Duration delay = Quantities.duration(restartAfter, ChronoUnit.SECONDS);
+      checkArgument(!delay.isNegative(), "expected 0 or more, got: %s", restartAfter);
+      return delay;
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("option --restart-after: " + e.getMessage());
+    }
+  }
+
+  private static void requireJar(Path jar) {
+    String problem = "option --module: expected a readable jar, got: " + jar;
+    if (!Files.isRegularFile(jar)) {
+      throw CommandFailure.usage(problem + " (not a file)");
+    }
+    try {
+      new JarFile(jar.toFile()).close();
+    } catch (IOException e) {
+      throw CommandFailure.usage(problem + " (" + e.getMessage() + ")");
+    }
+  }
+
+  /** Before any node starts, because it would join the nodes that have these ports. */
+  private static void requireFreePorts(Node node) {
+    for (Port port : Port.values()) {
+      var address =
+          new InetSocketAddress(InetAddress.ofLiteral(ClusterLayout.HOST), node.port(port));
+      try (var tcp = new ServerSocket()) {
+        tcp.bind(address);
+        if (port == Port.GOSSIP) {
+          new DatagramSocket(address).close();
+        }
+      } catch (IOException e) {
+        throw CommandFailure.failed(
+            "expected a free port for node %s at %s, got: %s. Stop what uses it, or choose others with --port."
+                .formatted(node.name(), node.address(port), e.getMessage()));
+      }
+    }
+  }
+}

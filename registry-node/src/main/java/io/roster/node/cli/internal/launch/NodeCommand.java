@@ -1,0 +1,259 @@
+package io.roster.node.cli.internal.launch;
+
+import io.roster.net.internal.input.OptionNames;
+import io.roster.net.internal.input.Quantities;
+import io.roster.node.NodeStartException;
+import io.roster.node.RosterNode;
+import io.roster.node.admin.Json;
+import io.roster.node.cli.CommandFailure;
+import io.roster.node.cli.RosterCommand;
+import io.roster.node.cli.internal.console.StopSignals;
+import io.roster.node.config.HostPort;
+import io.roster.node.config.OptionsReader;
+import io.roster.node.quorum.internal.QuorumHealth;
+import io.roster.node.quorum.internal.QuorumLease;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code roster node}: runs one node until Ctrl-C or SIGTERM, then leaves gracefully. */
+@Command(
+    name = "node",
+    description = {
+      "Runs one node until Ctrl-C or SIGTERM, then leaves: its workers move to other nodes.",
+      "A second Ctrl-C stops it at once."
+    },
+    footer = {
+      "",
+      "Options can also be set in a file or the environment: see reference.conf.",
+      "Three nodes on this machine:",
+      "  roster node --name a --port 7001",
+      "  roster node --name b --port 7002 --seeds 127.0.0.1:7001",
+      "  roster node --name c --port 7003 --seeds 127.0.0.1:7001,127.0.0.1:7002"
+    })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before call
+public final class NodeCommand implements RosterCommand {
+
+  /** A node whose voters are up gets the quorum within this time. */
+  private static final Duration QUIET_WAIT = Duration.ofSeconds(6);
+
+  @Spec private CommandSpec spec;
+
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      description = "File in HOCON, JSON, properties or YAML. Flags override it.")
+  private Path config = Path.of("");
+
+  @Option(
+      names = "--port",
+      paramLabel = "N",
+      description =
+          "Gossip at N, links at N+100, admin at N+200, Hazelcast at N+300. 0: any. Default: 7001.")
+  private @Nullable Integer port;
+
+  @Option(
+      names = "--json",
+      description = "Print a line of JSON when the node is ready and when it has left.")
+  private boolean json;
+
+  @Option(
+      names = "--ready-within",
+      paramLabel = "SECONDS",
+      defaultValue = "60",
+      description =
+          "Exit with 1 if the node is not ready in time. 0: no limit. Default: ${DEFAULT-VALUE}.")
+  private String readyWithin;
+
+  @Option(
+      names = "--wait-for-quorum",
+      description = "Wait for the quorum without a limit. --ready-within counts from then on.")
+  private boolean waitsForQuorum;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Duration limit = readyLimit();
+    warnOfSystemProperties();
+    var options =
+        OptionsReader.layered(config, System.getenv(), NodeFlags.values(spec, port)).node();
+    if (waitsForQuorum && options.quorumVoters().isEmpty()) {
+      throw CommandFailure.usage(
+          "option --wait-for-quorum: expected voters, such as --quorum a,b,c, got: none");
+    }
+    if (options.security().secret().isDevelopment()) {
+      spec.commandLine()
+          .getErr()
+          .println(
+              "roster: no secret is set, so this node listens only on loopback and trusts every"
+                  + " local program (set ROSTER_CLUSTER_SECRET or --secret-file)");
+    }
+    var stopRequested = new CountDownLatch(1);
+    StopSignals.onStop(
+        stopRequested::countDown,
+        () -> spec.commandLine().getErr().println("roster: stopped at once"));
+    RosterNode node;
+    try {
+      node = RosterNode.builder(options).withModulesFound().withoutShutdownHook().start();
+    } catch (NodeStartException e) {
+      throw CommandFailure.failed(e.getMessage());
+    }
+    return run(node, stopRequested, limit);
+  }
+
+  private Duration readyLimit() {
+    try {
+      return Quantities.duration(readyWithin, ChronoUnit.SECONDS);
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage("option --ready-within: " + e.getMessage());
+    }
+  }
+
+  /** A Spring application reads them, so users expect the same here. */
+  private void warnOfSystemProperties() {
+    for (String key : OptionsReader.defaults().keySet()) {
+      if (System.getProperty(key) != null) {
+        spec.commandLine()
+            .getErr()
+            .println(
+                "roster: ignoring the system property %s; set %s instead"
+                    .formatted(key, OptionNames.variable(key)));
+      }
+    }
+  }
+
+  private int run(RosterNode node, CountDownLatch stopRequested, Duration limit)
+      throws InterruptedException {
+    var replaced = node.replaced();
+    var refused = node.refused();
+    var failed = node.failed();
+    var _ = CompletableFuture.anyOf(replaced, refused, failed).thenRun(stopRequested::countDown);
+    if (!awaitReady(node, stopRequested, limit)) {
+      var readiness = node.view().readiness();
+      node.leave();
+      throw CommandFailure.failed(
+          "expected the node to be ready within %s s (--ready-within), got: %s"
+              .formatted(limit.toSeconds(), readiness.failing()));
+    }
+    if (stopRequested.getCount() > 0) {
+      printReady(node);
+    }
+    stopRequested.await();
+    if (replaced.isDone()) {
+      throw CommandFailure.failed(
+          "expected one node named %s in the cluster, got: %s, which has replaced %s; give one of them another --name"
+              .formatted(node.id().name(), replaced.join(), node.id()));
+    }
+    if (refused.isDone()) {
+      String reason = refused.join();
+      throw CommandFailure.failed(
+          reason.startsWith("expected ")
+              ? reason
+              : "expected the other nodes to accept this one, got: " + reason);
+    }
+    if (failed.isDone()) {
+      throw CommandFailure.failed("the supervisor of the node's parts exited: " + failed.join());
+    }
+    if (!json) {
+      println("node " + node.id().name() + " is leaving (Ctrl-C again to stop it at once)");
+    }
+    var report = node.leave();
+    if (json) {
+      var line = new LinkedHashMap<String, Object>();
+      line.put("event", "left");
+      line.put("node", node.id().name().value());
+      line.put("workersMoved", report.workersMoved());
+      line.put("workersStopped", report.workersStopped());
+      line.put("tookMs", report.took().toMillis());
+      println(Json.line(line));
+    } else {
+      println("node " + node.id().name() + " has left: " + report);
+    }
+    if (node.leaveFailure().isPresent()) {
+      throw CommandFailure.failed(node.leaveFailure().get());
+    }
+    return OK;
+  }
+
+  private boolean awaitReady(RosterNode node, CountDownLatch stopRequested, Duration limit)
+      throws InterruptedException {
+    long start = System.nanoTime();
+    long deadline = start + limit.toNanos();
+    boolean hasTold = false;
+    while (!node.view().readiness().ready()) {
+      boolean lacksQuorum = !node.quorum().isHeld();
+      if (lacksQuorum) {
+        long now = System.nanoTime();
+        deadline = waitsForQuorum ? now + limit.toNanos() : deadline;
+        if (!hasTold && now - start >= QUIET_WAIT.toNanos()) {
+          hasTold = true;
+          printWait(node);
+        }
+      }
+      if (stopRequested.await(20, TimeUnit.MILLISECONDS)) {
+        return true;
+      }
+      boolean hasLimit = limit.isPositive() && !(waitsForQuorum && lacksQuorum);
+      if (hasLimit && System.nanoTime() - deadline > 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void printWait(RosterNode node) {
+    var err = spec.commandLine().getErr();
+    err.println(
+        "roster: node %s waits for the quorum: it %s"
+            .formatted(node.id().name(), QuorumHealth.of(QuorumLease.of(node.system())).count()));
+    err.flush();
+  }
+
+  private void printReady(RosterNode node) {
+    if (json) {
+      var line = new LinkedHashMap<String, Object>();
+      line.put("event", "ready");
+      line.put("node", node.id().name().value());
+      line.put("incarnation", node.id().incarnation());
+      line.put("gossip", text(node.gossipAddress()));
+      line.put("link", text(node.linkAddress()));
+      line.put("admin", text(node.adminAddress()));
+      line.put("arbiter", text(node.arbiterAddress()));
+      node.httpAddress().ifPresent(http -> line.put("http", text(http)));
+      line.put("pid", ProcessHandle.current().pid());
+      println(Json.line(line));
+    } else {
+      println(
+          "node %s is ready: gossip %s, links %s, admin %s"
+                  .formatted(
+                      node.id(), text(node.gossipAddress()), text(node.linkAddress()), page(node))
+              + node.httpAddress().map(http -> ", http " + text(http)).orElse(""));
+    }
+  }
+
+  private void println(String line) {
+    var out = spec.commandLine().getOut();
+    out.println(line);
+    out.flush();
+  }
+
+  private static String page(RosterNode node) {
+    var bind = node.adminAddress().getAddress();
+    boolean isThisMachine = bind.isLoopbackAddress() || bind.isAnyLocalAddress();
+    boolean tls = node.options().security().certificates().isPresent() && !isThisMachine;
+    return (tls ? "https://" : "http://") + text(node.adminAddress()) + "/";
+  }
+
+  private static String text(InetSocketAddress address) {
+    return HostPort.of(address).toString();
+  }
+}

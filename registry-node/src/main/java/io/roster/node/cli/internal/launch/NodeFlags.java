@@ -1,0 +1,175 @@
+package io.roster.node.cli.internal.launch;
+
+import io.roster.node.config.OptionsReader;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+
+/** The flags of {@code roster node} that set a key of {@code reference.conf}. */
+public final class NodeFlags {
+
+  private NodeFlags() {}
+
+  public static CommandSpec addTo(CommandSpec command) {
+    Stream.of(clusterFlags(), securityFlags(), storeFlags(), localFlags())
+        .flatMap(List::stream)
+        .forEach(flag -> command.addOption(flag.build()));
+    return command;
+  }
+
+  private static List<OptionSpec.Builder> clusterFlags() {
+    return List.of(
+        flag("--name", "NAME", "name", "Node name, unique in the cluster. Required."),
+        flag("--cluster", "NAME", "cluster.name", "Cluster name. Default: roster."),
+        flag("--seeds", "HOST:PORT", "cluster.seeds", "Gossip addresses of nodes to join.")
+            .type(List.class)
+            .splitRegex(","),
+        flag("--discover-srv", "NAME", "discovery.srv", "DNS names whose SRV records list seeds.")
+            .type(List.class)
+            .splitRegex(","),
+        flag(
+                "--quorum",
+                "NAME",
+                "quorum.voters",
+                "Voting nodes, such as a,b,c. Only a side with a majority of them decides. Default: no quorum.")
+            .type(List.class)
+            .splitRegex(","),
+        flag(
+                "--client-owns",
+                "PREFIX",
+                "cluster.client-owns",
+                "Names and locks that Java clients may own. *: all. Default: none.")
+            .type(List.class)
+            .splitRegex(","),
+        flag("--dns-server", "HOST:PORT", "discovery.dns-server", "DNS server for seeds."),
+        flag(
+            "--preset",
+            "NAME",
+            "cluster.preset",
+            "Gossip timing: loopback, lan or wan. Default: depends on --bind."));
+  }
+
+  private static List<OptionSpec.Builder> securityFlags() {
+    return List.of(
+        flag(
+            "--secret-file",
+            "FILE",
+            "cluster.secret-file",
+            "File with the cluster secret. Default: ROSTER_CLUSTER_SECRET."),
+        flag(
+            "--certs",
+            "DIR",
+            "cluster.certs",
+            "Folder with tls.crt, tls.key and ca.crt. See 'roster certs'."),
+        flag(
+                "--unencrypted",
+                "",
+                "cluster.unencrypted",
+                "Allow a node outside loopback to run without certificates.")
+            .type(boolean.class),
+        flag(
+            "--client-secret-file",
+            "FILE",
+            "cluster.client-secret-file",
+            "File with the secret for clients without a certificate. Default: ROSTER_CLUSTER_CLIENT_SECRET, or refuse them."),
+        flag(
+            "--gossip-key-file",
+            "FILE",
+            "cluster.gossip-key-file",
+            "File with one gossip key per line. Default: derived from the secret."),
+        flag(
+            "--token-file",
+            "FILE",
+            "admin.token-file",
+            "File with the admin token. Default: ROSTER_ADMIN_TOKEN."));
+  }
+
+  private static List<OptionSpec.Builder> storeFlags() {
+    return List.of(
+        flag(
+            "--store",
+            "URL",
+            "store",
+            "Database for workers: jdbc:postgresql://HOST/DATABASE or jdbc:sqlite:FILE. Default: memory."),
+        flag("--store-user", "NAME", "store-user", "Database user. Default: from the URL."),
+        flag(
+                "--store-shards",
+                "N",
+                "store-shards",
+                "Shards of a type in a new database. Default: 256.")
+            .type(Integer.class),
+        flag(
+            "--store-password-file",
+            "FILE",
+            "store-password-file",
+            "File with the database password. Default: ROSTER_STORE_PASSWORD, or from the URL."));
+  }
+
+  private static List<OptionSpec.Builder> localFlags() {
+    return List.of(
+        flag("--bind", "ADDRESS", "listen.bind", "Address to listen on. Default: 127.0.0.1."),
+        flag(
+            "--advertise",
+            "ADDRESS[:PORT]",
+            "listen.advertise",
+            "Address that other nodes connect to, with the published gossip port if it differs. Default: --bind, or the address that reaches the seeds."),
+        flag("--gossip-port", "N", "listen.gossip-port", "Gossip port, UDP and TCP. 0: any.")
+            .type(Integer.class),
+        flag("--link-port", "N", "listen.link-port", "Port for nodes and clients. 0: any.")
+            .type(Integer.class),
+        flag("--arbiter-port", "N", "listen.arbiter-port", "Hazelcast port. 0: any.")
+            .type(Integer.class),
+        flag("--admin-bind", "ADDRESS", "admin.bind", "Admin address. Default: 127.0.0.1."),
+        flag("--admin-port", "N", "admin.port", "Admin port. 0: any.").type(Integer.class),
+        flag(
+            "--http-bind", "ADDRESS", "http.bind", "Address of the HTTP port. Default: 127.0.0.1."),
+        flag(
+                "--http-port",
+                "N",
+                "http.port",
+                "HTTP port for other languages. 0: any. Default: off.")
+            .type(Integer.class),
+        flag(
+            "--http-tokens-file",
+            "FILE",
+            "http.tokens-file",
+            "Tokens for the HTTP port. See 'roster token'."),
+        flag(
+            "--data-dir",
+            "DIR",
+            "data-dir",
+            "Directory for data that survives a restart. Default: none."),
+        flag("--module", "JAR", "modules", "Jar with a RosterModule. Repeatable.").type(List.class),
+        flag("--weight", "N", "weight", "Share of the workers. 0: none. Default: 1.")
+            .type(Integer.class),
+        flag("--role", "WORD", "roles", "Role for placing workers. Repeatable.")
+            .type(List.class)
+            .splitRegex(","));
+  }
+
+  private static OptionSpec.Builder flag(String name, String label, String key, String help) {
+    return OptionSpec.builder(name)
+        .paramLabel(label)
+        .description(help)
+        .type(String.class)
+        .userObject("roster." + key);
+  }
+
+  /** The values of the given flags, by key. A flag for one port overrides {@code basePort}. */
+  static Map<String, Object> values(CommandSpec command, @Nullable Integer basePort) {
+    var values = new LinkedHashMap<String, Object>();
+    if (basePort != null) {
+      values.putAll(OptionsReader.ports("--port", basePort));
+    }
+    for (var option : command.commandLine().getParseResult().matchedOptions()) {
+      if (option.userObject() instanceof String key) {
+        values.put(key, option.getValue());
+      }
+    }
+    return values;
+  }
+}

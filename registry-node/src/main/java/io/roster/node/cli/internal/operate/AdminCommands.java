@@ -1,0 +1,207 @@
+package io.roster.node.cli.internal.operate;
+
+import static io.roster.node.cli.internal.console.AdminClient.segment;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.node.admin.Json;
+import io.roster.node.admin.NodeView;
+import io.roster.node.cli.RosterCommand;
+import io.roster.node.cli.internal.console.AdminConsole;
+import io.roster.node.cli.internal.console.JsonArgument;
+import io.roster.node.cli.internal.console.ListOptions;
+import io.roster.node.cli.internal.workers.ExportCommand;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Commands that send one request to an admin port. Each method is the command of that name. */
+public final class AdminCommands {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private AdminCommands() {}
+
+  @Command(description = "Shows the global names and their owners.")
+  static int names(@Mixin AdminConsole admin, @Mixin ListOptions options) {
+    return admin.list("names", "/names", options, "name", "node", "pid", "epoch");
+  }
+
+  @Command(description = "Shows the owner of a global name. Exits with 1 if there is none.")
+  static int whereis(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "NAME", description = "The global name.") String name) {
+    var path = "/names/" + segment(new ProcessName(name).value());
+    return admin.print(
+        admin.client().get(path),
+        json -> {
+          var row = Json.read(json, NodeView.NameRow.class);
+          return row.pid() + " on " + row.node() + " (epoch " + row.epoch() + ")";
+        });
+  }
+
+  @Command(description = "Shows recent moves of workers between nodes.")
+  static int moves(@Mixin AdminConsole admin, @Mixin ListOptions options) {
+    return admin.list("moves", "/moves", options, "name", "from", "to", "phase", "tookMs:took ms");
+  }
+
+  @Command(
+      description = {
+        "Shows the processes of one node, including its own parts.",
+        "The supervisor 'roster' runs the parts roster.gossip, roster.links,",
+        "roster.names, roster.groups, roster.workers, roster.clients and roster.admin."
+      })
+  static int ps(@Mixin AdminConsole admin, @Mixin ListOptions options) {
+    return admin.list(
+        "processes", "/processes", options, "pid", "name", "kind", "status", "mailbox", "handled");
+  }
+
+  @Command(description = "Shows the locks that are held, with their holders and fencing tokens.")
+  static int locks(@Mixin AdminConsole admin, @Mixin ListOptions options) {
+    return admin.list(
+        "locks", "/locks", options, "lock", "node", "owner", "token", "holder", "lease");
+  }
+
+  @Command(description = "Shows the process groups, or the members of one.")
+  static int groups(
+      @Mixin AdminConsole admin,
+      @Mixin ListOptions options,
+      @Parameters(paramLabel = "GROUP", arity = "0..1", description = "Show its members.")
+          @Nullable String group,
+      @Option(
+              names = "--scope",
+              paramLabel = "SCOPE",
+              defaultValue = "default",
+              description = "The scope of GROUP. Default: ${DEFAULT-VALUE}.")
+          String scope) {
+    return group == null
+        ? admin.list("groups", "/groups", options, "scope", "group", "members", "local")
+        : admin.list(
+            "members", "/groups/" + segment(scope) + "/" + segment(group), options, "node", "pid");
+  }
+
+  @Command(description = "Shows the message types that 'call' and 'send' accept.")
+  static int types(@Mixin AdminConsole admin, @Mixin ListOptions options) {
+    var types = options.select(admin.client(), "/types");
+    if (admin.isJson()) {
+      admin.print(types.rows().toString());
+    } else {
+      types.rows().forEach(type -> admin.print(type.getAsString()));
+    }
+    types.hint("types").ifPresent(admin::hint);
+    return RosterCommand.OK;
+  }
+
+  @Command(description = "Calls the process with a global name and prints its reply as JSON.")
+  static int call(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "NAME", description = "The global name.") String name,
+      @Parameters(paramLabel = "TYPE", description = "One of 'roster types'.") String type,
+      @Mixin JsonArgument json,
+      @Option(
+              names = "--timeout",
+              paramLabel = "MS",
+              defaultValue = "5000",
+              description = "Timeout. Default: ${DEFAULT-VALUE}.")
+          long timeoutMs) {
+    var path =
+        "/names/%s/call?type=%s&timeout=%s".formatted(segment(name), segment(type), timeoutMs);
+    var response =
+        admin
+            .client()
+            .request("POST", path, json.orElse("{}"), Duration.ofMillis(timeoutMs).plusSeconds(5));
+    var typed = response.getAsJsonObject().get("typedReply");
+    if (!admin.isJson() && typed != null) {
+      admin.err().println("with the names of variants: " + typed);
+    }
+    return admin.print(response, result -> result.get("reply").toString());
+  }
+
+  @Command(description = "Sends a message to the process with a global name. Expects no reply.")
+  static int send(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "NAME", description = "The global name.") String name,
+      @Parameters(paramLabel = "TYPE", description = "One of 'roster types'.") String type,
+      @Mixin JsonArgument json) {
+    var path = "/names/" + segment(name) + "/send?type=" + segment(type);
+    return admin.print(
+        admin.client().request("POST", path, json.orElse("{}"), TIMEOUT), _ -> "sent to " + name);
+  }
+
+  @Command(description = "Kills the process with a global name. A worker is then restarted.")
+  static int kill(
+      @Mixin AdminConsole admin,
+      @Parameters(paramLabel = "NAME", description = "The global name.") String name) {
+    var response = admin.client().request("POST", "/names/" + segment(name) + "/kill", "", TIMEOUT);
+    return admin.print(response, result -> "killed " + result.get("killed").getAsString());
+  }
+
+  @Command(
+      description = {
+        "Moves all workers of a node to other nodes.",
+        "The node stays a member, but accepts no workers until 'undrain' or a restart.",
+        "Workers that do not move in time are stopped and restarted elsewhere."
+      })
+  static int drain(@Mixin AdminConsole admin) {
+    return admin.print(
+        admin.client().request("POST", "/drain", "", Duration.ofMinutes(3)),
+        report -> report.get("moved") + " workers moved, " + report.get("ended") + " ended");
+  }
+
+  @Command(
+      description = {
+        "Lets a drained node run workers again. Its share then moves back.",
+        "Exits with 1 if the node is shutting down."
+      })
+  static int undrain(@Mixin AdminConsole admin) {
+    return admin.post(
+        "/undrain",
+        "",
+        result ->
+            result.get("wasDrained").getAsBoolean()
+                ? "the node accepts workers again"
+                : "the node was not drained");
+  }
+
+  @Command(description = "Lets the cluster take writes again after 'roster export --freeze'.")
+  static int unfreeze(@Mixin AdminConsole admin) {
+    return admin.print(
+        admin.client().request("DELETE", ExportCommand.FREEZE, "", ExportCommand.TIMEOUT),
+        result ->
+            result.get("wasFrozen").getAsBoolean()
+                ? "the cluster takes writes again"
+                : "the cluster was not frozen");
+  }
+
+  @Command(
+      name = "finish-upgrade",
+      description = {
+        "Migrates the database, which locks out the nodes of earlier versions for good, and updates its view.",
+        "Without one, lets the new nodes take over the workers, after an old node has failed instead of leaving.",
+        "The failed nodes must be stopped for good. Exits with 1 if an old node is up."
+      })
+  static int finishUpgrade(@Mixin AdminConsole admin) {
+    return admin.post(
+        "/finish-upgrade",
+        "",
+        reply ->
+            reply.getAsJsonObject().has("migrated")
+                ? "the database is migrated; nodes of earlier versions cannot use it"
+                : reply.getAsJsonObject().has("viewReplaced")
+                    ? "the view roster_states is replaced"
+                    : "the new nodes take over; 'doctor' shows the progress");
+  }
+
+  @Command(
+      description = {
+        "Prints the URL of the node's status page.",
+        "Do not share it: it contains the node's token."
+      })
+  static int page(@Mixin AdminConsole admin) {
+    var client = admin.client();
+    client.get("/members"); // fails if the address or token is wrong
+    return admin.print(admin.isJson() ? Json.line(Map.of("page", client.page())) : client.page());
+  }
+}

@@ -1,0 +1,174 @@
+package io.roster.node.cli.internal.operate;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.roster.node.admin.Json;
+import io.roster.node.admin.NodeView;
+import io.roster.node.admin.picture.Verdict;
+import io.roster.node.cli.RosterCommand;
+import io.roster.node.cli.Table;
+import io.roster.node.cli.internal.console.AdminClient;
+import io.roster.node.cli.internal.console.AdminConsole;
+import io.roster.node.cli.internal.console.ListOptions;
+import io.roster.node.cli.internal.console.Watch;
+import java.io.Console;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code roster members}: shows the cluster as one node sees it. */
+@Command(
+    name = "members",
+    description = {
+      "Shows the members according to one node's gossip, links and Hazelcast, and the verdict on the cluster.",
+      "Exits with 1 if a Hazelcast member is not a Roster node, or has been unknown to gossip for ten seconds."
+    })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before call
+public final class MembersCommand implements RosterCommand {
+
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  @Mixin private AdminConsole admin;
+  @Mixin private ListOptions options;
+
+  @Option(names = "--watch", description = "Refresh every second until interrupted.")
+  private boolean watch;
+
+  /** Whether the latest response listed a member that Hazelcast should not have. */
+  private boolean hasIntruder;
+
+  @Override
+  public Integer call() {
+    var client = admin.client();
+    Supplier<String> text = () -> report(client);
+    // The first request must succeed even with --watch, because the address may be wrong.
+    var first = text.get();
+    var out = admin.out();
+    if (watch) {
+      new Watch(out, form(), () -> LockSupport.parkNanos(INTERVAL.toNanos())).run(first, text);
+    } else {
+      out.print(first);
+      out.flush();
+    }
+    return hasIntruder ? FAILED : OK;
+  }
+
+  private String report(AdminClient client) {
+    JsonObject json = client.get("/members").getAsJsonObject();
+    var members = Json.read(json, NodeView.Members.class);
+    hasIntruder = members.members().stream().anyMatch(members::isIntruder);
+    var listed = options.selectIn(json, "members", client, "/members");
+    var verdict = client.value("/verdict", Verdict.class);
+    if (admin.isJson()) {
+      listed.hint("members").ifPresent(admin::hint);
+      json.add("members", listed.rows());
+      json.add("verdict", JsonParser.parseString(Json.line(verdict)));
+      return Json.line(json) + System.lineSeparator();
+    }
+    return text(members, listed.as(NodeView.MemberRow.class))
+        + verdict.line()
+        + System.lineSeparator()
+        + listed.hint("members").map(line -> line + System.lineSeparator()).orElse("");
+  }
+
+  private Watch.Form form() {
+    if (admin.isJson()) {
+      return Watch.Form.JSON;
+    }
+    return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent()
+        ? Watch.Form.SCREEN
+        : Watch.Form.TEXT;
+  }
+
+  static String text(NodeView.Members members, List<NodeView.MemberRow> listed) {
+    var text = new StringWriter();
+    var out = new PrintWriter(text);
+    var table =
+        new Table(
+            "name",
+            "incarnation",
+            "state",
+            "version",
+            "round trip",
+            "link",
+            "hazelcast",
+            "weight",
+            "gossip");
+    for (var member : listed) {
+      var cells = cells(members, member);
+      if (members.isIntruder(member)) {
+        table.wrong(cells);
+      } else {
+        table.row(cells);
+      }
+    }
+    table.print(out);
+    long up = members.members().stream().filter(NodeView.MemberRow::isUp).count();
+    out.printf(
+        Locale.ROOT,
+        "%d of %d up; %s is %s; %s%n",
+        up,
+        members.members().size(),
+        members.node(),
+        members.localHealth() == 0
+            ? "healthy"
+            : "degraded (local health " + members.localHealth() + ")",
+        members.views());
+    out.flush();
+    return text.toString();
+  }
+
+  private static Object[] cells(NodeView.Members members, NodeView.MemberRow member) {
+    boolean isSelf = member.name().equals(members.node());
+    if (member.isForeign() || member.state().equals(NodeView.MemberRow.UNKNOWN)) {
+      return new Object[] {
+        member.name(),
+        member.isForeign() ? "-" : member.incarnation(),
+        member.isForeign() ? "NO NODE" : "unknown to gossip",
+        "-",
+        "-",
+        link(member),
+        "member",
+        "-",
+        "-"
+      };
+    }
+    return new Object[] {
+      member.name() + (isSelf ? " *" : ""),
+      member.incarnation(),
+      member.state() + (member.isUp() && member.leaving() ? ", leaving" : ""),
+      member.version(),
+      isSelf || !member.isUp() || member.roundTripMicros() < 0
+          ? "-"
+          : millis(member.roundTripMicros()),
+      link(member),
+      arbiter(member),
+      member.weight(),
+      member.gossip()
+    };
+  }
+
+  private static String arbiter(NodeView.MemberRow member) {
+    if (member.inArbiter()) {
+      return member.arbiterReady() ? "member" : "joining";
+    }
+    // A member whose Hazelcast has not joined yet does not count as a disagreement.
+    return member.isUp() && !member.arbiterReady() ? "starting" : "-";
+  }
+
+  private static String link(NodeView.MemberRow member) {
+    return member.linked() ? "up" : "-";
+  }
+
+  private static String millis(long micros) {
+    return String.format(Locale.ROOT, "%.1f ms", micros / 1_000.0);
+  }
+}

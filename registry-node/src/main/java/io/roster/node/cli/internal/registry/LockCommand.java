@@ -1,0 +1,107 @@
+package io.roster.node.cli.internal.registry;
+
+import com.google.common.collect.Comparators;
+import io.roster.core.identity.ProcessName;
+import io.roster.net.client.Lease;
+import io.roster.net.client.RosterClient;
+import io.roster.node.cli.CommandFailure;
+import io.roster.node.cli.RosterCommand;
+import io.roster.node.cli.internal.console.StopSignals;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code roster lock}: runs a program while it holds a cluster-wide lock. */
+@Command(
+    name = "lock",
+    customSynopsis = "roster lock [OPTIONS] NAME -- COMMAND...",
+    description = {
+      "Runs a command under a lock, and returns its exit code.",
+      "The fencing token is in ROSTER_TOKEN. In the last second before the lease can expire, the"
+          + " command's process group gets SIGTERM and then SIGKILL."
+    },
+    preprocessor = ChildCommand.Hidden.class)
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before call
+public final class LockCommand implements RosterCommand {
+  private static final Duration MARGIN = Duration.ofSeconds(1);
+
+  /** Like the HTTP port, it has the token as a string, which no JSON parser rounds. */
+  private record Locked(String event, String name, String fencingToken) {}
+
+  @Mixin private ClientConsole console;
+  @Mixin private ChildCommand child;
+
+  @Parameters(paramLabel = "NAME", description = "The lock.")
+  private String name;
+
+  @Override
+  public Integer call() {
+    var _ = new ProcessName(name);
+    List<String> words = child.words();
+    if (words.isEmpty()) {
+      throw CommandFailure.usage("expected -- and a command after the name, got: none");
+    }
+    Duration ttl = child.timeToLive();
+    return console.run(StopSignals.FORCED, client -> lockAndRun(client, ttl, words));
+  }
+
+  private int lockAndRun(RosterClient client, Duration ttl, List<String> words) {
+    console.awaitNode(client);
+    while (true) {
+      try (Lease lease = client.lease(ttl, "roster-lock, pid " + ProcessHandle.current().pid())) {
+        OptionalLong token = awaitLock(lease);
+        if (token.isPresent() && isSafe(lease)) {
+          return run(lease, Long.toString(token.getAsLong()), words);
+        }
+      }
+    }
+  }
+
+  /** Returns empty if the lease ends first. */
+  private OptionalLong awaitLock(Lease lease) {
+    try {
+      OptionalLong token = lease.lock(name, Duration.ZERO);
+      if (token.isPresent()) {
+        return token;
+      }
+      console.note("waiting for the holder of " + name);
+      return lease.lock(name, ChronoUnit.FOREVER.getDuration());
+    } catch (IllegalStateException e) {
+      if (lease.isAlive() || Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      return OptionalLong.empty();
+    }
+  }
+
+  private int run(Lease lease, String token, List<String> words) {
+    if (console.isJson()) {
+      console.print(console.err(), "", new Locked("locked", name, token));
+    }
+    var group = new ChildGroup(words, Map.of("ROSTER_TOKEN", token));
+    boolean isKept = group.await(() -> isSafe(lease), () -> {});
+    String reason = lease.ended().getNow("the lease could not be renewed");
+    int code = group.end(grace(lease.remaining()));
+    // Only now, because the command can have filled the pipe of standard error.
+    if (!isKept) {
+      console.note("lost the lock " + name + " and ended the command: " + reason);
+    }
+    return code;
+  }
+
+  /** SIGKILL comes before the expiry. If the lease has already ended, haste gains nothing. */
+  private static Duration grace(Duration remaining) {
+    return remaining.isZero()
+        ? ChildGroup.GRACE
+        : Comparators.min(ChildGroup.GRACE, remaining.minus(MARGIN.minus(ChildGroup.GRACE)));
+  }
+
+  private static boolean isSafe(Lease lease) {
+    return lease.remaining().compareTo(MARGIN) > 0;
+  }
+}

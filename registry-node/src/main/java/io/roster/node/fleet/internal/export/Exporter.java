@@ -1,0 +1,68 @@
+package io.roster.node.fleet.internal.export;
+
+import com.google.common.collect.Sets;
+import io.roster.node.fleet.internal.export.wire.ExportInfo;
+import io.roster.node.fleet.internal.export.wire.ExportWriter;
+import io.roster.node.fleet.internal.query.ExportAccess;
+import io.roster.node.fleet.internal.store.StoreException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/** One export on a node. It is complete only if nothing can be missing from it. */
+public final class Exporter {
+
+  private final ExportAccess access;
+  private final ExportAccess.@Nullable Agreement freeze;
+  private final StoreScan scan;
+
+  /**
+   * Prepares an export.
+   *
+   * @param needsFreeze whether all nodes must be frozen from now until its end
+   * @throws IllegalStateException if it cannot begin
+   */
+  public Exporter(ExportAccess access, boolean needsFreeze)
+      throws StoreException, InterruptedException {
+    this.access = access;
+    freeze = needsFreeze ? awaitFreeze() : null;
+    scan = new StoreScan(access);
+  }
+
+  /** After a failure of the cluster, the output ends with the reason. */
+  public void writeTo(OutputStream to, String cluster) throws IOException, InterruptedException {
+    var out =
+        new ExportWriter(
+            to, new ExportInfo(cluster, Instant.now(), freeze != null, scan.estimate()));
+    try {
+      scan.writeTo(out);
+      if (freeze != null) {
+        requireSame(freeze, awaitFreeze());
+      }
+    } catch (StoreException | IllegalStateException e) {
+      out.fail(String.valueOf(e.getMessage()));
+      return;
+    }
+    out.end();
+  }
+
+  private ExportAccess.Agreement awaitFreeze() throws InterruptedException {
+    ExportAccess.Agreement agreement = access.isFrozen() ? access.awaitAgreement() : null;
+    if (agreement == null || !agreement.isFrozen()) {
+      throw new IllegalStateException("expected a frozen cluster, got: one that takes writes");
+    }
+    return agreement;
+  }
+
+  /** A new node may have run workers alone before it met the others. */
+  private static void requireSame(ExportAccess.Agreement before, ExportAccess.Agreement after) {
+    if (before.stamp() != after.stamp()) {
+      throw new IllegalStateException("the freeze was interrupted");
+    }
+    var joined = Sets.difference(after.nodes(), before.nodes());
+    if (!joined.isEmpty()) {
+      throw new IllegalStateException("nodes have joined meanwhile: " + joined);
+    }
+  }
+}

@@ -1,0 +1,22 @@
+package io.roster.node.hazelcast.internal;
+
+import io.roster.net.membership.Member;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs the nodes' versions of Hazelcast whenever they differ in a new way. Not thread-safe. */
+public final class MixedVersions {
+
+  private static final Logger LOG = LoggerFactory.getLogger(MixedVersions.class);
+
+  private String logged = "";
+
+  public void log(List<Member> members) {
+    String mixture = HazelcastVersion.areMixed(members) ? HazelcastVersion.describe(members) : "";
+    if (!mixture.isEmpty() && !mixture.equals(logged)) {
+      LOG.warn("name store: these versions cannot form one cluster: {}", mixture);
+    }
+    logged = mixture;
+  }
+}

@@ -1,0 +1,216 @@
+package io.roster.node.hazelcast.internal.names;
+
+import com.google.common.collect.Lists;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.IMap;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.hazelcast.internal.MapBatches;
+import io.roster.node.hazelcast.internal.MapSchema;
+import io.roster.node.hazelcast.internal.TypeIds;
+import io.roster.node.names.internal.NameStore;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
+import io.roster.node.names.internal.StoredName;
+import io.roster.node.names.wire.StoreCodec;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides between claims to a name, on the member that owns the name's entry in a map. */
+public final class HazelcastNameStore implements NameStore {
+  public static final MapSchema<StoredName, StoreOperation, StoreAnswer> SCHEMA =
+      new MapSchema<>(
+          TypeIds.NAME_BATCH,
+          new MapSchema.Codec<>(StoreCodec::encode, StoreCodec::decodeStored),
+          new MapSchema.Codec<>(StoreCodec::encode, StoreCodec::decodeOperation),
+          new MapSchema.Codec<>(StoreCodec::encode, StoreCodec::decodeAnswer),
+          StoreOperation::name,
+          _ -> 0,
+          (operation, current) -> {
+            var applied = operation.apply(current);
+            return new MapSchema.Change<>(applied.next(), applied.answer());
+          },
+          stored -> !stored.isHeld(),
+          StoredName::join,
+          StoreAnswer.Unavailable::new,
+          StoreAnswer.Indeterminate::new);
+
+  private static final Logger LOG = LoggerFactory.getLogger(HazelcastNameStore.class);
+  private static final int SCAN_BATCH = 1_000;
+
+  /** How long each batch of a scan waits for a join, a failover or a heal. */
+  private static final Duration SCAN_YIELD = Duration.ofSeconds(1);
+
+  /** Without a pause after each batch, the scan of a large table takes all processors. */
+  private static final long SCAN_PAUSE_NANOS = 50_000_000L;
+
+  private static final int TOMBSTONES_MAX = 100_000;
+  private static final long POLL_NANOS = 20_000_000L;
+
+  private final String mapName;
+  private final Supplier<@Nullable String> guard;
+  private final NameBatches map;
+
+  private final Semaphore scanning = new Semaphore(1);
+
+  /** The encoded local tombstones in the order in which scans found them. Guarded by scanning. */
+  private final SequencedSet<ByteBuffer> tombstones = new LinkedHashSet<>();
+
+  private volatile @Nullable HazelcastInstance instance;
+  private volatile BooleanSupplier isBusy = () -> false;
+
+  public HazelcastNameStore(String mapName, Supplier<@Nullable String> guard) {
+    this.guard = guard;
+    this.mapName = mapName;
+    this.map = new NameBatches(mapName, guard);
+  }
+
+  public void use(@Nullable HazelcastInstance instance) {
+    this.instance = instance;
+    map.use(instance);
+    if (instance != null) {
+      map.repaired();
+    }
+  }
+
+  public MapBatches<?, ?, ?> map() {
+    return map;
+  }
+
+  @Override
+  public void submit(StoreOperation operation, Consumer<StoreAnswer> done) {
+    if (operation instanceof StoreOperation.Find(ProcessName name)) {
+      find(name, done);
+    } else {
+      map.submit(operation, done);
+    }
+  }
+
+  /** Does not use a batch, because older members reject batches that contain this operation. */
+  private void find(ProcessName name, Consumer<StoreAnswer> done) {
+    var current = instance;
+    String reason = current == null ? "Hazelcast has not joined yet" : guard.get();
+    if (current == null || reason != null) {
+      done.accept(new StoreAnswer.Unavailable(String.valueOf(reason)));
+      return;
+    }
+    try {
+      IMap<String, byte[]> entries = current.getMap(mapName);
+      var _ =
+          entries
+              .getAsync(name.value())
+              .whenComplete((bytes, failure) -> done.accept(found(name, bytes, failure)));
+    } catch (RuntimeException e) {
+      done.accept(new StoreAnswer.Unavailable("Hazelcast: " + e));
+    }
+  }
+
+  private static StoreAnswer found(
+      ProcessName name, byte @Nullable [] bytes, @Nullable Throwable failure) {
+    if (failure != null) {
+      return new StoreAnswer.Unavailable("Hazelcast: " + failure);
+    }
+    try {
+      Optional<StoredName> stored =
+          bytes == null ? Optional.empty() : Optional.of(SCHEMA.values().decode(bytes));
+      return new StoreOperation.Find(name).apply(stored).answer();
+    } catch (IOException e) {
+      return new StoreAnswer.Unavailable("Hazelcast: " + e);
+    }
+  }
+
+  @Override
+  public void scan(Consumer<List<StoredName.Held>> found) {
+    Thread.ofPlatform().daemon().name("name-scan").start(() -> scanNow(found, TOMBSTONES_MAX));
+  }
+
+  /** Reports the held names, then removes the oldest tombstones above the limit. Blocks. */
+  void scanNow(Consumer<List<StoredName.Held>> found, int tombstonesMax) {
+    var current = instance;
+    if (current == null || !scanning.tryAcquire()) {
+      return;
+    }
+    try {
+      IMap<String, byte[]> entries = current.getMap(mapName);
+      var freed = new HashSet<ByteBuffer>();
+      for (var keys : Lists.partition(List.copyOf(entries.localKeySet()), SCAN_BATCH)) {
+        awaitTurn(SCAN_YIELD);
+        found.accept(held(entries.getAll(new HashSet<>(keys)), freed));
+        LockSupport.parkNanos(SCAN_PAUSE_NANOS);
+      }
+      tombstones.retainAll(freed);
+      tombstones.addAll(freed);
+      while (tombstones.size() > tombstonesMax) {
+        byte[] oldest = tombstones.removeFirst().array();
+        // Conditional, because the name may have been registered again.
+        entries.remove(SCHEMA.values().decode(oldest).name().value(), oldest);
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("name store: scan failed", e);
+    } finally {
+      scanning.release();
+    }
+  }
+
+  /** Returns the held names and adds the tombstones to {@code freed}. */
+  private static List<StoredName.Held> held(Map<String, byte[]> entries, Set<ByteBuffer> freed) {
+    var held = new ArrayList<StoredName.Held>();
+    for (byte[] bytes : entries.values()) {
+      try {
+        switch (SCHEMA.values().decode(bytes)) {
+          case StoredName.Held one -> held.add(one);
+          case StoredName.Freed _ -> freed.add(ByteBuffer.wrap(bytes));
+        }
+      } catch (IOException e) {
+        LOG.warn("name store: {}", e.getMessage());
+      }
+    }
+    return held;
+  }
+
+  @Override
+  public void onRepair(Consumer<Predicate<ProcessName>> listener) {
+    map.onRepair(listener);
+  }
+
+  @Override
+  public void yieldWhile(BooleanSupplier isBusy) {
+    this.isBusy = isBusy;
+  }
+
+  public boolean shouldYield() {
+    return isBusy.getAsBoolean();
+  }
+
+  /** Blocks while the store should yield, at most for {@code limit}. */
+  public void awaitTurn(Duration limit) {
+    long start = System.nanoTime();
+    while (shouldYield()
+        && System.nanoTime() - start < limit.toNanos()
+        && !Thread.currentThread().isInterrupted()) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  @Override
+  public void close() {
+    use(null);
+  }
+}

@@ -1,0 +1,214 @@
+package io.roster.node.hazelcast.internal.workers;
+
+import com.google.protobuf.MessageLite;
+import com.hazelcast.nio.ObjectDataInput;
+import com.hazelcast.nio.ObjectDataOutput;
+import com.hazelcast.spi.impl.operationservice.BackupAwareOperation;
+import com.hazelcast.spi.impl.operationservice.BackupOperation;
+import com.hazelcast.spi.impl.operationservice.Operation;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
+import io.roster.node.fleet.internal.memory.PartitionCopy;
+import io.roster.node.hazelcast.internal.Batch;
+import io.roster.node.hazelcast.internal.TypeIds;
+import io.roster.proto.memory.wire.MemoryCommand;
+import io.roster.proto.memory.wire.MemoryCommands;
+import io.roster.proto.memory.wire.MemoryFact;
+import io.roster.proto.memory.wire.MemoryFacts;
+import io.roster.proto.memory.wire.MemoryOutcome;
+import io.roster.proto.memory.wire.MemoryOutcomes;
+import java.io.IOException;
+import java.util.List;
+
+/** What members send each other about the copies of a {@link CopyService}. */
+public final class CopyOperations {
+
+  private CopyOperations() {}
+
+  /** An operation that is one protobuf message. */
+  abstract static class OnCopy extends Operation implements TypeIds.Identified {
+
+    abstract MessageLite message();
+
+    abstract void parse(byte[] bytes) throws IOException;
+
+    CopyService copies() {
+      return getService();
+    }
+
+    @Override
+    public String getServiceName() {
+      return CopyService.NAME;
+    }
+
+    @Override
+    protected void writeInternal(ObjectDataOutput out) throws IOException {
+      out.writeByteArray(message().toByteArray());
+    }
+
+    @Override
+    protected void readInternal(ObjectDataInput in) throws IOException {
+      parse(Batch.readBytes(in));
+    }
+  }
+
+  /** Runs on the primary copy, and returns {@link Outcomes}. */
+  public static final class Commands extends OnCopy implements BackupAwareOperation {
+
+    private List<MemoryCommand> commands;
+    private PartitionCopy.Executed executed = new PartitionCopy.Executed(List.of(), List.of());
+
+    public Commands() {
+      this(List.of());
+    }
+
+    Commands(List<MemoryCommand> commands) {
+      this.commands = commands;
+    }
+
+    @Override
+    public void run() {
+      long nowMicros = System.currentTimeMillis() * 1_000;
+      executed = copies().copy(getPartitionId()).execute(commands, nowMicros);
+    }
+
+    @Override
+    public Object getResponse() {
+      return new Outcomes(executed.outcomes());
+    }
+
+    /** A primary that was replaced gets no answer from its backup, and so confirms no ownership. */
+    @Override
+    public boolean shouldBackup() {
+      return !executed.facts().isEmpty()
+          || commands.stream().anyMatch(it -> it.getKind() == MemoryCommand.Kind.CONFIRM);
+    }
+
+    /** Two synchronous backups would stop every write when one node is slow. */
+    @Override
+    public int getSyncBackupCount() {
+      return 1;
+    }
+
+    @Override
+    public int getAsyncBackupCount() {
+      return MemoryPartitions.COPIES - 2;
+    }
+
+    @Override
+    public Operation getBackupOperation() {
+      return new Backup(executed.facts());
+    }
+
+    @Override
+    MessageLite message() {
+      return MemoryCommands.newBuilder().addAllCommands(commands).build();
+    }
+
+    @Override
+    void parse(byte[] bytes) throws IOException {
+      commands = MemoryCommands.parseFrom(bytes).getCommandsList();
+    }
+
+    @Override
+    public int getClassId() {
+      return TypeIds.COPY_COMMANDS;
+    }
+  }
+
+  public static final class Outcomes implements TypeIds.Identified {
+
+    private List<MemoryOutcome> outcomes;
+
+    public Outcomes() {
+      this(List.of());
+    }
+
+    Outcomes(List<MemoryOutcome> outcomes) {
+      this.outcomes = outcomes;
+    }
+
+    List<MemoryOutcome> list() {
+      return outcomes;
+    }
+
+    @Override
+    public void writeData(ObjectDataOutput out) throws IOException {
+      out.writeByteArray(
+          MemoryOutcomes.newBuilder().addAllOutcomes(outcomes).build().toByteArray());
+    }
+
+    @Override
+    public void readData(ObjectDataInput in) throws IOException {
+      outcomes = MemoryOutcomes.parseFrom(Batch.readBytes(in)).getOutcomesList();
+    }
+
+    @Override
+    public int getClassId() {
+      return TypeIds.COPY_OUTCOMES;
+    }
+  }
+
+  abstract static class WithFacts extends OnCopy {
+
+    private List<MemoryFact> facts;
+
+    WithFacts(List<MemoryFact> facts) {
+      this.facts = facts;
+    }
+
+    @Override
+    public void run() {
+      copies().copy(getPartitionId()).apply(facts);
+    }
+
+    @Override
+    MessageLite message() {
+      return MemoryFacts.newBuilder().addAllFacts(facts).build();
+    }
+
+    @Override
+    void parse(byte[] bytes) throws IOException {
+      facts = MemoryFacts.parseFrom(bytes).getFactsList();
+    }
+  }
+
+  /** What a batch of commands has changed. */
+  public static final class Backup extends WithFacts implements BackupOperation {
+
+    public Backup() {
+      this(List.of());
+    }
+
+    Backup(List<MemoryFact> facts) {
+      super(facts);
+    }
+
+    @Override
+    public int getClassId() {
+      return TypeIds.COPY_BACKUP;
+    }
+  }
+
+  /** Replaces a copy. */
+  public static final class Whole extends WithFacts {
+
+    public Whole() {
+      this(List.of());
+    }
+
+    Whole(List<MemoryFact> facts) {
+      super(facts);
+    }
+
+    @Override
+    public void run() {
+      var _ = copies().clear(getPartitionId());
+      super.run();
+    }
+
+    @Override
+    public int getClassId() {
+      return TypeIds.COPY_WHOLE;
+    }
+  }
+}

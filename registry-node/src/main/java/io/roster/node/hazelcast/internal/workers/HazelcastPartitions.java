@@ -1,0 +1,356 @@
+package io.roster.node.hazelcast.internal.workers;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.common.base.Strings;
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.hazelcast.config.Config;
+import com.hazelcast.config.ConfigAccessor;
+import com.hazelcast.config.ServiceConfig;
+import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.Membership;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
+import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.hazelcast.internal.HazelcastInternals;
+import io.roster.node.hazelcast.internal.MemberAttributes;
+import io.roster.node.hazelcast.internal.PartitionBatches;
+import io.roster.proto.memory.wire.MemoryCommand;
+import io.roster.proto.memory.wire.MemoryOutcome;
+import io.roster.proto.memory.wire.MemoryOutcome.Result;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The partitions of the memory store on Hazelcast. Thread-safe. */
+public final class HazelcastPartitions implements MemoryPartitions {
+
+  /** The rest of the heap is for running workers, moving copies, and the application. */
+  public static final long BYTES_MAX = (long) (Runtime.getRuntime().maxMemory() * 0.45);
+
+  private static final Logger LOG = LoggerFactory.getLogger(HazelcastPartitions.class);
+
+  private static final long CALL_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
+
+  /** So many saved copies are in transit at once. Each is in the heap twice meanwhile. */
+  private static final int JOINS_MAX = 4;
+
+  public final PartitionBatches<Request, MemoryOutcome> batches;
+
+  private final Membership membership;
+  private final Supplier<@Nullable String> guard;
+  private final Migrations migrations;
+  private final CopyService copies = new CopyService();
+  private final List<Consumer<IntPredicate>> lossListeners = new CopyOnWriteArrayList<>();
+  private final Set<CopyService.Saved> joining = ConcurrentHashMap.newKeySet();
+
+  /** Those whose join may have been applied. */
+  private final Set<CopyService.Saved> uncertain = ConcurrentHashMap.newKeySet();
+
+  /** Whether this thread is inside {@link #submit}. */
+  private final ThreadLocal<Boolean> isSubmitting = ThreadLocal.withInitial(() -> false);
+
+  /** Takes the outcomes that are known at once, and waits for nothing. */
+  private final ExecutorService later;
+
+  private volatile BooleanSupplier isHeld = () -> false;
+
+  /** {@code guard} returns why this member's results are unreliable, or null. */
+  public HazelcastPartitions(
+      Membership membership, Supplier<@Nullable String> guard, Migrations migrations) {
+    this.membership = membership;
+    this.guard = guard;
+    this.migrations = migrations;
+    batches = new CommandBatches();
+    later =
+        Executors.newSingleThreadExecutor(
+            Thread.ofPlatform()
+                .daemon()
+                .name("outcomes@" + membership.self().id().name())
+                .factory());
+  }
+
+  @Override
+  public void holdWhile(BooleanSupplier condition) {
+    isHeld = condition;
+  }
+
+  public void addTo(Config config) {
+    var service = new ServiceConfig().setName(CopyService.NAME).setImplementation(copies);
+    ConfigAccessor.getServicesConfig(config).addServiceConfig(service.setEnabled(true));
+  }
+
+  public void use(@Nullable HazelcastInstance instance) {
+    batches.use(instance);
+    tick();
+  }
+
+  public void close() {
+    batches.use(null);
+    later.shutdown();
+  }
+
+  /** The number of copies from before a merge that only this node has. */
+  public int unjoined() {
+    return copies.saved.size();
+  }
+
+  /** Goes on joining the saved copies. */
+  public void tick() {
+    for (CopyService.Saved next : copies.saved) {
+      if (joining.size() >= JOINS_MAX || batches.member() == null || guard.get() != null) {
+        return;
+      }
+      if (joining.add(next)) {
+        later(() -> join(next));
+      }
+    }
+  }
+
+  private void join(CopyService.Saved saved) {
+    MemoryCommand command = saved.copy().toJoin(membership.self().id().name());
+    batches.submit(
+        new Request(
+            saved.partition(), command.toBuilder().setAgain(uncertain.contains(saved)).build()),
+        outcome -> {
+          boolean isJoined = outcome.getResult() == Result.DONE;
+          if (isJoined) {
+            copies.saved.remove(saved);
+            uncertain.remove(saved);
+          } else {
+            if (outcome.getResult() == Result.UNKNOWN) {
+              uncertain.add(saved);
+            }
+            LOG.debug("cannot join partition {} yet: {}", saved.partition(), outcome.getDetail());
+          }
+          joining.remove(saved);
+          if (isJoined) {
+            tick();
+          }
+        });
+  }
+
+  private void later(Runnable task) {
+    try {
+      later.execute(task);
+    } catch (RejectedExecutionException _) {
+      // The node is closed.
+    }
+  }
+
+  /** Why this node must not use the store yet, or null. */
+  private @Nullable String obstacle() {
+    if (isHeld.getAsBoolean()) {
+      return "nodes of an earlier version run the workers";
+    }
+    return copies.saved.isEmpty() ? null : "this node is merging its states with the cluster's";
+  }
+
+  @Override
+  public void submit(Request request, Consumer<MemoryOutcome> done) {
+    String reason = obstacle();
+    if (reason != null) {
+      later(() -> done.accept(batches.unavailable(reason)));
+      return;
+    }
+    isSubmitting.set(true);
+    try {
+      batches.submit(
+          request,
+          outcome -> {
+            if (isSubmitting.get()) {
+              later(() -> done.accept(outcome));
+            } else {
+              done.accept(outcome);
+            }
+          });
+    } finally {
+      isSubmitting.set(false);
+    }
+  }
+
+  /**
+   * Repeats the requests that fail while others succeed. A busy cluster would rarely answer for all
+   * partitions in one attempt.
+   */
+  @Override
+  public List<MemoryOutcome> call(List<Request> requests) {
+    long version = copies.version();
+    long startNanos = System.nanoTime();
+    var outcomes = new ArrayList<>(attempt(requests));
+    while (true) {
+      List<Integer> failed =
+          IntStream.range(0, requests.size())
+              .filter(i -> hasFailed(outcomes.get(i)))
+              .boxed()
+              .toList();
+      if (failed.isEmpty()
+          || failed.size() == requests.size()
+          || System.nanoTime() - startNanos > CALL_NANOS) {
+        return outcomes;
+      }
+      Uninterruptibles.sleepUninterruptibly(RETRY_DELAY);
+      if (copies.version() != version
+          || obstacle() != null
+          || guard.get() != null
+          || later.isShutdown()) {
+        return outcomes;
+      }
+      Iterator<MemoryOutcome> next = attempt(Lists.transform(failed, requests::get)).iterator();
+      for (int index : failed) {
+        MemoryOutcome outcome = next.next();
+        if (outcome.getResult() != Result.UNAVAILABLE) { // an earlier attempt may have run
+          outcomes.set(index, outcome);
+        }
+      }
+    }
+  }
+
+  private static boolean hasFailed(MemoryOutcome outcome) {
+    return outcome.getResult() == Result.UNAVAILABLE || outcome.getResult() == Result.UNKNOWN;
+  }
+
+  private List<MemoryOutcome> attempt(List<Request> requests) {
+    var outcomes = new AtomicReferenceArray<MemoryOutcome>(requests.size());
+    var open = new CountDownLatch(requests.size());
+    MemoryOutcome late = batches.indeterminate("a Hazelcast partition does not reply");
+    for (int i = 0; i < requests.size(); i++) {
+      int index = i;
+      outcomes.set(index, late);
+      submit(
+          requests.get(index),
+          outcome -> {
+            outcomes.set(index, outcome);
+            open.countDown();
+          });
+    }
+    if (!later.isShutdown()) {
+      var _ = Uninterruptibles.awaitUninterruptibly(open, CALL_NANOS, TimeUnit.NANOSECONDS);
+    }
+    return IntStream.range(0, requests.size()).mapToObj(outcomes::get).toList();
+  }
+
+  @Override
+  public NodeTable.Side side() {
+    long version = copies.version();
+    List<String> members = guard.get() == null && obstacle() == null ? members() : List.of();
+    return new NodeTable.Side(
+        version,
+        membership.members().stream()
+            .filter(member -> member.isUp() && members.contains(member.id().toString()))
+            .map(Member::id)
+            .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  private List<String> members() {
+    try {
+      HazelcastInternals member = batches.member();
+      return member == null ? List.of() : member.members();
+    } catch (HazelcastInstanceNotActiveException _) {
+      return List.of();
+    }
+  }
+
+  @Override
+  public boolean isFounder() {
+    return members().indexOf(membership.self().id().toString()) == 0;
+  }
+
+  @Override
+  public boolean isRebalancing() {
+    return migrations.areRunning();
+  }
+
+  @Override
+  public long localBytes() {
+    return copies.bytes();
+  }
+
+  @Override
+  public long bytesMax() {
+    try {
+      HazelcastInternals member = batches.member();
+      return member == null
+          ? BYTES_MAX
+          : member.instance().getCluster().getMembers().stream()
+              .map(it -> Strings.nullToEmpty(it.getAttribute(MemberAttributes.SHARDS)))
+              .mapToLong(text -> requireNonNullElse(Longs.tryParse(text), BYTES_MAX))
+              .reduce(BYTES_MAX, Math::min);
+    } catch (HazelcastInstanceNotActiveException _) {
+      return BYTES_MAX;
+    }
+  }
+
+  @Override
+  public void onLoss(Consumer<IntPredicate> listener) {
+    lossListeners.add(listener);
+  }
+
+  private final class CommandBatches extends PartitionBatches<Request, MemoryOutcome> {
+
+    CommandBatches() {
+      super("workers", guard);
+    }
+
+    @Override
+    public int partition(HazelcastInternals member, Request request) {
+      return request.partition();
+    }
+
+    @Override
+    public long size(Request request) {
+      return request.command().getSerializedSize();
+    }
+
+    @Override
+    public CompletionStage<List<MemoryOutcome>> run(
+        HazelcastInternals member, int partition, List<Request> batch) {
+      var commands = new CopyOperations.Commands(Lists.transform(batch, Request::command));
+      return member
+          .<CopyOperations.Outcomes>invoke(CopyService.NAME, commands, partition)
+          .thenApplyAsync(CopyOperations.Outcomes::list, Runnable::run);
+    }
+
+    @Override
+    public MemoryOutcome unavailable(String reason) {
+      return MemoryOutcome.newBuilder().setResult(Result.UNAVAILABLE).setDetail(reason).build();
+    }
+
+    @Override
+    public MemoryOutcome indeterminate(String reason) {
+      return MemoryOutcome.newBuilder().setResult(Result.UNKNOWN).setDetail(reason).build();
+    }
+
+    /** A write that a surviving backup lacks was never acknowledged, and is repeated anyway. */
+    @Override
+    public void partitionsLost(Set<Integer> partitions, boolean isLikely) {
+      if (isLikely) {
+        lossListeners.forEach(listener -> listener.accept(partitions::contains));
+      }
+    }
+  }
+}

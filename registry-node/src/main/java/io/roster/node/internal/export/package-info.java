@@ -1,5 +1,0 @@
-/** Export and import of all workers, on any store. */
-@NullMarked
-package io.roster.node.internal.export;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The file format of an export. */
-@NullMarked
-package io.roster.node.internal.export.wire;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The HTTP port for programs in other languages, and what it shares with the admin port. */
-@NullMarked
-package io.roster.node.internal.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Converts users' messages and states to JSON and back, for the HTTP API. Start at {@code
- * JsonMessages}.
- */
-@NullMarked
-package io.roster.node.internal.json;
-
-import org.jspecify.annotations.NullMarked;

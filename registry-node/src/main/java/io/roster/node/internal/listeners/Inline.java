@@ -1,4 +1,0 @@
-package io.roster.node.internal.listeners;
-
-/** Marks a name listener of Roster itself, which runs on the names thread and must not block. */
-public interface Inline {}

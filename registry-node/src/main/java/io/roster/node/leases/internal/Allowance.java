@@ -1,0 +1,43 @@
+package io.roster.node.leases.internal;
+
+import io.roster.core.internal.budget.Backlog;
+import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Problem;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+
+/** Limits the number of things of one kind, and counts their bytes in the budget. Thread-safe. */
+final class Allowance {
+  private final Backlog backlog;
+  private final String things;
+  private final int countMax;
+  private final Semaphore free;
+
+  Allowance(ProcessSystem system, int countMax, String things) {
+    backlog = ByteBudget.of(system).open("registry", () -> things);
+    this.countMax = countMax;
+    this.things = things;
+    free = new Semaphore(countMax);
+  }
+
+  /** Counts one more, or returns the refusal. */
+  Optional<Failed> take(long bytes) {
+    if (!free.tryAcquire()) {
+      return Optional.of(
+          new Failed(Problem.FULL, "the limit of %d %s is reached".formatted(countMax, things)));
+    }
+    if (bytes > 0 && !backlog.tryAdd(bytes)) {
+      free.release();
+      return Optional.of(
+          new Failed(Problem.FULL, "the node's budget has no room for more " + things));
+    }
+    return Optional.empty();
+  }
+
+  void giveBack(long bytes) {
+    backlog.release(bytes);
+    free.release();
+  }
+}

@@ -1,0 +1,37 @@
+package io.roster.node.leases.internal;
+
+import io.roster.core.identity.NodeName;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+
+/**
+ * Makes the ids of leases: a random secret, and the name of the first host, where a node of an
+ * older release looks for the lease. Thread-safe.
+ */
+final class LeaseIds {
+  private static final int SECRET_BYTES = 16;
+  private static final int SECRET_CHARS = 2 * SECRET_BYTES;
+
+  private final SecureRandom random = new SecureRandom();
+  private final NodeName self;
+
+  LeaseIds(NodeName self) {
+    this.self = self;
+  }
+
+  String next() {
+    var secret = new byte[SECRET_BYTES];
+    random.nextBytes(secret);
+    return HexFormat.of().formatHex(secret) + self;
+  }
+
+  static boolean isWellFormed(String id) {
+    try {
+      var _ = HexFormat.of().parseHex(id, 0, SECRET_CHARS);
+      var _ = new NodeName(id.substring(SECRET_CHARS));
+      return true;
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      return false;
+    }
+  }
+}

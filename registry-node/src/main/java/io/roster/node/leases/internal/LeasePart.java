@@ -1,0 +1,319 @@
+package io.roster.node.leases.internal;
+
+import com.google.common.collect.Maps;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.Backlog;
+import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.machine.Host;
+import io.roster.core.machine.Part;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.StartOptions;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.internal.PendingRequests;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.MemberEvent;
+import io.roster.net.membership.MemberState;
+import io.roster.net.membership.Membership;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Transport;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest.Change;
+import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryRequest.Release;
+import io.roster.net.wire.RegistryRequest.Revoke;
+import io.roster.net.wire.RegistryWire;
+import io.roster.net.wire.WireException;
+import io.roster.node.common.internal.Inline;
+import io.roster.node.leases.internal.message.LeaseBatch;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.leases.internal.protocol.ClientLeaseEffect;
+import io.roster.node.leases.internal.protocol.ClientLeaseInput;
+import io.roster.node.leases.internal.protocol.ClientLeases;
+import io.roster.node.leases.internal.protocol.LeaseResources;
+import io.roster.node.leases.wire.LeaseCodec;
+import io.roster.node.names.GlobalNames;
+import io.roster.node.names.NameEvent;
+import io.roster.node.names.internal.LeasedNames;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.node.quorum.internal.QuorumLease;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs {@link ClientLeases}, and connects it to processes, links, gossip, names and the quorum. */
+final class LeasePart {
+  private static final Logger LOG = LoggerFactory.getLogger(LeasePart.class);
+  private static final Failed STOPPING = new Failed(Problem.UNKNOWN, "the node is stopping");
+
+  final LeaseDirectory directory;
+  private final ProcessSystem system;
+  private final Transport transport;
+  private final Membership membership;
+  private final GlobalNames names;
+  private final LeasedNames table;
+  private final QuorumLease quorum;
+  final Part part;
+  private final Host<ClientLeaseInput, ClientLeaseEffect> host;
+  private final PendingRequests<NodeId, RegistryReply> pending = new PendingRequests<>();
+  private final Set<Pid> processes = ConcurrentHashMap.newKeySet();
+  private final CountDownLatch left = new CountDownLatch(1);
+
+  /** Confined to the part. */
+  private final ClientLeases machine;
+
+  /** Confined to the part. */
+  private final Map<ProcessName, NameEvent.Subscription> watches = new HashMap<>();
+
+  /** From then on, the exit of a lease's process must not end the lease. */
+  private volatile boolean isStopping;
+
+  private volatile boolean isClosed;
+
+  LeasePart(RegistryService.Ports ports) {
+    system = ports.system();
+    transport = ports.transport();
+    membership = ports.membership();
+    names = ports.names();
+    table = ports.table();
+    quorum = ports.quorum();
+    part = Part.start(system, "leases");
+    machine = new ClientLeases(system.node(), quorum.voters(), new Resources(), part.nowNanos());
+    directory = new LeaseDirectory(system.node());
+    machine.observe(directory);
+    host = new Host<>(machine, part, this::perform);
+  }
+
+  /** Call it while the transport has no links. */
+  void start() {
+    transport.onFrames(Feature.CLIENT, this::receive);
+    transport.onLinks(
+        Transport.LinkListener.of(
+            peer -> host.send(new ClientLeaseInput.LinkUp(peer, transport.protocol(peer.name()))),
+            peer -> host.send(new ClientLeaseInput.LinkDown(peer))));
+    membership.subscribe(this::memberEvent);
+    quorum.onRenewal(untilNanos -> host.send(new ClientLeaseInput.Quorum(untilNanos)));
+    table.onDisplaced(
+        claim -> {
+          if (processes.contains(claim.owner()) && !isStopping) {
+            host.send(new ClientLeaseInput.Displaced(claim));
+          }
+        });
+    system.whenExited(Part.supervisor(system), _ -> close());
+  }
+
+  private void memberEvent(MemberEvent event) {
+    NodeId node = event.member().id();
+    if (!node.equals(system.node())
+        && (event instanceof MemberEvent.Up || event instanceof MemberEvent.Down)) {
+      host.send(new ClientLeaseInput.Member(node, event instanceof MemberEvent.Up));
+    }
+  }
+
+  CompletableFuture<RegistryReply> open(String id, Duration ttl, LeaseOrigin origin) {
+    return ask(ticket -> new ClientLeaseInput.Open(ticket, id, ttl.toNanos(), origin)).result();
+  }
+
+  CompletableFuture<RegistryReply> evict(LeaseKey key) {
+    return ask(ticket -> new ClientLeaseInput.Evict(ticket, key))
+        .result()
+        .thenApplyAsync(reply -> reply, table::afterInputs);
+  }
+
+  CompletableFuture<Map<LeaseKey, List<ProcessName>>> namesOf(List<LeaseKey> keys) {
+    return CompletableFuture.supplyAsync(() -> Maps.toMap(keys, machine::namesOf), part);
+  }
+
+  /** Cancelling the result ends a wait. {@code onEnd} runs when the request is over here. */
+  CompletableFuture<RegistryReply> submit(OfLease request, Runnable onEnd) {
+    var call = ask(ticket -> new ClientLeaseInput.Request(ticket, request));
+    var result = new CompletableFuture<RegistryReply>();
+    var _ =
+        call.result()
+            .thenAccept(
+                reply -> {
+                  onEnd.run();
+                  if (request instanceof Release || request instanceof Revoke) {
+                    table.afterInputs(() -> result.complete(reply));
+                  } else {
+                    result.complete(reply);
+                  }
+                });
+    var _ =
+        result.whenComplete(
+            (_, cancelled) -> {
+              if (cancelled != null) {
+                host.send(new ClientLeaseInput.Cancel(call.id()));
+              }
+            });
+    return result;
+  }
+
+  private PendingRequests.Call<RegistryReply> ask(LongFunction<ClientLeaseInput> input) {
+    var call = pending.add(system.node(), STOPPING);
+    host.send(input.apply(call.id()));
+    if (isClosed) {
+      pending.abandon(call.id());
+    }
+    return call;
+  }
+
+  void endWaits() {
+    host.send(new ClientLeaseInput.EndWaits());
+  }
+
+  /** Blocks for at most {@code timeout}. The leases that have not moved by then fail over. */
+  void leave(Duration timeout) {
+    Set<NodeId> unfit =
+        membership.members().stream()
+            .filter(
+                it ->
+                    it.state() != MemberState.ALIVE
+                        || it.metadata().leaving()
+                        || !it.metadata().arbiterReady())
+            .map(Member::id)
+            .collect(Collectors.toUnmodifiableSet());
+    host.send(new ClientLeaseInput.Leave(unfit));
+    if (!isClosed && !Uninterruptibles.awaitUninterruptibly(left, timeout)) {
+      LOG.warn("{}: the leases of clients did not all move within {}", system.node(), timeout);
+    }
+    isStopping = true;
+  }
+
+  /** To the other nodes, what follows looks like a crash. */
+  void close() {
+    isStopping = true;
+    isClosed = true;
+    part.close();
+    left.countDown();
+    pending.abandonAll();
+  }
+
+  private void receive(NodeId from, Frame frame) {
+    try {
+      host.send(LeaseCodec.decode(from, frame.payload()));
+    } catch (WireException e) {
+      LOG.warn("node {}: {}", from, e.getMessage());
+    }
+  }
+
+  private void perform(ClientLeaseEffect effect) {
+    switch (effect) {
+      case ClientLeaseEffect.Reply(long ticket, RegistryReply reply) ->
+          pending.complete(ticket, reply);
+      case ClientLeaseEffect.Send(NodeId to, LeaseBatch batch) ->
+          send(to, Lane.control(), LeaseCodec.encode(batch));
+      case ClientLeaseEffect.SendToOld(NodeId to, var message) -> {
+        // Without a window, a flood of changes must not delay the other control frames.
+        Lane lane =
+            message instanceof RegistryWire.Forwarded(_, Change change)
+                ? Lane.data(change.lease().hashCode())
+                : Lane.control();
+        send(to, lane, RegistryWire.NODES.encode(message));
+      }
+      case ClientLeaseEffect.ToNames(NamesInput input) -> table.send(input);
+      case ClientLeaseEffect.Register(long ticket, var name, Pid process, var metadata, var mode) ->
+          table.register(
+              name,
+              process,
+              metadata,
+              mode,
+              (result, holder) ->
+                  host.send(new ClientLeaseInput.Registered(ticket, result, holder)));
+      case ClientLeaseEffect.Stop(Pid process, ExitReason reason) ->
+          SignalGateway.of(system).terminate(process, reason);
+      case ClientLeaseEffect.Watch(ProcessName name, boolean isOn) -> watch(name, isOn);
+      case ClientLeaseEffect.Left(int refused) -> {
+        if (refused > 0) {
+          LOG.warn("{}: no node took over {} leases of clients", system.node(), refused);
+        }
+        left.countDown();
+      }
+    }
+  }
+
+  private void send(NodeId to, Lane lane, ByteString payload) {
+    var _ = transport.send(to.name(), lane, new Frame(Feature.CLIENT, payload));
+  }
+
+  private void watch(ProcessName name, boolean isOn) {
+    if (!isOn) {
+      Objects.requireNonNull(watches.remove(name)).close();
+      return;
+    }
+    NameEvent.Listener listener =
+        (NameEvent.Listener & Inline)
+            event -> {
+              if (event instanceof NameEvent.Unregistered) {
+                host.send(new ClientLeaseInput.Freed(name));
+              }
+            };
+    watches.put(name, names.watch(name, listener));
+  }
+
+  private final class Resources implements LeaseResources {
+    private final Backlog backlog =
+        ByteBudget.of(system).open("registry", () -> "leases and their names");
+
+    @Override
+    public Optional<Pid> startProcess() {
+      Pid process;
+      try {
+        process = new LeaseProcess().begin(system, StartOptions.DEFAULT).pid();
+      } catch (IllegalStateException atTheLimit) {
+        return Optional.empty();
+      }
+      processes.add(process);
+      system.whenExited(
+          process,
+          reason -> {
+            processes.remove(process);
+            if (!isStopping) {
+              host.send(new ClientLeaseInput.Exited(process, reason));
+            }
+          });
+      return Optional.of(process);
+    }
+
+    @Override
+    public boolean hasRoom(long bytes) {
+      // Asking first would admit any size, because a small backlog always takes one more message.
+      backlog.add(bytes);
+      boolean hasRoom = backlog.hasRoom(0);
+      backlog.release(bytes);
+      if (!hasRoom) {
+        backlog.onRefused();
+      }
+      return hasRoom;
+    }
+
+    @Override
+    public void charge(long bytes) {
+      if (bytes >= 0) {
+        backlog.add(bytes);
+      } else {
+        backlog.release(-bytes);
+      }
+    }
+  }
+}

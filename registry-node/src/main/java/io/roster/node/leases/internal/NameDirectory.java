@@ -1,0 +1,279 @@
+package io.roster.node.leases.internal;
+
+import static com.google.common.base.Preconditions.checkArgument;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.common.base.Stopwatch;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Ordering;
+import com.google.common.collect.Streams;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.Membership;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.node.common.internal.Inline;
+import io.roster.node.groups.Groups;
+import io.roster.node.names.GlobalNames;
+import io.roster.node.names.NameEvent;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.UpdateListener;
+import io.roster.node.names.internal.table.Replica;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * Lookups, lists and watches for programs outside the cluster. Thread-safe.
+ *
+ * <p>Invalid input causes an {@link IllegalArgumentException}. An answer that says or implies that
+ * a name is gone needs {@link Certainty}: it waits for that, and fails with a {@link
+ * CannotKnowException} without it.
+ */
+public final class NameDirectory {
+  /** The prefixes of a program that may see all names. */
+  public static final List<String> ALL = List.of("");
+
+  static final Failed LEAVING = new Failed(Problem.UNAVAILABLE, "the node is leaving");
+
+  private static final int PAGE_MAX = 10_000;
+  private static final int WATCHES_MAX = 131_072;
+
+  /** With the thread and the connection of its reader. */
+  private static final int WATCH_BYTES = 8 << 10;
+
+  private static final int WAITING_MAX = 1024;
+  private static final Duration SYNC_WAIT = Duration.ofSeconds(5);
+
+  /** Runs a task when the current change of a name has reached all its watches. */
+  final Executor afterChange;
+
+  private final ProcessSystem system;
+  private final Membership membership;
+  private final GlobalNames names;
+  private final Groups groups;
+  private final Allowance watches;
+  private final Allowance waiting;
+  private final Certainty certainty;
+  private final Replica replica;
+  private final AtomicLong startedWatches = new AtomicLong();
+  private final Map<NameFeed, Runnable> feeds = new ConcurrentHashMap<>();
+
+  /** Large snapshots get half of the cores, so that a crowd of them delays no renewal. */
+  private final Semaphore snapshotTurns =
+      new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
+
+  private volatile boolean isLeaving;
+  private volatile boolean hasSynced;
+
+  NameDirectory(RegistryService.Ports ports) {
+    system = ports.system();
+    membership = ports.membership();
+    names = ports.names();
+    groups = ports.groups();
+    replica = ports.table().replica();
+    afterChange = ports.table()::afterInputs;
+    watches = new Allowance(system, WATCHES_MAX, "watches of a node");
+    waiting = new Allowance(system, WAITING_MAX, "waiting lookups");
+    certainty =
+        new Certainty(ports.quorum(), membership, names, () -> endWatches(Certainty.NO_QUORUM));
+  }
+
+  /** May block if it does not find the name. */
+  public Optional<RegistryReply.Entry> name(String name) {
+    ProcessName checked = RegistryInput.name(name);
+    return names.claim(checked).or(() -> read(() -> names.claim(checked))).map(NameFeed::entry);
+  }
+
+  /** The owner of any name. Does not block. */
+  public CompletableFuture<Optional<Pid>> whereis(ProcessName name) {
+    Optional<Pid> owner = names.whereis(name);
+    return owner.isPresent() ? completedFuture(owner) : readAsync(() -> names.whereis(name));
+  }
+
+  /**
+   * The first names that sort behind {@code after}, within the {@code allowed} prefixes. May block.
+   */
+  public List<RegistryReply.Entry> names(
+      String prefix, List<String> allowed, String after, int limit) {
+    checkArgument(
+        limit >= 1 && limit <= PAGE_MAX, "expected a limit from 1 to %s, got: %s", PAGE_MAX, limit);
+    List<String> prefixes = within(prefix, allowed);
+    return read(
+        () -> Streams.stream(claims(prefixes, after)).limit(limit).map(NameFeed::entry).toList());
+  }
+
+  /**
+   * All names with the prefix, if they are few and can be read without waiting. Most lists and
+   * snapshots are, and a change of threads would take longer than reading them.
+   */
+  Optional<List<RegistryReply.Entry>> fewNames(String prefix) {
+    if (!hasSynced || replica.table.hasHidden() || !certainty.isCertain()) {
+      return Optional.empty();
+    }
+    var entries = new ArrayList<RegistryReply.Entry>();
+    Iterator<Claim> claims = claims(RegistryInput.prefix(prefix), "");
+    NameFeed.take(claims, NameFeed.SMALL_BYTES, entries);
+    boolean isWhole = !claims.hasNext() && certainty.isCertain() && !isLeaving;
+    return isWhole ? Optional.of(entries) : Optional.empty();
+  }
+
+  /** The members of a group of the default scope, sorted. May block. */
+  public List<Pid> members(String group) {
+    return read(membersOf(group));
+  }
+
+  CompletableFuture<List<Pid>> membersAsync(String group) {
+    return readAsync(membersOf(group));
+  }
+
+  private Supplier<List<Pid>> membersOf(String group) {
+    String checked = RegistryInput.name(group).value();
+    return () -> groups.members(checked).stream().sorted().toList();
+  }
+
+  private <T> T read(Supplier<T> table) {
+    try {
+      certainty.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return readIfCertain(table).orElseThrow(() -> new CannotKnowException(certainty.refusal()));
+  }
+
+  private <T> Optional<T> readIfCertain(Supplier<T> table) {
+    return certainty.isCertain()
+        ? Optional.of(table.get()).filter(_ -> certainty.isCertain())
+        : Optional.empty();
+  }
+
+  private <T> CompletableFuture<T> readAsync(Supplier<T> table) {
+    Optional<T> found = readIfCertain(table);
+    if (found.isPresent()) {
+      return completedFuture(found.get());
+    }
+    if (!certainty.hasQuorum() || waiting.take(0).isPresent()) {
+      return CompletableFuture.failedFuture(new CannotKnowException(certainty.refusal()));
+    }
+    return CompletableFuture.supplyAsync(() -> read(table), Thread::startVirtualThread)
+        .whenComplete((_, _) -> waiting.giveBack(0));
+  }
+
+  /** Starts a watch within the {@code allowed} prefixes, which the caller must close. */
+  public NameFeed watch(String prefix, List<String> allowed) {
+    return watch(prefix, allowed, WATCH_BYTES);
+  }
+
+  NameFeed watch(String prefix, List<String> allowed, int bytes) {
+    List<String> prefixes = within(prefix, allowed);
+    var feed =
+        new NameFeed(
+            system, names, certainty, () -> claims(prefixes, ""), snapshotTurns, this::unsubscribe);
+    synchronized (feed) { // an event can end the feed, which must find its subscription
+      watches.take(bytes).ifPresentOrElse(feed::end, () -> subscribe(feed, prefixes, bytes));
+    }
+    if (isLeaving) {
+      feed.end(LEAVING);
+    }
+    return feed;
+  }
+
+  private void subscribe(NameFeed feed, List<String> prefixes, int bytes) {
+    NameEvent.Listener listener =
+        (NameEvent.Listener & Inline & UpdateListener)
+            event -> {
+              if (!RegistryInput.isReserved(event.name().value())) {
+                feed.onChange(event.name().value());
+              }
+            };
+    var subscriptions = prefixes.stream().map(it -> names.watchPrefix(it, listener)).toList();
+    startedWatches.incrementAndGet();
+    feeds.put(
+        feed,
+        () -> {
+          subscriptions.forEach(NameEvent.Subscription::close);
+          watches.giveBack(bytes);
+        });
+  }
+
+  /** The time since the node started, or last caught up after a loss of the quorum. */
+  public Duration sinceCaughtUp() {
+    return certainty.sinceCaughtUp();
+  }
+
+  public int openWatches() {
+    return feeds.size();
+  }
+
+  public long startedWatches() {
+    return startedWatches.get();
+  }
+
+  private void unsubscribe(NameFeed feed) {
+    Optional.ofNullable(feeds.remove(feed)).ifPresent(Runnable::run);
+  }
+
+  /** Sorted prefixes that do not overlap, for the allowed names that begin with {@code prefix}. */
+  private static List<String> within(String prefix, List<String> allowed) {
+    String checked = RegistryInput.prefix(prefix);
+    var prefixes = new ArrayList<String>();
+    for (String next : Ordering.natural().sortedCopy(allowed)) {
+      String both = checked.startsWith(next) ? checked : next;
+      if (both.startsWith(checked)
+          && (prefixes.isEmpty() || !both.startsWith(prefixes.getLast()))) {
+        prefixes.add(both);
+      }
+    }
+    return prefixes;
+  }
+
+  private Iterator<Claim> claims(List<String> prefixes, String after) {
+    awaitFirstSync();
+    return Iterators.concat(Iterators.transform(prefixes.iterator(), it -> claims(it, after)));
+  }
+
+  private Iterator<Claim> claims(String prefix, String after) {
+    return Iterators.filter(
+        replica.claims(prefix, after), claim -> !RegistryInput.isReserved(claim.name().value()));
+  }
+
+  /** A node that has just started would report that the names of the others do not exist. */
+  private void awaitFirstSync() {
+    var waited = Stopwatch.createStarted();
+    while (!hasSynced
+        && waited.elapsed().compareTo(SYNC_WAIT) < 0
+        && !membership.members().stream().filter(Member::isUp).allMatch(this::isSynced)) {
+      Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(20));
+    }
+    hasSynced = true;
+  }
+
+  private boolean isSynced(Member member) {
+    return member.id().equals(system.node())
+        ? member.metadata().arbiterReady()
+        : names.hasClaimsOf(member.id());
+  }
+
+  /** Ends the watches. */
+  void close() {
+    isLeaving = true;
+    endWatches(LEAVING);
+  }
+
+  private void endWatches(Failed reason) {
+    feeds.keySet().forEach(feed -> feed.end(reason));
+  }
+}

@@ -1,0 +1,181 @@
+package io.roster.node.leases.internal;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.google.common.collect.Range;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Part;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.membership.Membership;
+import io.roster.net.transport.Transport;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryRequest.Open;
+import io.roster.node.groups.Groups;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.names.GlobalNames;
+import io.roster.node.names.internal.LeasedNames;
+import io.roster.node.quorum.internal.QuorumLease;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * The registry for programs outside the cluster: lists, watches and leases. The client port and the
+ * HTTP port check permissions, and leave the rest to this class. Thread-safe.
+ */
+public final class RegistryService implements AutoCloseable {
+  private static final Range<Long> TTL_MILLIS = Range.closed(1_000L, 3_600_000L);
+  private static final int PENDING_MAX = 65_536;
+
+  private final Predicate<ProcessName> isWorker;
+  private final LeaseIds ids;
+  private final LeasePart leases;
+  private final Allowance acquisitions;
+  private final Allowance otherRequests;
+  private final NameDirectory directory;
+
+  /** The parts of a node that the leases and lookups use. */
+  public record Ports(
+      ProcessSystem system,
+      Transport transport,
+      Membership membership,
+      GlobalNames names,
+      LeasedNames table,
+      QuorumLease quorum,
+      Groups groups) {}
+
+  private RegistryService(Ports ports, Predicate<ProcessName> isWorker) {
+    this.isWorker = isWorker;
+    ids = new LeaseIds(ports.system.node().name());
+    leases = new LeasePart(ports);
+    directory = new NameDirectory(ports);
+    acquisitions = new Allowance(ports.system, PENDING_MAX, "pending registrations and waits");
+    otherRequests = new Allowance(ports.system, PENDING_MAX, "pending renewals and releases");
+  }
+
+  /** Starts on a transport that has no links yet. */
+  public static RegistryService start(Ports ports, Predicate<ProcessName> isWorker) {
+    var service = new RegistryService(ports, isWorker);
+    service.leases.start();
+    return ports.system.extension(RegistryService.class, () -> service);
+  }
+
+  /** For drills and tests, which have only a {@code RosterNode}. */
+  public static RegistryService of(ProcessSystem system) {
+    return system.extension(
+        RegistryService.class,
+        () -> {
+          throw new IllegalStateException("expected a cluster node, got: " + system.node());
+        });
+  }
+
+  /** Starts a lease of an unknown holder. */
+  public CompletableFuture<RegistryReply> open(long ttlMillis) {
+    return open(new Open(ttlMillis), "", "");
+  }
+
+  /**
+   * Starts a lease on this node. Returns {@code Opened} or {@code Failed}. The token's name and the
+   * address are for {@link LeaseOrigin}.
+   */
+  public CompletableFuture<RegistryReply> open(Open request, String tokenName, String address) {
+    long ttlMillis = request.ttlMillis();
+    if (!TTL_MILLIS.contains(ttlMillis)) {
+      return completedFuture(
+          new Failed(
+              Problem.INVALID,
+              "expected a time to live from 1 s to 1 h, got: " + ttlMillis + " ms"));
+    }
+    Optional<Failed> refusal = acquisitions.take(0);
+    if (refusal.isPresent()) {
+      return completedFuture(refusal.get());
+    }
+    var origin = new LeaseOrigin(request.label(), tokenName, address, System.currentTimeMillis());
+    return leases
+        .open(ids.next(), Duration.ofMillis(ttlMillis), origin)
+        .whenComplete((_, _) -> acquisitions.giveBack(0))
+        .copy();
+  }
+
+  /**
+   * Sends a request to a lease of any node. Dependent stages must not block. Cancelling the result
+   * ends a wait.
+   */
+  public CompletableFuture<RegistryReply> submit(OfLease request) {
+    try {
+      RegistryInput.check(request, isWorker);
+    } catch (IllegalArgumentException e) {
+      return completedFuture(new Failed(Problem.INVALID, String.valueOf(e.getMessage())));
+    }
+    if (!LeaseIds.isWellFormed(request.lease())) {
+      return completedFuture(new Failed(Problem.ENDED, "this is not the id of a lease"));
+    }
+    // A node without room must still renew and release.
+    Allowance room = request instanceof Acquire ? acquisitions : otherRequests;
+    int bytes =
+        request instanceof Acquire acquire
+            ? LeasedName.bytes(acquire.name(), acquire.metadata())
+            : 0;
+    Optional<Failed> refusal = room.take(bytes);
+    if (refusal.isPresent()) {
+      return completedFuture(refusal.get());
+    }
+    return leases.submit(request, () -> room.giveBack(bytes));
+  }
+
+  /** Has the clock of the leases. */
+  Part part() {
+    return leases.part;
+  }
+
+  /** The leases of all nodes. */
+  public LeaseDirectory leases() {
+    return leases.directory;
+  }
+
+  /** The names and locks of a few leases. Never completes on a node that has stopped. */
+  public CompletableFuture<Map<LeaseKey, List<ProcessName>>> namesOf(List<LeaseKey> keys) {
+    return leases.namesOf(keys);
+  }
+
+  /** Ends a lease of any node for an operator. Returns {@code Done} or {@code Failed}. */
+  public CompletableFuture<RegistryReply> evict(LeaseKey key) {
+    return leases.evict(key);
+  }
+
+  /** The lookups, lists and watches. */
+  public NameDirectory directory() {
+    return directory;
+  }
+
+  /** The first step of a leave. The node goes on serving its leases. */
+  public void endWatchesAndWaits() {
+    directory.close();
+    leases.endWaits();
+  }
+
+  /**
+   * Ends the watches and waits, and moves this node's leases to others. Blocks for at most {@code
+   * timeout}.
+   */
+  public void leave(Duration timeout) {
+    directory.close();
+    leases.leave(timeout);
+  }
+
+  /** Ends the watches and the pending requests. The leases fail over as after a crash. */
+  @Override
+  public void close() {
+    directory.close();
+    leases.close();
+  }
+}

@@ -1,0 +1,89 @@
+package io.roster.node.leases.internal.message;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryRequest.OfLease;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What one node tells another about leases, in the order of a {@code LeaseChannel}. They are
+ * encoded like the messages of users, so a record keeps its name and grows only at its end.
+ */
+public sealed interface LeaseMessage {
+  /** A part of the names of the next {@link Copy}. */
+  record Names(List<LeasedName> names) implements LeaseMessage {}
+
+  /**
+   * A whole record, with the names that precede it. It is a bid if {@code promised} is a term of
+   * the sender that {@code history} lacks.
+   *
+   * @param history the last change of each term, oldest first
+   * @param lost the name whose loss ends the lease at its next renewal, or empty
+   * @param isHosted whether the sender hosts the lease, and it has not expired there
+   * @param idleNanos see {@code LeaseRecord.idleNanos}
+   * @param origin empty from an older node
+   */
+  record Copy(
+      LeaseKey key,
+      long ttlNanos,
+      LeaseTerm promised,
+      List<LeaseVersion> history,
+      long generation,
+      String lost,
+      boolean isHosted,
+      long idleNanos,
+      Optional<LeaseOrigin> origin)
+      implements LeaseMessage {
+    public Copy {
+      checkArgument(!history.isEmpty(), "expected a record with a term");
+    }
+  }
+
+  record Grant(LeaseKey key, long generation, LeasedName name) implements LeaseMessage {}
+
+  /** Releases a name, which the lease need not have, and cancels the earlier waits for it. */
+  record Drop(LeaseKey key, long generation, ProcessName name, LeaseVersion version, boolean isLost)
+      implements LeaseMessage {}
+
+  /**
+   * The lease has ended.
+   *
+   * @param isFinal false only without a quorum, for an expiry that the holder does not know of. A
+   *     host on the other side of a split then keeps the lease
+   */
+  record End(LeaseKey key, String reason, boolean isFinal, List<LeaseVersion> history)
+      implements LeaseMessage {}
+
+  /** The sender accepts no change of a lower term. */
+  record Promised(LeaseKey key, LeaseTerm term) implements LeaseMessage {}
+
+  /** Asks for the {@link Copy} or {@link End} of a lease. */
+  record Query(LeaseKey key) implements LeaseMessage {}
+
+  /** The sender has sent all its records. */
+  record Synced() implements LeaseMessage {}
+
+  /** The reply to {@link Synced}. It follows the replies to those records. */
+  record Merged() implements LeaseMessage {}
+
+  /** See {@code LeaseRounds}. */
+  record Mark(long round) implements LeaseMessage {}
+
+  record Seen(long round) implements LeaseMessage {}
+
+  /** A request for the host. It fails if its name was released after the version {@code since}. */
+  record Call(long id, OfLease request, long since) implements LeaseMessage {}
+
+  /** Asks the receiver to adopt a lease of a leaving node. */
+  record Offer(long id, LeaseKey key, LeaseTerm term, long remainingNanos)
+      implements LeaseMessage {}
+
+  /** The reply to a {@link Call} or an {@link Offer}. */
+  record Answer(long id, RegistryReply reply) implements LeaseMessage {}
+
+  /** A change of no name. It records that the holder is alive, and its generation. */
+  record Touch(LeaseKey key, long generation, LeaseVersion version) implements LeaseMessage {}
+}

@@ -1,0 +1,53 @@
+package io.roster.node.leases.internal.message;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.net.wire.RegistryRequest.Change;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.RegistrationId;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A name or lock in a lease's record.
+ *
+ * @param since the start of its tenure, as in {@link Claim}
+ * @param version the change that granted it
+ */
+public record LeasedName(
+    ProcessName name, long token, long since, Map<String, String> metadata, LeaseVersion version) {
+  public LeasedName {
+    checkArgument(token > 0, "expected a token above zero, got: %s", token);
+    metadata = Claim.checkedMetadata(name, metadata);
+  }
+
+  /** The global name of a valid change. */
+  public static ProcessName of(Change change) {
+    return new ProcessName(change.isLock() ? Claim.LOCK_PREFIX + change.name() : change.name());
+  }
+
+  /** Estimates the heap that a name needs. */
+  public static int bytes(String name, Map<String, String> metadata) {
+    int bytes = 256 + 3 * name.length();
+    for (var entry : metadata.entrySet()) {
+      bytes += 96 + 3 * (entry.getKey().length() + entry.getValue().length());
+    }
+    return bytes;
+  }
+
+  public int bytes() {
+    return bytes(name.value(), metadata);
+  }
+
+  public LeasedName at(LeaseVersion other) {
+    return new LeasedName(name, token, since, metadata, other);
+  }
+
+  /** No registration has its id, whose number is zero. */
+  public Claim reservation(Pid owner) {
+    return new Claim(
+        name, token, since, owner, new RegistrationId(owner.node(), 0), Optional.empty(), metadata);
+  }
+}

@@ -1,0 +1,339 @@
+package io.roster.node.leases.internal.protocol;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Machine;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Elsewhere;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.Adopt;
+import io.roster.net.wire.RegistryRequest.Locate;
+import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryWire;
+import io.roster.node.leases.internal.message.LeaseBatch;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.leases.internal.message.LeaseMessage.Answer;
+import io.roster.node.leases.internal.message.LeaseMessage.Call;
+import io.roster.node.leases.internal.message.LeaseMessage.Copy;
+import io.roster.node.leases.internal.message.LeaseMessage.Drop;
+import io.roster.node.leases.internal.message.LeaseMessage.End;
+import io.roster.node.leases.internal.message.LeaseMessage.Grant;
+import io.roster.node.leases.internal.message.LeaseMessage.Mark;
+import io.roster.node.leases.internal.message.LeaseMessage.Merged;
+import io.roster.node.leases.internal.message.LeaseMessage.Names;
+import io.roster.node.leases.internal.message.LeaseMessage.Offer;
+import io.roster.node.leases.internal.message.LeaseMessage.Promised;
+import io.roster.node.leases.internal.message.LeaseMessage.Query;
+import io.roster.node.leases.internal.message.LeaseMessage.Seen;
+import io.roster.node.leases.internal.message.LeaseMessage.Synced;
+import io.roster.node.leases.internal.message.LeaseMessage.Touch;
+import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.leases.internal.message.LeaseSummary;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.NamesInput;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The protocol of clients' leases on one node.
+ *
+ * <ol>
+ *   <li>Every node has a record of every lease ({@link LeaseRecords}). The records reserve the
+ *       names, so the failure of a node frees none.
+ *   <li>One node hosts a lease in each term ({@link HostedLease}). Its process claims the names,
+ *       and it replies to a change when other nodes have it ({@link LeaseRounds}).
+ *   <li>Any node takes requests ({@link LeaseRouter}), and adopts a lease whose host does not
+ *       reply. The higher term deposes the former host ({@link LeaseReplication}).
+ * </ol>
+ *
+ * <p>Messages wait for the next tick, so a burst of requests shares frames and rounds.
+ */
+public final class ClientLeases implements Machine<ClientLeaseInput, ClientLeaseEffect> {
+  /** A host runs at least this often, so that it notices a pause of its node. */
+  private static final long PULSE_NANOS = 500_000_000L;
+
+  private static final long PAUSE_NANOS = 1_000_000_000L;
+
+  private final List<ClientLeaseEffect> effects = new ArrayList<>();
+  private final NameRequests table = new NameRequests(effects::add);
+  private final LeaseAgenda agenda;
+  private final LeasePeers peers;
+  private final LeaseRecords records;
+  private final LeaseRounds rounds;
+  private final HostedLeases hosted;
+  private final LeaseReplication replication;
+  private final LeaseCalls calls;
+  private final LeaseRouter router;
+  private final LeaseOrphans orphans;
+  private final NameWaits waits;
+  private final LeaseMoves moves;
+  private LeaseSummary.Observer observer = new LeaseSummary.Observer() {};
+  private long sessions;
+  private long pulseNanos;
+
+  /** {@code voters} is empty without a quorum. */
+  public ClientLeases(NodeId self, Set<NodeName> voters, LeaseResources resources, long nowNanos) {
+    agenda = new LeaseAgenda(nowNanos);
+    pulseNanos = nowNanos;
+    peers = new LeasePeers(self, voters, agenda);
+    records = new LeaseRecords(peers, agenda, effects::add);
+    rounds = new LeaseRounds(peers, agenda, effects::add);
+    hosted = new HostedLeases(peers, agenda, records, rounds, table, resources, effects::add);
+    replication =
+        new LeaseReplication(
+            peers, records, key -> hosted.find(key).filter(HostedLease::isRunning).isPresent());
+    calls = new LeaseCalls(peers, effects::add);
+    router = new LeaseRouter(peers, agenda, records, replication, rounds, hosted, calls);
+    orphans = new LeaseOrphans(peers, agenda, records, hosted);
+    waits = new NameWaits(agenda, records, router, effects::add);
+    moves = new LeaseMoves(peers, agenda, hosted, calls, effects::add);
+    records.listen(new RecordListener());
+  }
+
+  /** Call it before the first input. */
+  public void observe(LeaseSummary.Observer only) {
+    observer = only;
+  }
+
+  /** The names and locks of a lease; none if it has ended. */
+  public List<ProcessName> namesOf(LeaseKey key) {
+    return records.live(key).map(it -> List.copyOf(it.names.keySet())).orElse(List.of());
+  }
+
+  @Override
+  public List<ClientLeaseEffect> handle(ClientLeaseInput input, long nowNanos) {
+    advance(nowNanos);
+    apply(input);
+    return takeEffects();
+  }
+
+  @Override
+  public List<ClientLeaseEffect> tick(long nowNanos) {
+    advance(nowNanos);
+    router.repeat();
+    rounds.flush();
+    for (LeaseChannel channel : List.copyOf(peers.channels())) {
+      if (channel.needsRestart()) {
+        startSession(channel);
+        calls.abandonAll(channel.peer);
+      }
+      channel.flush(
+          nowNanos, batch -> effects.add(new ClientLeaseEffect.Send(channel.peer, batch)));
+    }
+    return takeEffects();
+  }
+
+  @Override
+  public long wakeNanos() {
+    if (router.hasRepeats()) {
+      return agenda.now();
+    }
+    long wake = Math.min(agenda.nextNanos(), rounds.wakeNanos());
+    for (LeaseChannel channel : peers.channels()) {
+      wake = Math.min(wake, channel.wakeNanos(agenda.now()));
+    }
+    return hosted.isEmpty() ? wake : Math.min(wake, pulseNanos);
+  }
+
+  private void advance(long nowNanos) {
+    if (!hosted.isEmpty() && !peers.hasVoters() && nowNanos - pulseNanos > PAUSE_NANOS) {
+      hosted.paused();
+      router.paused();
+    }
+    pulseNanos = nowNanos >= pulseNanos ? nowNanos + PULSE_NANOS : pulseNanos;
+    agenda.advance(nowNanos);
+  }
+
+  private void apply(ClientLeaseInput input) {
+    switch (input) {
+      case ClientLeaseInput.Open(long ticket, String id, long ttlNanos, LeaseOrigin origin) ->
+          hosted.open(id, ttlNanos, origin, replyTo(ticket));
+      case ClientLeaseInput.Evict(long ticket, LeaseKey key) -> router.evict(key, replyTo(ticket));
+      case ClientLeaseInput.Request(long ticket, Acquire acquire) when acquire.waitMillis() > 0 ->
+          waits.start(ticket, acquire);
+      case ClientLeaseInput.Request(long ticket, OfLease request) ->
+          router.route(request, replyTo(ticket));
+      case ClientLeaseInput.Cancel(long ticket) -> waits.cancel(ticket);
+      case ClientLeaseInput.Received(NodeId from, LeaseBatch batch) ->
+          peers.channel(from).ifPresent(channel -> receive(channel, batch));
+      case ClientLeaseInput.ReceivedFromOld(NodeId from, var message) ->
+          receiveFromOld(from, message);
+      case ClientLeaseInput.LinkUp(NodeId peer, int protocol) -> {
+        peers
+            .linkUp(peer, protocol)
+            .ifPresentOrElse(this::startSession, () -> setMerged(peer, true));
+        orphans.reviewAll();
+      }
+      case ClientLeaseInput.LinkDown(NodeId peer) -> {
+        peers.linkDown(peer);
+        records.linkLost();
+        setMerged(peer, false);
+        calls.abandonAll(peer);
+        orphans.reviewAll();
+      }
+      case ClientLeaseInput.Member(NodeId peer, boolean isUp) -> {
+        peers.member(peer, isUp);
+        orphans.reviewAll();
+      }
+      case ClientLeaseInput.Quorum(long untilNanos) -> {
+        peers.holdsQuorumUntil(untilNanos);
+        if (untilNanos == Long.MIN_VALUE) {
+          hosted.resignAll();
+          rounds.failAll();
+        }
+        rounds.review();
+      }
+      case ClientLeaseInput.Registered result -> table.completed(result);
+      case ClientLeaseInput.Displaced(Claim claim) ->
+          hosted
+              .find(claim.owner())
+              .filter(lease -> lease.names.isClaimed(claim.name()))
+              .ifPresent(lease -> lease.lose(claim.name()));
+      case ClientLeaseInput.Exited(Pid process, ExitReason reason) ->
+          hosted.exited(process, reason);
+      case ClientLeaseInput.Freed(ProcessName name) -> waits.freed(name);
+      case ClientLeaseInput.EndWaits() -> waits.leave();
+      case ClientLeaseInput.Leave(Set<NodeId> unfit) -> {
+        waits.leave();
+        moves.leave(unfit);
+      }
+    }
+  }
+
+  private Consumer<RegistryReply> replyTo(long ticket) {
+    return reply -> effects.add(new ClientLeaseEffect.Reply(ticket, reply));
+  }
+
+  private void startSession(LeaseChannel channel) {
+    channel.restart(
+        ++sessions,
+        () -> {
+          replication.sync(channel);
+          if (channel.isSynced) {
+            channel.add(new Merged());
+          }
+          rounds.resume(channel);
+        });
+  }
+
+  private void setMerged(NodeId peer, boolean isMerged) {
+    effects.add(new ClientLeaseEffect.ToNames(new NamesInput.Merged(peer, isMerged)));
+  }
+
+  private void receive(LeaseChannel channel, LeaseBatch batch) {
+    if (batch.incarnation() != peers.self.incarnation()) {
+      return;
+    }
+    LeaseChannel.Arrival arrival = channel.accept(batch);
+    if (arrival == LeaseChannel.Arrival.RESTART) {
+      calls.abandonAll(channel.peer);
+    }
+    if (arrival != LeaseChannel.Arrival.GAP) {
+      batch.messages().forEach(message -> receive(channel, message));
+      rounds.review();
+    }
+  }
+
+  private void receive(LeaseChannel channel, LeaseMessage message) {
+    NodeId from = channel.peer;
+    switch (message) {
+      case Names(var names) -> channel.names.addAll(names);
+      case Copy copy -> {
+        replication.copied(from, copy, channel.names, agenda.now());
+        channel.names.clear();
+      }
+      case Grant grant -> replication.granted(grant);
+      case Drop drop -> replication.dropped(drop);
+      case Touch touch -> replication.touched(touch);
+      case End end -> replication.ended(from, end);
+      case Promised(LeaseKey key, LeaseTerm term) -> replication.promised(from, key, term);
+      case Query(LeaseKey key) -> replication.queried(from, key);
+      case Synced() -> {
+        channel.isSynced = true;
+        channel.add(new Merged());
+      }
+      case Merged() -> setMerged(from, true);
+      case Mark(long round) -> rounds.marked(channel, round);
+      case Seen(long round) -> rounds.seen(channel, round);
+      case Call(long id, OfLease request, long since) ->
+          router.serve(
+              LeaseKey.of(request.lease()),
+              request,
+              since,
+              reply -> peers.send(from, new Answer(id, reply)));
+      case Offer offer ->
+          hosted.offered(offer, reply -> peers.send(from, new Answer(offer.id(), reply)));
+      case Answer(long id, RegistryReply reply) -> calls.answered(id, reply);
+    }
+  }
+
+  private void receiveFromOld(NodeId from, RegistryWire.BetweenNodes message) {
+    switch (message) {
+      case RegistryWire.Forwarded(long id, OfLease request) ->
+          serveOld(
+              request,
+              reply ->
+                  effects.add(
+                      new ClientLeaseEffect.SendToOld(from, new RegistryWire.Returned(id, reply))));
+      case RegistryWire.Returned(long id, RegistryReply reply) -> calls.answered(id, reply);
+      case RegistryWire.Replicated _ -> throw new IllegalStateException("invariant: it is decoded");
+    }
+  }
+
+  /** To an older node, every node that has a lease's record looks like its host. */
+  private void serveOld(OfLease request, Consumer<RegistryReply> reply) {
+    var key = LeaseKey.of(request.lease());
+    Optional<LeaseRecord> record = records.live(key);
+    Optional<NodeId> movedTo = record.map(it -> it.movedTo);
+    if (request instanceof Adopt offer) {
+      hosted.inherit(offer, reply);
+    } else if (movedTo.isPresent()) {
+      reply.accept(new Elsewhere(movedTo.map(node -> node.name().value())));
+    } else if (record.isEmpty() && records.ended(key).filter(End::isFinal).isEmpty()) {
+      reply.accept(LeaseReplies.NOT_HERE);
+    } else if (request instanceof Locate) {
+      reply.accept(LeaseReplies.DONE);
+    } else {
+      router.route(request, reply);
+    }
+  }
+
+  private List<ClientLeaseEffect> takeEffects() {
+    var taken = List.copyOf(effects);
+    effects.clear();
+    return taken;
+  }
+
+  private final class RecordListener implements LeaseRecords.Listener {
+    @Override
+    public void changed(LeaseRecord record) {
+      observer.changed(record.summary());
+      hosted.changed(record);
+      orphans.review(record);
+    }
+
+    @Override
+    public void originLearned(LeaseRecord record) {
+      observer.changed(record.summary());
+    }
+
+    @Override
+    public void ended(End end) {
+      observer.ended(end.key(), end.reason());
+      hosted.ended(end);
+    }
+
+    @Override
+    public void released(LeaseKey key, ProcessName name) {
+      waits.released(key, name);
+    }
+  }
+}

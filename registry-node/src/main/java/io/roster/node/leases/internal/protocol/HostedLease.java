@@ -1,0 +1,201 @@
+package io.roster.node.leases.internal.protocol;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryRequest.Adopt;
+import io.roster.net.wire.RegistryRequest.Change;
+import io.roster.net.wire.RegistryRequest.Locate;
+import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.net.wire.RegistryRequest.Revoke;
+import io.roster.net.wire.RegistryRequest.Settle;
+import io.roster.node.leases.internal.message.EndCause;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A lease during one term on this node. Only the host renews it, and lets it expire. */
+final class HostedLease {
+  private static final long RETRY_NANOS = 100_000_000L;
+
+  private enum Phase {
+    /** The term is not confirmed yet. */
+    STARTING,
+    ACTIVE,
+    /** Before a move. It renews, but makes no further changes. */
+    DRAINING
+  }
+
+  final LeaseWriter writer;
+  final LeaseNames names;
+
+  /** Known from the first request of the holder. Only a move to an older node needs it. */
+  @Nullable String id;
+
+  private final LeaseRecord record;
+  private final LeasePeers peers;
+  private final LeaseAgenda agenda;
+
+  /** The renewals that wait for the term to start. Repeating them would slow a large failover. */
+  private final List<Consumer<RegistryReply>> earlyRenewals = new ArrayList<>(0);
+
+  private Phase phase = Phase.STARTING;
+  private LeaseAgenda.@Nullable Timer expiry;
+  private long deadlineNanos = Long.MIN_VALUE;
+
+  /** The decisions that wait for a round. No request is served meanwhile. */
+  private int checks;
+
+  HostedLease(
+      LeaseWriter writer,
+      LeasePeers peers,
+      LeaseAgenda agenda,
+      NameRequests table,
+      LeaseResources resources) {
+    this.writer = writer;
+    this.peers = peers;
+    this.agenda = agenda;
+    record = writer.record;
+    names = new LeaseNames(writer, table, resources, agenda, this::lose);
+  }
+
+  /** Makes this term the record's, and starts the time to live. */
+  void begin(long remainingNanos) {
+    deadlineNanos = agenda.now() + remainingNanos;
+    writer.begin();
+    expireWhenDue();
+  }
+
+  void activate() {
+    phase = Phase.ACTIVE;
+    names.reconcile();
+    takeEarlyRenewals().forEach(this::renew);
+  }
+
+  private List<Consumer<RegistryReply>> takeEarlyRenewals() {
+    var taken = List.copyOf(earlyRenewals);
+    earlyRenewals.clear();
+    return taken;
+  }
+
+  /** Call it after the record has changed. The other side of a split may have renewed the lease. */
+  void merged() {
+    if (phase != Phase.STARTING && isRunning()) {
+      extend();
+      names.reconcile();
+    }
+  }
+
+  boolean isRunning() {
+    return agenda.now() < deadlineNanos;
+  }
+
+  long remainingNanos() {
+    return deadlineNanos - agenda.now();
+  }
+
+  /** Stops the changes, and returns whether the lease can move now. */
+  boolean drain() {
+    phase = phase == Phase.ACTIVE ? Phase.DRAINING : phase;
+    return phase == Phase.DRAINING && checks == 0 && writer.isIdle() && names.isSettled();
+  }
+
+  void serve(OfLease request, long since, Consumer<RegistryReply> reply) {
+    id = request.lease();
+    if (phase == Phase.STARTING && request instanceof Renew) {
+      earlyRenewals.add(reply);
+      return;
+    }
+    if (phase == Phase.STARTING
+        || checks > 0
+        || (phase == Phase.DRAINING && request instanceof Change)) {
+      reply.accept(LeaseReplies.NOT_HERE);
+      return;
+    }
+    switch (request) {
+      case Renew _ -> renew(reply);
+      case Change change -> names.change(change, since, reply);
+      case Settle _ ->
+          names.whenRestored(() -> writer.replyWhenConfirmed(LeaseReplies.DONE, reply));
+      case Revoke _, Locate _, Adopt _ ->
+          throw new IllegalStateException("invariant: not for a host");
+    }
+  }
+
+  private void renew(Consumer<RegistryReply> reply) {
+    if (checks > 0 || writer.isOver()) {
+      reply.accept(LeaseReplies.NOT_HERE);
+      return;
+    }
+    if (!record.lost.isEmpty()) {
+      writer.end("it lost " + record.lost, true);
+      reply.accept(LeaseReplies.NOT_HERE);
+      return;
+    }
+    extend();
+    if (record.isIdle()) {
+      writer.touch();
+    }
+    if (peers.isStrict()) {
+      // An adopter starts its time after its bid, so it covers each renewal that a majority saw.
+      writer.replyWhenConfirmed(LeaseReplies.DONE, reply);
+    } else {
+      reply.accept(LeaseReplies.DONE);
+    }
+  }
+
+  private void extend() {
+    deadlineNanos = agenda.now() + record.ttlNanos;
+  }
+
+  private void expireWhenDue() {
+    if (isRunning()) {
+      expiry = agenda.after(remainingNanos(), this::expireWhenDue);
+    } else {
+      if (writer.pauses() > 0) {
+        names.withdraw(); // the others may have ended the lease, and given its names away
+      }
+      ifStillHost(
+          LeaseRounds.Outcome.CONFIRMED, () -> writer.end(EndCause.NOT_RENEWED, peers.isStrict()));
+    }
+  }
+
+  /** The lease keeps its other names until its next renewal, which tells the holder. */
+  void lose(ProcessName name) {
+    ifStillHost(LeaseRounds.Outcome.CONCLUSIVE, () -> names.release(name, true));
+  }
+
+  void exited(String reason) {
+    ifStillHost(LeaseRounds.Outcome.CONCLUSIVE, () -> writer.end(reason, true));
+  }
+
+  /** After a pause or a split, what looks like the lease's end can be its adoption elsewhere. */
+  private void ifStillHost(LeaseRounds.Outcome needed, Runnable decision) {
+    checks++;
+    writer.confirm(
+        outcome -> {
+          if (outcome.compareTo(needed) >= 0) {
+            checks--;
+            decision.run();
+          } else if (!writer.isOver()) {
+            var _ =
+                agenda.after(
+                    RETRY_NANOS,
+                    () -> {
+                      checks--;
+                      ifStillHost(needed, decision);
+                    });
+          }
+        });
+  }
+
+  void close() {
+    writer.close();
+    names.close();
+    if (expiry != null) {
+      expiry.cancel();
+    }
+    takeEarlyRenewals().forEach(reply -> reply.accept(LeaseReplies.NOT_HERE));
+  }
+}

@@ -1,0 +1,289 @@
+package io.roster.node.leases.internal.protocol;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Opened;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest.Adopt;
+import io.roster.net.wire.RegistryRequest.Holding;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage.End;
+import io.roster.node.leases.internal.message.LeaseMessage.Offer;
+import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.leases.internal.message.LeasedName;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** The leases that this node hosts: how their terms begin and end. */
+final class HostedLeases {
+  private static final int LEASES_MAX = 65_536;
+  private static final int LEASE_BYTES = 2048;
+
+  private final LeasePeers peers;
+  private final LeaseAgenda agenda;
+  private final LeaseRecords records;
+  private final LeaseRounds rounds;
+  private final NameRequests table;
+  private final LeaseResources resources;
+  private final Consumer<ClientLeaseEffect> effects;
+  private final Map<LeaseKey, HostedLease> byKey = new LinkedHashMap<>();
+  private final Map<Pid, HostedLease> byProcess = new HashMap<>();
+  private boolean isLeaving;
+
+  HostedLeases(
+      LeasePeers peers,
+      LeaseAgenda agenda,
+      LeaseRecords records,
+      LeaseRounds rounds,
+      NameRequests table,
+      LeaseResources resources,
+      Consumer<ClientLeaseEffect> effects) {
+    this.peers = peers;
+    this.agenda = agenda;
+    this.records = records;
+    this.rounds = rounds;
+    this.table = table;
+    this.resources = resources;
+    this.effects = effects;
+  }
+
+  Optional<HostedLease> find(LeaseKey key) {
+    return Optional.ofNullable(byKey.get(key));
+  }
+
+  Optional<HostedLease> find(Pid process) {
+    return Optional.ofNullable(byProcess.get(process));
+  }
+
+  boolean isEmpty() {
+    return byKey.isEmpty();
+  }
+
+  boolean isLeaving() {
+    return isLeaving;
+  }
+
+  /** Refuses further leases, and returns the present ones. */
+  List<HostedLease> leave() {
+    isLeaving = true;
+    return List.copyOf(byKey.values());
+  }
+
+  void open(String id, long ttlNanos, LeaseOrigin origin, Consumer<RegistryReply> reply) {
+    create(id, ttlNanos, origin, 0, reply)
+        .ifPresent(
+            lease -> {
+              lease.begin(ttlNanos);
+              lease.activate();
+              var opened = new Opened(id, lease.writer.term.process());
+              lease.writer.confirm(
+                  outcome ->
+                      reply.accept(
+                          outcome == LeaseRounds.Outcome.FAILED
+                              ? LeaseReplies.UNCONFIRMED
+                              : opened));
+            });
+  }
+
+  /** Continues a lease of an older node that is leaving. */
+  void inherit(Adopt offer, Consumer<RegistryReply> reply) {
+    long bytes = offer.holdings().stream().mapToLong(Holding::bytes).sum();
+    create(
+            offer.lease(),
+            TimeUnit.MILLISECONDS.toNanos(offer.ttlMillis()),
+            LeaseOrigin.UNKNOWN,
+            bytes,
+            reply)
+        .ifPresent(
+            lease -> {
+              lease.writer.record.generation = offer.generation();
+              lease.begin(offer.remainingNanos());
+              lease.activate();
+              lease.names.inherit(offer.from(), offer.holdings());
+              reply.accept(new Opened(offer.lease(), lease.writer.term.process()));
+            });
+  }
+
+  private Optional<HostedLease> create(
+      String id, long ttlNanos, LeaseOrigin origin, long bytes, Consumer<RegistryReply> onRefusal) {
+    var key = LeaseKey.of(id);
+    if (records.live(key).isPresent() || records.ended(key).filter(End::isFinal).isPresent()) {
+      onRefusal.accept(
+          new Failed(Problem.UNAVAILABLE, "this node has another record of the lease"));
+      return Optional.empty();
+    }
+    return startProcess(OptionalLong.of(bytes), onRefusal)
+        .map(
+            process -> {
+              var record = new LeaseRecord(key, ttlNanos, new LeaseTerm(0, process));
+              record.origin = origin;
+              HostedLease lease = host(record, record.term());
+              lease.id = id;
+              records.add(record);
+              return lease;
+            });
+  }
+
+  /** Takes over a lease whose host has failed, even without room. */
+  void adopt(LeaseRecord record) {
+    if (!byKey.containsKey(record.key)) {
+      startProcess(OptionalLong.empty(), _ -> {})
+          .ifPresent(process -> bid(record, process, () -> remainingNanos(record), _ -> {}));
+    }
+  }
+
+  /** Takes over a lease of a leaving node, and replies when the lease has its names here. */
+  void offered(Offer offer, Consumer<RegistryReply> reply) {
+    Optional<LeaseRecord> known =
+        records.live(offer.key()).filter(it -> it.promised.equals(offer.term()));
+    if (known.isEmpty()) {
+      reply.accept(LeaseReplies.NOT_HERE);
+      return;
+    }
+    LeaseRecord record = known.get();
+    long bytes = record.names.values().stream().mapToLong(LeasedName::bytes).sum();
+    // A host in between may have renewed it.
+    LongSupplier remaining =
+        () -> record.term().equals(offer.term()) ? offer.remainingNanos() : remainingNanos(record);
+    startProcess(OptionalLong.of(bytes), reply)
+        .ifPresent(process -> bid(record, process, remaining, reply));
+  }
+
+  /** No node knows the last renewal, unless there has been none since an earlier adoption. */
+  private long remainingNanos(LeaseRecord record) {
+    return record.ttlNanos - Math.max(0, record.idleNanos(agenda.now()));
+  }
+
+  /** {@code bytes} is what the names need of the budget. If it is empty, no limit applies. */
+  private Optional<Pid> startProcess(OptionalLong bytes, Consumer<RegistryReply> onRefusal) {
+    if (isLeaving || !peers.holdsQuorum()) {
+      onRefusal.accept(isLeaving ? LeaseReplies.LEAVING : LeaseReplies.NO_QUORUM);
+    } else if (bytes.isPresent() && byKey.size() >= LEASES_MAX) {
+      onRefusal.accept(LeaseReplies.limit(LEASES_MAX, "leases of a node"));
+    } else if (bytes.isPresent() && !resources.hasRoom(LEASE_BYTES + bytes.getAsLong())) {
+      onRefusal.accept(LeaseReplies.noRoom("leases of a node"));
+    } else {
+      Optional<Pid> process = resources.startProcess();
+      if (process.isPresent()) {
+        return process;
+      }
+      onRefusal.accept(new Failed(Problem.FULL, "the node cannot start another process"));
+    }
+    return Optional.empty();
+  }
+
+  /** The first round collects the latest record, and the second stores it under the new term. */
+  private void bid(
+      LeaseRecord record, Pid process, LongSupplier remainingNanos, Consumer<RegistryReply> reply) {
+    HostedLease lease = host(record, record.promised.next(process));
+    Runnable serve =
+        () -> {
+          lease.activate();
+          lease.names.whenRestored(() -> reply.accept(new Opened("", process)));
+        };
+    lease.writer.bid();
+    afterRound(
+        lease,
+        reply,
+        () -> {
+          if (peers.isStrict()) {
+            record.beginIdle(agenda.now());
+          }
+          lease.begin(remainingNanos.getAsLong());
+          afterRound(lease, reply, serve);
+        });
+  }
+
+  private void afterRound(HostedLease lease, Consumer<RegistryReply> onFailure, Runnable next) {
+    lease.writer.confirm(
+        outcome -> {
+          if (outcome == LeaseRounds.Outcome.FAILED) {
+            resign(lease);
+            onFailure.accept(LeaseReplies.UNCONFIRMED);
+          } else {
+            next.run();
+          }
+        });
+  }
+
+  private HostedLease host(LeaseRecord record, LeaseTerm term) {
+    var writer = new LeaseWriter(record, term, records, peers, rounds);
+    var lease = new HostedLease(writer, peers, agenda, table, resources);
+    byKey.put(record.key, lease);
+    byProcess.put(term.process(), lease);
+    resources.charge(LEASE_BYTES);
+    return lease;
+  }
+
+  void changed(LeaseRecord record) {
+    HostedLease lease = byKey.get(record.key);
+    if (lease != null && record.promised.isAfter(lease.writer.term)) {
+      stop(lease, new ExitReason.Shutdown("another node has adopted it"));
+      lease.writer.yieldToSuccessor();
+    } else if (lease != null) {
+      lease.merged();
+    }
+  }
+
+  void ended(End end) {
+    find(end.key()).ifPresent(lease -> stop(lease, new ExitReason.Shutdown(end.reason())));
+  }
+
+  void exited(Pid process, ExitReason reason) {
+    String why =
+        switch (reason) {
+          case ExitReason.Shutdown(String text) when !text.isEmpty() -> text;
+          case ExitReason.NameConflict conflict -> "it lost " + conflict.name() + " in a conflict";
+          default -> "its process exited with " + reason;
+        };
+    find(process)
+        .ifPresent(
+            lease -> {
+              if (reason instanceof ExitReason.QuorumLost) {
+                resign(lease);
+              } else {
+                lease.exited(why);
+              }
+            });
+  }
+
+  void paused() {
+    byKey.values().forEach(lease -> lease.names.paused());
+  }
+
+  void resignAll() {
+    List.copyOf(byKey.values()).forEach(this::resign);
+  }
+
+  private void resign(HostedLease lease) {
+    if (!lease.writer.isOver()) {
+      stop(
+          lease,
+          peers.holdsQuorum() ? ExitReason.shutdown() : new ExitReason.QuorumLost("default"));
+      lease.writer.resign();
+    }
+  }
+
+  private void stop(HostedLease lease, ExitReason reason) {
+    remove(lease);
+    effects.accept(new ClientLeaseEffect.Stop(lease.writer.term.process(), reason));
+  }
+
+  /** Ends the term, but leaves the process running. */
+  void remove(HostedLease lease) {
+    byKey.remove(lease.writer.record.key);
+    byProcess.remove(lease.writer.term.process());
+    resources.charge(-LEASE_BYTES);
+    lease.close();
+  }
+}

@@ -1,0 +1,61 @@
+package io.roster.node.leases.internal.protocol;
+
+import io.roster.core.identity.NodeId;
+import io.roster.net.internal.PendingRequests;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryWire;
+import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.leases.internal.message.LeaseMessage.Call;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+/** The requests that this node has sent to others. Each gets one reply. */
+final class LeaseCalls {
+
+  private final LeasePeers peers;
+  private final Consumer<ClientLeaseEffect> effects;
+  private final PendingRequests<NodeId, RegistryReply> pending;
+
+  LeaseCalls(LeasePeers peers, Consumer<ClientLeaseEffect> effects) {
+    this.peers = peers;
+    this.effects = effects;
+    // A late reply of an older node may reach the next incarnation of this one.
+    pending = new PendingRequests<>(peers.self.incarnation() * 0x9e3779b97f4a7c15L);
+  }
+
+  /** Returns the id for {@link #abandon}. The node must be linked. */
+  long call(NodeId node, OfLease request, long since, Consumer<RegistryReply> then) {
+    if (!peers.isOld(node)) {
+      return send(node, id -> new Call(id, request, since), then);
+    }
+    long id = pending.add(node, () -> noReply(node), then);
+    effects.accept(new ClientLeaseEffect.SendToOld(node, new RegistryWire.Forwarded(id, request)));
+    return id;
+  }
+
+  long send(NodeId node, LongFunction<LeaseMessage> withId, Consumer<RegistryReply> then) {
+    long id = pending.add(node, () -> noReply(node), then);
+    peers.send(node, withId.apply(id));
+    return id;
+  }
+
+  void answered(long id, RegistryReply reply) {
+    pending.complete(id, reply);
+  }
+
+  /** Ends a call with {@code UNKNOWN}, unless it has its reply. */
+  void abandon(long id) {
+    pending.abandon(id);
+  }
+
+  void abandonAll(NodeId node) {
+    pending.idsOf(node).forEach(pending::abandon);
+  }
+
+  private static Failed noReply(NodeId node) {
+    return new Failed(Problem.UNKNOWN, "no reply from node " + node.name());
+  }
+}

@@ -1,0 +1,164 @@
+package io.roster.node.leases.internal.protocol;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.machine.Machine;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.node.leases.internal.message.LeaseBatch;
+import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.leases.internal.message.LeaseMessage.Call;
+import io.roster.node.leases.internal.message.LeaseMessage.Copy;
+import io.roster.node.leases.internal.message.LeaseMessage.End;
+import io.roster.node.leases.internal.message.LeaseMessage.Grant;
+import io.roster.node.leases.internal.message.LeaseMessage.Names;
+import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.leases.internal.message.LeasedName;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The ordered messages to and from one linked node, in batches. Nothing is sent twice. If a frame
+ * is lost or the queue overflows, the sender starts a new session, which begins with all its
+ * records. An idle channel sends nothing.
+ */
+final class LeaseChannel {
+  private static final int BATCH_BYTES = 128 << 10;
+  private static final int WINDOW_BYTES = 1 << 20;
+
+  /** What may wait beyond the records of a new session. */
+  private static final long QUEUE_BYTES_MAX = 64 << 20;
+
+  private static final long PROBE_NANOS = 500_000_000L;
+  private static final long GAP = -1;
+
+  final NodeId peer;
+
+  /** The names of the {@link Copy} that arrives next. */
+  final List<LeasedName> names = new ArrayList<>();
+
+  /** The last round that the peer has seen. */
+  long seen;
+
+  /** The last round that the peer has marked. */
+  long marked;
+
+  /** Whether a round has gone on without the peer, which has not caught up since. */
+  boolean isLagging;
+
+  /** Whether all records of the peer have arrived. */
+  boolean isSynced;
+
+  private final ArrayDeque<LeaseMessage> unsent = new ArrayDeque<>();
+  private long unsentBytes;
+  private long unsentBytesMax;
+  private long session;
+  private long sent;
+  private long acknowledged;
+  private long probeNanos;
+  private boolean isRefused;
+  private long peerSession;
+  private long received = GAP;
+  private boolean owesAck;
+
+  enum Arrival {
+    NEXT,
+    /** It begins a session that replaces another, whose last messages may be lost. */
+    RESTART,
+    GAP
+  }
+
+  LeaseChannel(NodeId peer) {
+    this.peer = peer;
+  }
+
+  /** {@code opening} must add the first messages. */
+  void restart(long newSession, Runnable opening) {
+    session = newSession;
+    sent = 0;
+    acknowledged = 0;
+    isRefused = false;
+    unsent.clear();
+    unsentBytes = 0;
+    opening.run();
+    unsentBytesMax = unsentBytes + QUEUE_BYTES_MAX;
+  }
+
+  boolean needsRestart() {
+    return isRefused || unsentBytes > unsentBytesMax;
+  }
+
+  void add(LeaseMessage message) {
+    unsent.add(message);
+    unsentBytes += bytes(message);
+  }
+
+  Arrival accept(LeaseBatch batch) {
+    if (batch.ackSession() == session) {
+      isRefused |= batch.ack() < 0;
+      acknowledged = Math.max(acknowledged, batch.ack());
+    }
+    boolean isRestart = peerSession != 0 && batch.session() != peerSession;
+    if (batch.session() != peerSession) {
+      peerSession = batch.session();
+      received = 0;
+      names.clear();
+    }
+    boolean isNewGap = received != GAP && batch.from() != received;
+    owesAck |= batch.wantsAck() || isNewGap;
+    received = batch.from() == received ? batch.to() : GAP;
+    if (received == GAP) {
+      return Arrival.GAP;
+    }
+    return isRestart ? Arrival.RESTART : Arrival.NEXT;
+  }
+
+  void flush(long nowNanos, Consumer<LeaseBatch> send) {
+    while (maySend()) {
+      var messages = new ArrayList<LeaseMessage>();
+      long from = sent;
+      while (!unsent.isEmpty() && sent - from < BATCH_BYTES) {
+        sent += bytes(unsent.getFirst());
+        messages.add(unsent.removeFirst());
+      }
+      unsentBytes -= sent - from;
+      probeNanos = nowNanos + PROBE_NANOS;
+      send.accept(batch(from, sent - acknowledged >= WINDOW_BYTES / 2, messages));
+    }
+    // A lost frame shows only as a gap before the next one.
+    boolean isProbe = sent > acknowledged && nowNanos >= probeNanos;
+    if (isProbe || owesAck) {
+      probeNanos = isProbe ? nowNanos + PROBE_NANOS : probeNanos;
+      send.accept(batch(sent, isProbe, List.of()));
+    }
+  }
+
+  long wakeNanos(long nowNanos) {
+    if (maySend() || owesAck || needsRestart()) {
+      return nowNanos;
+    }
+    return sent > acknowledged ? probeNanos : Machine.NEVER;
+  }
+
+  private boolean maySend() {
+    return !unsent.isEmpty() && sent - acknowledged < WINDOW_BYTES;
+  }
+
+  private LeaseBatch batch(long from, boolean wantsAck, List<LeaseMessage> messages) {
+    owesAck = false;
+    return new LeaseBatch(
+        peer.incarnation(), session, from, sent, peerSession, received, wantsAck, messages);
+  }
+
+  private static int bytes(LeaseMessage message) {
+    return switch (message) {
+      case Names(var names) -> 64 + names.stream().mapToInt(LeasedName::bytes).sum();
+      case Grant grant -> grant.name().bytes();
+      case Call(_, Acquire acquire, _) -> LeasedName.bytes(acquire.name(), acquire.metadata());
+      case Copy copy ->
+          128 + 64 * copy.history().size() + copy.origin().map(LeaseOrigin::bytes).orElse(0);
+      case End end -> 128 + 64 * end.history().size();
+      default -> 256;
+    };
+  }
+}

@@ -1,0 +1,188 @@
+package io.roster.node.leases.internal.protocol;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Opened;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest.Adopt;
+import io.roster.net.wire.RegistryRequest.Holding;
+import io.roster.net.wire.RegistryRequest.Settle;
+import io.roster.node.leases.internal.message.LeaseMessage.Offer;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Hands the leases of a leaving node to the others, with their remaining time. A lease's process
+ * runs until its successor has the names, because older nodes have no reservations.
+ */
+final class LeaseMoves {
+  /**
+   * The leases and names that move at a time, which bounds the load on links and the name store.
+   */
+  private static final int WINDOW = LeaseNames.NAMES_MAX + 1;
+
+  private static final long DRAIN_NANOS = 5_000_000L;
+
+  private final LeasePeers peers;
+  private final LeaseAgenda agenda;
+  private final HostedLeases hosted;
+  private final LeaseCalls calls;
+  private final Consumer<ClientLeaseEffect> effects;
+  private final ArrayDeque<HostedLease> waiting = new ArrayDeque<>();
+  private Set<NodeId> unfit = Set.of();
+  private int moving;
+  private int turn;
+  private int refused;
+
+  LeaseMoves(
+      LeasePeers peers,
+      LeaseAgenda agenda,
+      HostedLeases hosted,
+      LeaseCalls calls,
+      Consumer<ClientLeaseEffect> effects) {
+    this.peers = peers;
+    this.agenda = agenda;
+    this.hosted = hosted;
+    this.calls = calls;
+    this.effects = effects;
+  }
+
+  void leave(Set<NodeId> lastResorts) {
+    if (!hosted.isLeaving()) {
+      unfit = lastResorts;
+      waiting.addAll(hosted.leave());
+      proceed();
+    }
+  }
+
+  private void proceed() {
+    while (!waiting.isEmpty() && moving < WINDOW) {
+      var move = new Move(waiting.removeFirst());
+      moving += move.weight;
+      var _ = agenda.after(0, move::drain);
+    }
+    if (moving == 0) {
+      effects.accept(new ClientLeaseEffect.Left(refused));
+    }
+  }
+
+  /** The nodes that replicate leases come first, each in its turn. */
+  private Iterator<NodeId> targets() {
+    var nodes = new ArrayList<>(peers.channels().stream().map(channel -> channel.peer).toList());
+    nodes.addAll(peers.oldHosts());
+    Collections.rotate(nodes, turn++);
+    nodes.sort(Comparator.comparing(peers::isOld).thenComparing(unfit::contains));
+    return nodes.iterator();
+  }
+
+  private final class Move {
+    final int weight;
+    private final HostedLease lease;
+    private final LeaseRecord record;
+    private final LeaseTerm term;
+    private final Iterator<NodeId> targets = targets();
+
+    Move(HostedLease lease) {
+      this.lease = lease;
+      record = lease.writer.record;
+      term = lease.writer.term;
+      weight = 1 + record.names.size();
+    }
+
+    void drain() {
+      if (lease.writer.isOver()) {
+        finish();
+      } else if (lease.drain()) {
+        hosted.remove(lease);
+        offer();
+      } else {
+        var _ = agenda.after(DRAIN_NANOS, this::drain);
+      }
+    }
+
+    private void offer() {
+      if (!record.promised.equals(term)) {
+        stop(ExitReason.shutdown()); // another node has bid for it
+      } else if (!targets.hasNext()) {
+        refused++;
+        lease.writer.resign();
+        stop(ExitReason.shutdown());
+      } else {
+        offerTo(targets.next());
+      }
+    }
+
+    private void offerTo(NodeId node) {
+      String id = lease.id;
+      if (!peers.isLinked(node) || (peers.isOld(node) && id == null)) {
+        offer();
+      } else if (id != null && peers.isOld(node)) {
+        offerToOld(node, id);
+      } else {
+        var _ =
+            calls.send(
+                node,
+                call -> new Offer(call, record.key, term, lease.remainingNanos()),
+                reply -> {
+                  if (reply instanceof Opened(_, Pid successor)) {
+                    stop(new ExitReason.Moved(successor));
+                  } else {
+                    offer();
+                  }
+                });
+      }
+    }
+
+    private void offerToOld(NodeId node, String id) {
+      var holdings =
+          record.names.values().stream()
+              .map(it -> new Holding(it.name().value(), it.token(), it.bytes()))
+              .toList();
+      long ttlMillis = TimeUnit.NANOSECONDS.toMillis(record.ttlNanos);
+      var offer =
+          new Adopt(
+              id, term.process(), ttlMillis, lease.remainingNanos(), record.generation, holdings);
+      var _ =
+          calls.call(
+              node,
+              offer,
+              LeaseRouter.ALWAYS,
+              reply -> {
+                if (reply instanceof Opened(_, Pid successor)) {
+                  record.movedTo = node;
+                  var _ =
+                      calls.call(
+                          node,
+                          new Settle(id),
+                          LeaseRouter.ALWAYS,
+                          _ -> stop(new ExitReason.Moved(successor)));
+                } else if (reply instanceof Failed failed && failed.problem() == Problem.UNKNOWN) {
+                  stop(
+                      ExitReason
+                          .shutdown()); // that node may have the lease, and two nodes must not
+                } else {
+                  offer();
+                }
+              });
+    }
+
+    private void stop(ExitReason reason) {
+      effects.accept(new ClientLeaseEffect.Stop(term.process(), reason));
+      finish();
+    }
+
+    private void finish() {
+      moving -= weight;
+      proceed();
+    }
+  }
+}

@@ -1,0 +1,83 @@
+package io.roster.node.leases.internal.protocol;
+
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage.End;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Handles the leases whose host is gone, and that no renewal brings to another node. With a quorum,
+ * one node adopts such a lease, so that it expires by a decision of the majority. Otherwise each
+ * node ends its own record after a time to live, which a host on the other side of a split undoes.
+ */
+final class LeaseOrphans {
+  private static final long SCAN_NANOS = 250_000_000L;
+
+  /** The members adopt in turns, which leaves the first turn to the holder's renewals. */
+  private static final long TURN_NANOS = 1_000_000_000L;
+
+  private static final int TURNS_MAX = 5;
+
+  private record Orphan(LeaseTerm term, long sinceNanos) {}
+
+  private final LeasePeers peers;
+  private final LeaseAgenda agenda;
+  private final LeaseRecords records;
+  private final HostedLeases hosted;
+  private final Map<LeaseKey, Orphan> orphans = new LinkedHashMap<>();
+  private boolean isScanning;
+
+  LeaseOrphans(LeasePeers peers, LeaseAgenda agenda, LeaseRecords records, HostedLeases hosted) {
+    this.peers = peers;
+    this.agenda = agenda;
+    this.records = records;
+    this.hosted = hosted;
+  }
+
+  /** Call it when a node has come or gone. */
+  void reviewAll() {
+    records.allLive().forEach(this::review);
+  }
+
+  void review(LeaseRecord record) {
+    LeaseTerm term = record.promised;
+    if (!term.isVacant() && (term.node().equals(peers.self) || peers.isAlive(term.node()))) {
+      orphans.remove(record.key);
+      return;
+    }
+    orphans.merge(
+        record.key,
+        new Orphan(term, agenda.now()),
+        (known, now) -> known.term.equals(term) ? known : now);
+    if (!isScanning) {
+      isScanning = true;
+      var _ = agenda.after(0, this::scan);
+    }
+  }
+
+  private void scan() {
+    for (var entry : List.copyOf(orphans.entrySet())) {
+      long nanos = agenda.now() - entry.getValue().sinceNanos;
+      records
+          .live(entry.getKey())
+          .ifPresentOrElse(record -> handle(record, nanos), () -> orphans.remove(entry.getKey()));
+    }
+    isScanning = !orphans.isEmpty();
+    if (isScanning) {
+      var _ = agenda.after(SCAN_NANOS, this::scan);
+    }
+  }
+
+  private void handle(LeaseRecord record, long nanos) {
+    if (peers.isStrict()) {
+      if (nanos >= TURN_NANOS * (1 + Math.min(peers.rank(record.key), TURNS_MAX))) {
+        hosted.adopt(record);
+      }
+    } else if (peers.isMixed() || nanos >= record.ttlNanos) {
+      records.apply(
+          new End(record.key, "it has expired, or its node has failed", false, record.history()));
+    }
+  }
+}

@@ -1,0 +1,191 @@
+package io.roster.node.leases.internal.protocol;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** The other nodes, their channels, and this node's standing among them. */
+final class LeasePeers {
+  /** The first link protocols with leases, and with their replication. */
+  private static final int LEASES_PROTOCOL = 4;
+
+  private static final int REPLICATION_PROTOCOL = 5;
+
+  /** After this long, a node stops waiting for the link of a member. */
+  private static final long UNLINKED_NANOS = 3_000_000_000L;
+
+  /** For this long after its start, a node that knows no other may be about to join them. */
+  private static final long JOIN_NANOS = 10_000_000_000L;
+
+  final NodeId self;
+  private final Set<NodeName> voters;
+  private final LeaseAgenda agenda;
+  private final long startNanos;
+  private final Map<NodeId, LeaseChannel> channels = new LinkedHashMap<>();
+  private final Set<NodeId> members = new TreeSet<>();
+
+  /** The members and linked nodes that do not replicate leases, with their protocols. */
+  private final Map<NodeId, Integer> old = new TreeMap<>();
+
+  private final Set<NodeId> linkedOld = new HashSet<>();
+  private long heldUntilNanos = Long.MIN_VALUE;
+  private long unlinkedNanos;
+  private boolean hasMet;
+
+  LeasePeers(NodeId self, Set<NodeName> voters, LeaseAgenda agenda) {
+    this.self = self;
+    this.voters = voters;
+    this.agenda = agenda;
+    startNanos = agenda.now();
+    unlinkedNanos = startNanos;
+  }
+
+  /** Returns the new channel, if the peer replicates leases. */
+  Optional<LeaseChannel> linkUp(NodeId peer, int protocol) {
+    hasMet = true;
+    if (protocol < REPLICATION_PROTOCOL) {
+      old.put(peer, protocol);
+      linkedOld.add(peer);
+      return Optional.empty();
+    }
+    old.remove(peer);
+    var channel = new LeaseChannel(peer);
+    channels.put(peer, channel);
+    return Optional.of(channel);
+  }
+
+  void linkDown(NodeId peer) {
+    if (channels.remove(peer) != null) {
+      unlinkedNanos = agenda.now();
+    }
+    linkedOld.remove(peer);
+    forgetIfGone(peer);
+  }
+
+  void member(NodeId peer, boolean isUp) {
+    if (isUp) {
+      unlinkedNanos = agenda.now();
+    }
+    var _ = isUp ? members.add(peer) : members.remove(peer);
+    forgetIfGone(peer);
+  }
+
+  private void forgetIfGone(NodeId peer) {
+    if (!isAlive(peer)) {
+      old.remove(peer);
+    }
+  }
+
+  void holdsQuorumUntil(long nanos) {
+    heldUntilNanos = nanos;
+  }
+
+  boolean hasVoters() {
+    return !voters.isEmpty();
+  }
+
+  boolean isVoter(NodeId node) {
+    return voters.contains(node.name());
+  }
+
+  boolean isMajority(long votes) {
+    return 2 * votes > voters.size();
+  }
+
+  /** Always true without voters. */
+  boolean holdsQuorum() {
+    return voters.isEmpty() || agenda.now() < heldUntilNanos;
+  }
+
+  /** Whether a node of an older release frees the names of a failed node's leases at once. */
+  boolean isMixed() {
+    return !old.isEmpty();
+  }
+
+  /** Whether a majority of the voters decides about leases. */
+  boolean isStrict() {
+    return hasVoters() && !isMixed();
+  }
+
+  boolean isAlive(NodeId node) {
+    return members.contains(node) || isLinked(node);
+  }
+
+  boolean isLinked(NodeId node) {
+    return channels.containsKey(node) || linkedOld.contains(node);
+  }
+
+  boolean isOld(NodeId node) {
+    return old.containsKey(node);
+  }
+
+  /** The older nodes that can host leases. */
+  List<NodeId> oldHosts() {
+    return old.keySet().stream()
+        .filter(node -> old.getOrDefault(node, 0) >= LEASES_PROTOCOL)
+        .toList();
+  }
+
+  /** The members that are not known to be old. */
+  Stream<NodeId> replicas() {
+    return members.stream().filter(node -> !isOld(node));
+  }
+
+  /** Whether a member has just joined or lost its link, so that its link or its death is near. */
+  boolean awaitsLink() {
+    return agenda.now() - unlinkedNanos < UNLINKED_NANOS && !replicas().allMatch(this::isLinked);
+  }
+
+  boolean mayBeJoining() {
+    return !hasMet && agenda.now() - startNanos < JOIN_NANOS;
+  }
+
+  /** Whether a voter that has just started has what it can get from the others. */
+  boolean hasAllRecords() {
+    long votes =
+        1
+            + Stream.concat(channels.keySet().stream(), linkedOld.stream())
+                .filter(this::isVoter)
+                .count();
+    long nanos = agenda.now() - startNanos;
+    boolean hasWaited = holdsQuorum() || nanos >= LeaseTiming.EXPIRY.toNanos();
+    // Another node may need this voter for a majority that this one does not reach.
+    boolean hasSources = isMajority(votes) || (votes > 1 && nanos >= JOIN_NANOS);
+    return hasWaited && hasSources && channels().stream().allMatch(it -> it.isSynced);
+  }
+
+  /** This node's place in an order of the members that differs for each lease. */
+  int rank(LeaseKey key) {
+    int lower = (int) members.stream().filter(node -> node.compareTo(self) < 0).count();
+    return Math.floorMod(lower + key.low(), members.size() + 1);
+  }
+
+  Collection<LeaseChannel> channels() {
+    return channels.values();
+  }
+
+  Optional<LeaseChannel> channel(NodeId peer) {
+    return Optional.ofNullable(channels.get(peer));
+  }
+
+  /** Drops the message if there is no channel. The next one begins with all records. */
+  void send(NodeId peer, LeaseMessage message) {
+    channel(peer).ifPresent(channel -> channel.add(message));
+  }
+
+  void broadcast(LeaseMessage message) {
+    channels.values().forEach(channel -> channel.add(message));
+  }
+}

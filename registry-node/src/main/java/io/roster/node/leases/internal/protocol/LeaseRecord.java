@@ -1,0 +1,231 @@
+package io.roster.node.leases.internal.protocol;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage.Copy;
+import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.leases.internal.message.LeaseSummary;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.leases.internal.message.LeaseVersion;
+import io.roster.node.leases.internal.message.LeasedName;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What every node knows of a live lease. */
+final class LeaseRecord {
+  private static final int TERMS_MAX = 16;
+  private static final int RELEASES_MAX = 64;
+  private static final long NOT_IDLE = Long.MAX_VALUE;
+
+  final LeaseKey key;
+  final long ttlNanos;
+  final Map<ProcessName, LeasedName> names = new LinkedHashMap<>();
+
+  /** The highest term that this node has heard of. It is above {@link #term} during a bid. */
+  LeaseTerm promised;
+
+  /** See {@code RegistryRequest.Change}. */
+  long generation;
+
+  LeaseOrigin origin = LeaseOrigin.UNKNOWN;
+
+  /** See {@link Copy#lost}. */
+  String lost = "";
+
+  /** The older node that has taken the lease over from this one, which is leaving. */
+  @Nullable NodeId movedTo;
+
+  /** Whether a node that has lost its link to this one may have the record. */
+  boolean hasStrayCopy;
+
+  /** With a quorum, the start of the first term that the holder has not been heard in since. */
+  private long idleSinceNanos = NOT_IDLE;
+
+  /** For each recent term, the number of its last known change. */
+  private final TreeMap<LeaseTerm, Long> history = new TreeMap<>();
+
+  /** The latest releases, which cancel the waits that began before them. */
+  private final SequencedMap<ProcessName, Long> releases = new LinkedHashMap<>();
+
+  LeaseRecord(LeaseKey key, long ttlNanos, LeaseTerm term) {
+    this.key = key;
+    this.ttlNanos = ttlNanos;
+    promised = term;
+    advance(new LeaseVersion(term, 0));
+  }
+
+  LeaseRecord(Copy copy, List<LeasedName> copied, long nowNanos) {
+    key = copy.key();
+    ttlNanos = copy.ttlNanos();
+    promised = copy.promised();
+    generation = copy.generation();
+    lost = copy.lost();
+    origin = copy.origin().orElse(LeaseOrigin.UNKNOWN);
+    idleSinceNanos = copy.idleNanos() < 0 ? NOT_IDLE : nowNanos - copy.idleNanos();
+    copy.history().forEach(this::advance);
+    copied.forEach(this::put);
+  }
+
+  /** The term of the last host. */
+  LeaseTerm term() {
+    return history.lastKey();
+  }
+
+  long version() {
+    long highest = 0;
+    for (long number : history.values()) {
+      highest = Math.max(highest, number);
+    }
+    return highest;
+  }
+
+  LeaseVersion nextVersion() {
+    return new LeaseVersion(term(), version() + 1);
+  }
+
+  List<LeaseVersion> history() {
+    return history.entrySet().stream()
+        .map(it -> new LeaseVersion(it.getKey(), it.getValue()))
+        .toList();
+  }
+
+  void advance(LeaseVersion version) {
+    history.merge(version.term(), version.number(), Math::max);
+    if (history.size() > TERMS_MAX) {
+      history.pollFirstEntry();
+    }
+  }
+
+  /** Counts a change that the holder has caused. */
+  void changed(LeaseVersion version, long ofGeneration) {
+    advance(version);
+    generation = Math.max(generation, ofGeneration);
+    idleSinceNanos = NOT_IDLE;
+  }
+
+  boolean isIdle() {
+    return idleSinceNanos != NOT_IDLE;
+  }
+
+  /** Call it when a majority has deposed the earlier hosts. */
+  void beginIdle(long nowNanos) {
+    idleSinceNanos = Math.min(idleSinceNanos, nowNanos);
+  }
+
+  /** For how long no renewal can have been confirmed, or -1 if that is unknown. */
+  long idleNanos(long nowNanos) {
+    return isIdle() ? nowNanos - idleSinceNanos : -1;
+  }
+
+  boolean includes(LeaseVersion version) {
+    Long number = history.get(version.term());
+    return number == null
+        ? history.size() == TERMS_MAX && history.firstKey().isAfter(version.term())
+        : number >= version.number();
+  }
+
+  /** Whether it has all changes of {@code other}, even if it lacks a term that made none. */
+  boolean includesChanges(List<LeaseVersion> other) {
+    long inherited = 0;
+    for (LeaseVersion version : other) {
+      if (version.number() != inherited && !includes(version)) {
+        return false;
+      }
+      inherited = Math.max(inherited, version.number());
+    }
+    return true;
+  }
+
+  /** Names of one term share its objects. */
+  void put(LeasedName name) {
+    LeaseVersion version = name.version();
+    names.put(
+        name.name(),
+        version.term().equals(term()) ? name.at(new LeaseVersion(term(), version.number())) : name);
+  }
+
+  void released(ProcessName name, long version) {
+    releases.putLast(name, version);
+    if (releases.size() > RELEASES_MAX) {
+      releases.pollFirstEntry();
+    }
+  }
+
+  boolean isReleasedAfter(ProcessName name, long version) {
+    return releases.getOrDefault(name, Long.MIN_VALUE) > version;
+  }
+
+  /** Whether {@link #replaceWith} or {@link #join} would change it. */
+  boolean lacks(LeaseRecord other, boolean isLinear) {
+    return isLinear
+        ? other.term().isAfter(term())
+            || (other.term().equals(term()) && other.version() > version())
+        : !other.history().stream().allMatch(this::includes);
+  }
+
+  /** With a quorum, the latest record has every change that was confirmed, and no other counts. */
+  void replaceWith(LeaseRecord newer) {
+    history.clear();
+    history.putAll(newer.history);
+    names.clear();
+    names.putAll(newer.names);
+    generation = newer.generation;
+    lost = newer.lost;
+    idleSinceNanos = newer.idleSinceNanos;
+  }
+
+  /**
+   * Without a quorum, both sides of a split confirm changes. A name stays unless one side has seen
+   * its grant and released it.
+   */
+  void join(LeaseRecord other) {
+    names.values().removeIf(mine -> other.includes(mine.version()) && !other.has(mine));
+    for (LeasedName theirs : other.names.values()) {
+      if (!includes(theirs.version())) {
+        names.merge(
+            theirs.name(),
+            theirs,
+            (one, two) -> two.version().term().isAfter(one.version().term()) ? two : one);
+      }
+    }
+    other.history().forEach(this::advance);
+    generation = Math.max(generation, other.generation);
+    lost = lost.isEmpty() ? other.lost : lost;
+  }
+
+  boolean has(LeasedName name) {
+    LeasedName own = names.get(name.name());
+    return own != null && own.version().equals(name.version());
+  }
+
+  /** No longer counts the later changes of this term as known. */
+  void rewind(LeaseVersion version) {
+    history.replace(version.term(), version.number());
+  }
+
+  Copy header(boolean isHosted, long nowNanos) {
+    return new Copy(
+        key,
+        ttlNanos,
+        promised,
+        history(),
+        generation,
+        lost,
+        isHosted,
+        idleNanos(nowNanos),
+        Optional.of(origin));
+  }
+
+  LeaseSummary summary() {
+    var terms = Stream.concat(history.keySet().stream(), Stream.of(promised));
+    return new LeaseSummary(
+        key, origin, ttlNanos, term().node(), terms.map(LeaseTerm::process).distinct().toList());
+  }
+}

@@ -1,0 +1,188 @@
+package io.roster.node.leases.internal.protocol;
+
+import com.google.common.collect.Iterables;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.leases.internal.message.LeaseMessage.Drop;
+import io.roster.node.leases.internal.message.LeaseMessage.End;
+import io.roster.node.leases.internal.message.LeaseMessage.Grant;
+import io.roster.node.leases.internal.message.LeaseMessage.Names;
+import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.names.internal.NamesInput;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's records of all leases. It sends the changes that it makes, and keeps the reservations
+ * of the name table equal to the records. {@link LeaseReplication} applies the changes of others.
+ */
+final class LeaseRecords {
+  private static final int PART_NAMES = 32;
+
+  private final LeasePeers peers;
+  private final LeaseAgenda agenda;
+  private final Consumer<ClientLeaseEffect> effects;
+  private final Map<LeaseKey, LeaseRecord> live = new LinkedHashMap<>();
+  private final LeaseEnds ends = new LeaseEnds();
+  private Listener listener = new Listener() {};
+
+  /** Called after a change. */
+  interface Listener {
+    /** The record is new, or has a higher promise or another node's changes. */
+    default void changed(LeaseRecord record) {}
+
+    default void originLearned(LeaseRecord record) {}
+
+    default void ended(End end) {}
+
+    default void released(LeaseKey key, ProcessName name) {}
+  }
+
+  LeaseRecords(LeasePeers peers, LeaseAgenda agenda, Consumer<ClientLeaseEffect> effects) {
+    this.peers = peers;
+    this.agenda = agenda;
+    this.effects = effects;
+  }
+
+  void listen(Listener only) {
+    listener = only;
+  }
+
+  Optional<LeaseRecord> live(LeaseKey key) {
+    return Optional.ofNullable(live.get(key));
+  }
+
+  Collection<LeaseRecord> allLive() {
+    return live.values();
+  }
+
+  Optional<End> ended(LeaseKey key) {
+    return ends.find(key);
+  }
+
+  Iterable<End> allEnded() {
+    return ends.all();
+  }
+
+  void linkLost() {
+    live.values().forEach(record -> record.hasStrayCopy = true);
+    ends.linkLost(live.size());
+  }
+
+  void add(LeaseRecord record) {
+    ends.remove(record.key);
+    live.put(record.key, record);
+    reserveAll(record);
+    listener.changed(record);
+  }
+
+  /** Runs a {@code change} that may affect any name of the record, and its process. */
+  void update(LeaseRecord record, Runnable change) {
+    var before = List.copyOf(record.names.values());
+    Pid process = record.term().process();
+    change.run();
+    reserveAll(record);
+    for (LeasedName name : before) {
+      unreserveUnlessKept(name, record.names.get(name.name()), process);
+    }
+    listener.changed(record);
+  }
+
+  private void reserveAll(LeaseRecord record) {
+    Pid process = record.term().process();
+    record
+        .history()
+        .forEach(it -> retire(it.term().process(), !it.term().process().equals(process)));
+    record
+        .names
+        .values()
+        .forEach(name -> toNames(new NamesInput.Reserve(name.reservation(process))));
+  }
+
+  private void unreserveUnlessKept(LeasedName name, @Nullable LeasedName now, Pid process) {
+    if (now == null || now.token() != name.token() || now.since() != name.since()) {
+      toNames(new NamesInput.Unreserve(name.reservation(process)));
+    }
+  }
+
+  /** A local process needs no retirement, because it is stopped. */
+  private void retire(Pid process, boolean isRetired) {
+    if (!process.node().equals(peers.self)) {
+      toNames(new NamesInput.Retire(process, isRetired));
+    }
+  }
+
+  /** The first copy of a record has no origin if it came from an older node. */
+  void learnOrigin(LeaseRecord record, LeaseOrigin origin) {
+    if (record.origin.equals(LeaseOrigin.UNKNOWN)) {
+      record.origin = origin;
+      listener.originLearned(record);
+    }
+  }
+
+  void promise(LeaseRecord record, LeaseTerm term) {
+    record.promised = term;
+    listener.changed(record);
+  }
+
+  void apply(LeaseRecord record, Grant grant) {
+    Pid process = record.term().process();
+    LeasedName before = record.names.get(grant.name().name());
+    record.put(grant.name());
+    record.changed(grant.name().version(), grant.generation());
+    toNames(new NamesInput.Reserve(grant.name().reservation(process)));
+    if (before != null) {
+      unreserveUnlessKept(before, grant.name(), process);
+    }
+  }
+
+  void apply(LeaseRecord record, Drop drop) {
+    LeasedName before = record.names.remove(drop.name());
+    record.changed(drop.version(), drop.generation());
+    record.released(drop.name(), drop.version().number());
+    record.lost = drop.isLost() ? drop.name().value() : record.lost;
+    if (before != null) {
+      unreserveUnlessKept(before, null, record.term().process());
+    }
+    listener.released(record.key, drop.name());
+  }
+
+  void apply(End end) {
+    LeaseRecord record = live.remove(end.key());
+    ends.add(end, record != null && record.hasStrayCopy);
+    end.history().forEach(it -> retire(it.term().process(), true));
+    if (record != null) {
+      Pid process = record.term().process();
+      retire(process, true);
+      record.names.values().forEach(name -> unreserveUnlessKept(name, null, process));
+    }
+    listener.ended(end);
+  }
+
+  /** Ends a lease, which this node need not know, and tells the others. */
+  void end(LeaseKey key, String reason, boolean isFinal) {
+    var history = live(key).map(LeaseRecord::history).or(() -> ended(key).map(End::history));
+    var end = new End(key, reason, isFinal, history.orElse(List.of()));
+    apply(end);
+    peers.broadcast(end);
+  }
+
+  void send(LeaseRecord record, boolean isHosted, Consumer<LeaseMessage> to) {
+    Iterables.partition(record.names.values(), PART_NAMES)
+        .forEach(part -> to.accept(new Names(part)));
+    to.accept(record.header(isHosted, agenda.now()));
+  }
+
+  private void toNames(NamesInput input) {
+    effects.accept(new ClientLeaseEffect.ToNames(input));
+  }
+}

@@ -1,0 +1,194 @@
+package io.roster.node.leases.internal.protocol;
+
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.Multiset;
+import io.roster.core.identity.NodeId;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage.Copy;
+import io.roster.node.leases.internal.message.LeaseMessage.Drop;
+import io.roster.node.leases.internal.message.LeaseMessage.End;
+import io.roster.node.leases.internal.message.LeaseMessage.Grant;
+import io.roster.node.leases.internal.message.LeaseMessage.Promised;
+import io.roster.node.leases.internal.message.LeaseMessage.Query;
+import io.roster.node.leases.internal.message.LeaseMessage.Synced;
+import io.roster.node.leases.internal.message.LeaseMessage.Touch;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.leases.internal.message.LeaseVersion;
+import io.roster.node.leases.internal.message.LeasedName;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Merges what other nodes say into the records, and tells them what they have missed.
+ *
+ * <p>A node that hears of a higher term or an end tells the former host at once. That message
+ * precedes its next {@code LeaseMessage.Seen}, so the former host confirms nothing with its help.
+ */
+final class LeaseReplication {
+  private final LeasePeers peers;
+  private final LeaseRecords records;
+  private final Predicate<LeaseKey> isHosted;
+
+  /** The unknown leases that this node is asking for. */
+  private final Multiset<LeaseKey> queries = LinkedHashMultiset.create();
+
+  /** {@code isHosted} gives {@link Copy#isHosted}. */
+  LeaseReplication(LeasePeers peers, LeaseRecords records, Predicate<LeaseKey> isHosted) {
+    this.peers = peers;
+    this.records = records;
+    this.isHosted = isHosted;
+  }
+
+  /** Adds all that this node knows, also of the leases of others, whose hosts may be gone. */
+  void sync(LeaseChannel channel) {
+    records.allLive().forEach(record -> sendCopy(channel.peer, record));
+    records.allEnded().forEach(channel::add);
+    queries.elementSet().forEach(key -> channel.add(new Query(key)));
+    channel.add(new Synced());
+  }
+
+  /** Asks all peers for a lease, until the result is run. */
+  Runnable query(LeaseKey key) {
+    queries.add(key);
+    peers.broadcast(new Query(key));
+    return () -> queries.remove(key);
+  }
+
+  void queried(NodeId from, LeaseKey key) {
+    records.live(key).ifPresent(record -> sendCopy(from, record));
+    records.ended(key).ifPresent(end -> peers.send(from, end));
+  }
+
+  void granted(Grant grant) {
+    accepting(grant.key(), grant.name().version())
+        .ifPresent(record -> records.apply(record, grant));
+  }
+
+  void dropped(Drop drop) {
+    accepting(drop.key(), drop.version()).ifPresent(record -> records.apply(record, drop));
+  }
+
+  void touched(Touch touch) {
+    accepting(touch.key(), touch.version())
+        .ifPresent(record -> record.changed(touch.version(), touch.generation()));
+  }
+
+  private Optional<LeaseRecord> accepting(LeaseKey key, LeaseVersion version) {
+    return records
+        .live(key)
+        .filter(it -> !it.promised.isAfter(version.term()) && !it.includes(version));
+  }
+
+  void promised(NodeId from, LeaseKey key, LeaseTerm term) {
+    records.live(key).ifPresent(record -> raise(record, term, from));
+  }
+
+  private void raise(LeaseRecord record, LeaseTerm term, NodeId source) {
+    if (term.isAfter(record.promised)) {
+      if (!record.promised.node().equals(source)) {
+        peers.send(record.promised.node(), new Promised(record.key, term));
+      }
+      records.promise(record, term);
+    }
+  }
+
+  void copied(NodeId from, Copy copy, List<LeasedName> names, long nowNanos) {
+    var theirs = new LeaseRecord(copy, names, nowNanos);
+    Optional<LeaseRecord> mine = records.live(copy.key());
+    Optional<End> end = records.ended(copy.key());
+    if (mine.isPresent()) {
+      records.learnOrigin(mine.get(), theirs.origin);
+      merge(from, mine.get(), theirs, copy.isHosted());
+    } else if (end.isPresent() && !(copy.isHosted() && undoes(theirs, end.get()))) {
+      peers.send(from, end.get());
+    } else if (theirs.term().node().equals(peers.self)) {
+      records.end(
+          copy.key(), "it has expired", peers.isStrict()); // so long ago that it is forgotten
+    } else if (from.equals(copy.promised().node())
+        || queries.contains(copy.key())
+        || !hasSynced(theirs.term().node())) {
+      records.add(theirs);
+    }
+    // Otherwise its host has forgotten it, or is about to send it.
+  }
+
+  /**
+   * An end with changes that the host lacks must stay until the host has it, which ends the lease.
+   */
+  private static boolean undoes(LeaseRecord hosted, End end) {
+    return !end.isFinal() && hosted.includesChanges(end.history());
+  }
+
+  private boolean hasSynced(NodeId node) {
+    return peers.channel(node).filter(channel -> channel.isSynced).isPresent();
+  }
+
+  private void merge(NodeId from, LeaseRecord mine, LeaseRecord theirs, boolean isTheirsHosted) {
+    boolean isLinear = peers.hasVoters();
+    boolean isFromHost = from.equals(theirs.promised.node());
+    // A deposed host sends its record again, without the grants that it could not confirm.
+    boolean isDeposed = isTheirsHosted && mine.promised.isAfter(theirs.promised);
+    raise(mine, theirs.promised, from);
+    boolean isNews = (isLinear || !isDeposed) && mine.lacks(theirs, isLinear);
+    if (isNews) {
+      records.update(mine, isLinear ? () -> mine.replaceWith(theirs) : () -> mine.join(theirs));
+    }
+    if (isFromHost && (mine.promised.isAfter(theirs.promised) || theirs.lacks(mine, isLinear))) {
+      sendCopy(from, mine);
+    }
+    if (isNews && !isLinear && mine.term().isAfter(theirs.term())) {
+      passOn(mine);
+    }
+  }
+
+  /** The changes of an earlier term go to the host, and from there to all. */
+  private void passOn(LeaseRecord record) {
+    if (record.promised.node().equals(peers.self)) {
+      records.send(record, isHosted.test(record.key), peers::broadcast);
+    } else {
+      sendCopy(record.promised.node(), record);
+    }
+  }
+
+  void ended(NodeId from, End end) {
+    Optional<LeaseRecord> record = records.live(end.key());
+    if (record.isEmpty()) {
+      if (records.ended(end.key()).map(known -> end.isFinal() && !known.isFinal()).orElse(true)) {
+        records.apply(end);
+      }
+    } else if (end.isFinal()) {
+      NodeId host = record.get().promised.node();
+      if (host.equals(peers.self)) {
+        peers.broadcast(end); // its sender may not reach all nodes that have the record
+      } else if (!host.equals(from)) {
+        peers.send(host, end);
+      }
+      records.apply(end);
+    } else if (isHosted.test(end.key())) {
+      if (!record.get().includesChanges(end.history())) {
+        records.end(end.key(), "it has expired on the other side of a split", true);
+      }
+    } else if (isHost(from, record.get(), end) || isBidding(record.get())) {
+      records.apply(end);
+    }
+  }
+
+  /** Whether the node is the host that the record knows, or a later one. */
+  private static boolean isHost(NodeId node, LeaseRecord record, End end) {
+    return node.equals(record.term().node())
+        || node.equals(record.promised.node())
+        || end.history().stream()
+            .anyMatch(it -> it.term().node().equals(node) && it.term().isAfter(record.promised));
+  }
+
+  private boolean isBidding(LeaseRecord record) {
+    return record.promised.node().equals(peers.self) && record.promised.isAfter(record.term());
+  }
+
+  private void sendCopy(NodeId to, LeaseRecord record) {
+    peers
+        .channel(to)
+        .ifPresent(channel -> records.send(record, isHosted.test(record.key), channel::add));
+  }
+}

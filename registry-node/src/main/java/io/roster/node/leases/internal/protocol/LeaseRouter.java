@@ -1,0 +1,349 @@
+package io.roster.node.leases.internal.protocol;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.internal.pace.Doubling;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Elsewhere;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest.Change;
+import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.net.wire.RegistryRequest.Revoke;
+import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage.End;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a request from the node that got it to the host of its lease, and repeats it while the
+ * lease moves. If the host is dead, or has not served the request for a while, this node adopts the
+ * lease. That is safe even if the host is alive, because the higher term deposes it.
+ */
+final class LeaseRouter {
+  /** The value of {@code since} for a request that no release cancels. */
+  static final long ALWAYS = Long.MAX_VALUE;
+
+  private static final long PATIENCE_NANOS = 1_500_000_000L;
+
+  /** A request fails after so long without a reply or a new host, and after the maximum anyway. */
+  private static final long STALL_NANOS = 3_000_000_000L;
+
+  private static final long TOTAL_NANOS_MAX = 30_000_000_000L;
+  private static final long FIRST_RETRY_NANOS = 2_000_000L;
+  private static final long RETRY_NANOS_MAX = 100_000_000L;
+
+  private final LeasePeers peers;
+  private final LeaseAgenda agenda;
+  private final LeaseRecords records;
+  private final LeaseReplication replication;
+  private final LeaseRounds rounds;
+  private final HostedLeases hosted;
+  private final LeaseCalls calls;
+
+  private final List<Route> due = new ArrayList<>();
+
+  /** The pauses of this node after which it has not heard from the others yet. */
+  private int pauses;
+
+  LeaseRouter(
+      LeasePeers peers,
+      LeaseAgenda agenda,
+      LeaseRecords records,
+      LeaseReplication replication,
+      LeaseRounds rounds,
+      HostedLeases hosted,
+      LeaseCalls calls) {
+    this.peers = peers;
+    this.agenda = agenda;
+    this.records = records;
+    this.replication = replication;
+    this.rounds = rounds;
+    this.hosted = hosted;
+    this.calls = calls;
+  }
+
+  /** Never replies {@code Elsewhere}. */
+  void route(OfLease request, Consumer<RegistryReply> reply) {
+    route(request, ALWAYS, () -> true, reply);
+  }
+
+  /** For an attempt of a wait. It is repeated only while it {@code isWanted}. */
+  void route(OfLease request, long since, BooleanSupplier isWanted, Consumer<RegistryReply> reply) {
+    new Route(request, since, isWanted, reply).attempt();
+  }
+
+  boolean hasRepeats() {
+    return !due.isEmpty();
+  }
+
+  /**
+   * Call it at a tick. If inputs caused repeats too, many requests could starve the replies that
+   * they wait for.
+   */
+  void repeat() {
+    var routes = List.copyOf(due);
+    due.clear();
+    routes.forEach(Route::attempt);
+  }
+
+  /** Serves a request only if this node hosts the lease. */
+  void serve(LeaseKey key, OfLease request, long since, Consumer<RegistryReply> reply) {
+    Optional<HostedLease> lease = hosted.find(key).filter(_ -> pauses == 0);
+    if (lease.isEmpty()) {
+      reply.accept(LeaseReplies.NOT_HERE);
+    } else if (request instanceof Revoke) {
+      end(key, EndCause.BY_HOLDER, reply);
+    } else {
+      lease.get().serve(request, since, reply);
+    }
+  }
+
+  /** Serves no lease until this node knows whether another has adopted it meanwhile. */
+  void paused() {
+    pauses++;
+    rounds.confirm(
+        outcome -> {
+          pauses--;
+          if (outcome == LeaseRounds.Outcome.FAILED && !hosted.isEmpty()) {
+            paused();
+          }
+        });
+  }
+
+  /** Ends a lease for an operator. Without the id, the request cannot go to an older node. */
+  void evict(LeaseKey key, Consumer<RegistryReply> reply) {
+    if (!peers.holdsQuorum()) {
+      reply.accept(LeaseReplies.NO_QUORUM);
+    } else if (peers.isMixed() && hosted.find(key).isEmpty()) {
+      reply.accept(
+          new Failed(
+              Problem.UNAVAILABLE,
+              "until all nodes are upgraded, only its own node can end a lease"));
+    } else {
+      end(key, EndCause.BY_OPERATOR, reply);
+    }
+  }
+
+  private void end(LeaseKey key, String reason, Consumer<RegistryReply> reply) {
+    records.end(key, reason, true);
+    rounds.confirm(
+        outcome ->
+            reply.accept(
+                outcome == LeaseRounds.Outcome.FAILED
+                    ? new Failed(Problem.UNKNOWN, LeaseReplies.UNCONFIRMED.detail())
+                    : LeaseReplies.DONE));
+  }
+
+  private final class Route {
+    private final OfLease request;
+    private final LeaseKey key;
+    private final long since;
+    private final BooleanSupplier isWanted;
+    private final Consumer<RegistryReply> reply;
+    private final long startNanos = agenda.now();
+
+    /** The term that the request is trying, and since when. */
+    private @Nullable LeaseTerm term;
+
+    private long termNanos = startNanos;
+    private long retryNanos = FIRST_RETRY_NANOS;
+    private boolean mayHaveRun;
+
+    /** Whether an older node that may have the lease has not denied it. */
+    private boolean isIncomplete;
+
+    private LeaseAgenda.@Nullable Timer timer;
+
+    Route(OfLease request, long since, BooleanSupplier isWanted, Consumer<RegistryReply> reply) {
+      this.request = request;
+      this.since = since;
+      this.isWanted = isWanted;
+      this.reply = reply;
+      key = LeaseKey.of(request.lease());
+    }
+
+    void attempt() {
+      Optional<LeaseRecord> record = records.live(key);
+      if (!isWanted.getAsBoolean()) {
+        fail(LeaseReplies.CANCELLED);
+      } else if (record.isPresent()) {
+        toHost(record.get());
+      } else if (records.ended(key).filter(End::isFinal).isPresent()) {
+        tellEnded();
+      } else {
+        askOld(peers.oldHosts().iterator());
+      }
+    }
+
+    private void toHost(LeaseRecord record) {
+      if (!record.promised.equals(term)) {
+        term = record.promised;
+        termNanos = agenda.now();
+      }
+      NodeId host = Objects.requireNonNullElse(record.movedTo, record.promised.node());
+      boolean isAbsent = record.promised.isVacant() || !peers.isAlive(host);
+      boolean mayDecide = peers.holdsQuorum() && !peers.isMixed();
+      if (request instanceof Revoke && mayDecide) {
+        end(key, EndCause.BY_HOLDER, reply);
+      } else if (hosted.find(key).isPresent()) {
+        mayHaveRun = true;
+        serve(key, request, since, this::onReply);
+      } else if (mayDecide
+          && !hosted.isLeaving()
+          && (isAbsent || agenda.now() - termNanos >= PATIENCE_NANOS)) {
+        hosted.adopt(record);
+        retry();
+      } else if (!isAbsent && peers.isLinked(host)) {
+        call(host, this::onReply);
+      } else if (peers.holdsQuorum()) {
+        retry();
+      } else {
+        fail(LeaseReplies.NO_QUORUM);
+      }
+    }
+
+    private void call(NodeId node, Consumer<RegistryReply> then) {
+      boolean hadRun = mayHaveRun;
+      long id =
+          calls.call(
+              node,
+              request,
+              since,
+              result -> {
+                Objects.requireNonNull(timer).cancel();
+                mayHaveRun = hadRun || !(peers.isOld(node) && result instanceof Elsewhere);
+                then.accept(result);
+              });
+      watch(id, node);
+    }
+
+    /** A change can take seconds on a healthy host, so only renewals find out that it is silent. */
+    private void watch(long id, NodeId node) {
+      timer =
+          agenda.after(
+              PATIENCE_NANOS,
+              () -> {
+                boolean isCurrent =
+                    peers.isOld(node)
+                        || (request instanceof Change
+                            && records
+                                .live(key)
+                                .filter(it -> it.promised.equals(term))
+                                .isPresent());
+                if (isCurrent && agenda.now() - startNanos < TOTAL_NANOS_MAX) {
+                  watch(id, node);
+                } else {
+                  calls.abandon(id);
+                }
+              });
+    }
+
+    private void onReply(RegistryReply result) {
+      if (result instanceof Elsewhere
+          || (result instanceof Failed failed && failed.problem() == Problem.UNKNOWN)) {
+        retry();
+      } else {
+        reply.accept(result);
+      }
+    }
+
+    private void retry() {
+      boolean hasMoved =
+          records.live(key).map(it -> !it.promised.equals(term)).orElse(term != null);
+      if (agenda.now() - startNanos >= TOTAL_NANOS_MAX
+          || (!hasMoved && agenda.now() - termNanos >= STALL_NANOS)) {
+        fail(
+            peers.holdsQuorum()
+                ? new Failed(Problem.UNAVAILABLE, "no node could serve the lease in time")
+                : LeaseReplies.NO_QUORUM);
+        return;
+      }
+      if (hasMoved) {
+        term = null;
+        termNanos = agenda.now();
+      }
+      var _ = agenda.after(retryNanos, () -> due.add(this));
+      retryNanos = Doubling.delay(retryNanos, RETRY_NANOS_MAX, 1);
+    }
+
+    private void fail(Failed failure) {
+      reply.accept(
+          mayHaveRun && !(request instanceof Renew)
+              ? new Failed(Problem.UNKNOWN, failure.detail())
+              : failure);
+    }
+
+    /** An older node keeps no records, so only it knows which leases it hosts. */
+    private void askOld(Iterator<NodeId> nodes) {
+      if (!nodes.hasNext()) {
+        lookUp();
+        return;
+      }
+      NodeId node = nodes.next();
+      if (!peers.isLinked(node)) {
+        isIncomplete = true;
+        askOld(nodes);
+        return;
+      }
+      call(
+          node,
+          result -> {
+            if (result instanceof Elsewhere(Optional<String> hint)) {
+              isIncomplete |= hint.isPresent();
+              askOld(nodes);
+            } else {
+              reply.accept(result);
+            }
+          });
+    }
+
+    private void lookUp() {
+      if (!peers.holdsQuorum()) {
+        fail(LeaseReplies.NO_QUORUM);
+        return;
+      }
+      Runnable endQuery = replication.query(key);
+      rounds.confirm(
+          outcome -> {
+            endQuery.run();
+            boolean isCertain = outcome == LeaseRounds.Outcome.CONCLUSIVE && !isIncomplete;
+            isIncomplete = false;
+            if (records.live(key).isPresent() || !isCertain) {
+              retry();
+            } else if (records.ended(key).isEmpty() && !peers.hasVoters() && peers.mayBeJoining()) {
+              fail(new Failed(Problem.UNAVAILABLE, "this node may not know all members yet"));
+            } else {
+              tellEnded();
+            }
+          });
+    }
+
+    /** The holder learns of the end only when no node can undo it. */
+    private void tellEnded() {
+      if (!peers.holdsQuorum()) {
+        fail(LeaseReplies.NO_QUORUM);
+        return;
+      }
+      String reason =
+          records.ended(key).map(End::reason).orElse("it has expired, or its node has failed");
+      records.end(key, reason, true);
+      rounds.confirm(
+          outcome -> {
+            if (outcome == LeaseRounds.Outcome.FAILED) {
+              fail(LeaseReplies.UNCONFIRMED);
+            } else {
+              reply.accept(LeaseReplies.ended(reason));
+            }
+          });
+    }
+  }
+}

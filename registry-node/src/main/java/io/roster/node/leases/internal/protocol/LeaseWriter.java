@@ -1,0 +1,200 @@
+package io.roster.node.leases.internal.protocol;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.net.wire.RegistryReply;
+import io.roster.node.leases.internal.message.LeaseMessage.Drop;
+import io.roster.node.leases.internal.message.LeaseMessage.Grant;
+import io.roster.node.leases.internal.message.LeaseMessage.Promised;
+import io.roster.node.leases.internal.message.LeaseMessage.Touch;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.leases.internal.message.LeaseVersion;
+import io.roster.node.leases.internal.message.LeasedName;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Changes the record of a lease for one term, and has the changes confirmed. */
+final class LeaseWriter {
+  final LeaseRecord record;
+  final LeaseTerm term;
+  private final LeaseRecords records;
+  private final LeasePeers peers;
+  private final LeaseRounds rounds;
+  private final ArrayDeque<Tentative> tentative = new ArrayDeque<>();
+  private long confirmedVersion;
+  private long confirmedGeneration;
+  private int pauses;
+  private int unconfirmed;
+  private boolean isOver;
+
+  /** A grant that is not confirmed yet, and what it has replaced. */
+  private record Tentative(LeasedName granted, Optional<LeasedName> before) {}
+
+  LeaseWriter(
+      LeaseRecord record,
+      LeaseTerm term,
+      LeaseRecords records,
+      LeasePeers peers,
+      LeaseRounds rounds) {
+    this.record = record;
+    this.term = term;
+    this.records = records;
+    this.peers = peers;
+    this.rounds = rounds;
+  }
+
+  boolean isOver() {
+    return isOver;
+  }
+
+  /** Whether no reply waits for a confirmation. */
+  boolean isIdle() {
+    return unconfirmed == 0;
+  }
+
+  /** Asks the peers to promise this term, and to send what this node's record lacks. */
+  void bid() {
+    records.promise(record, term);
+    records.send(record, false, peers::broadcast);
+  }
+
+  void begin() {
+    confirmedVersion = record.version();
+    records.update(record, () -> record.advance(new LeaseVersion(term, confirmedVersion)));
+    records.send(record, true, peers::broadcast);
+  }
+
+  /** A grant that the holder learns of when it is confirmed. */
+  void grant(ProcessName name, long token, long since, Map<String, String> metadata) {
+    var granted = new LeasedName(name, token, since, metadata, record.nextVersion());
+    tentative.add(new Tentative(granted, Optional.ofNullable(record.names.get(name))));
+    put(granted);
+  }
+
+  /**
+   * Whether a release may exist that this term does not know of: one that the former host could not
+   * confirm, or one on the other side of a split. Only a new grant outlasts it.
+   */
+  boolean mayMeetRelease(LeasedName held) {
+    return !peers.hasVoters() || !held.version().term().equals(term);
+  }
+
+  void put(LeasedName name) {
+    var grant = new Grant(record.key, record.generation, name);
+    records.apply(record, grant);
+    peers.broadcast(grant);
+  }
+
+  /** Fails the pending confirmations, and returns the names that they would have granted. */
+  List<ProcessName> paused() {
+    pauses++;
+    return tentative.stream()
+        .filter(it -> it.before.isEmpty() && record.has(it.granted))
+        .map(it -> it.granted.name())
+        .toList();
+  }
+
+  int pauses() {
+    return pauses;
+  }
+
+  void drop(ProcessName name, boolean isLost) {
+    var drop = new Drop(record.key, record.generation, name, record.nextVersion(), isLost);
+    records.apply(record, drop);
+    peers.broadcast(drop);
+  }
+
+  void touch() {
+    var touch = new Touch(record.key, record.generation, record.nextVersion());
+    record.changed(touch.version(), touch.generation());
+    peers.broadcast(touch);
+  }
+
+  /**
+   * Replies that a name is taken. The holder then forgets the earlier copies of its request, so the
+   * next host must refuse them too.
+   */
+  void refuse(RegistryReply taken, Consumer<RegistryReply> reply) {
+    long generation = record.generation;
+    if (generation <= confirmedGeneration) {
+      reply.accept(taken);
+      return;
+    }
+    touch();
+    confirm(
+        outcome -> {
+          if (outcome == LeaseRounds.Outcome.FAILED) {
+            reply.accept(LeaseReplies.NOT_HERE);
+          } else {
+            confirmedGeneration = Math.max(confirmedGeneration, generation);
+            reply.accept(taken);
+          }
+        });
+  }
+
+  void end(String reason, boolean isFinal) {
+    records.end(record.key, reason, isFinal);
+  }
+
+  /** The round fails if the term is over by its end, or the node has paused. */
+  void confirm(Consumer<LeaseRounds.Outcome> then) {
+    long version = record.version();
+    int pausesBefore = pauses;
+    unconfirmed++;
+    rounds.confirm(
+        ofRound -> {
+          var outcome = isOver || pauses != pausesBefore ? LeaseRounds.Outcome.FAILED : ofRound;
+          unconfirmed--;
+          if (outcome != LeaseRounds.Outcome.FAILED) {
+            confirmed(version);
+          }
+          then.accept(outcome);
+        });
+  }
+
+  private void confirmed(long version) {
+    confirmedVersion = Math.max(confirmedVersion, version);
+    while (!tentative.isEmpty() && tentative.getFirst().granted.version().number() <= version) {
+      tentative.removeFirst();
+    }
+  }
+
+  void replyWhenConfirmed(RegistryReply result, Consumer<RegistryReply> reply) {
+    confirm(
+        outcome ->
+            reply.accept(outcome == LeaseRounds.Outcome.FAILED ? LeaseReplies.NOT_HERE : result));
+  }
+
+  void close() {
+    isOver = true;
+  }
+
+  /** Call it after {@link #close}. Invites the others to adopt the lease. */
+  void resign() {
+    records.promise(record, term.vacated());
+    peers.broadcast(new Promised(record.key, record.promised));
+  }
+
+  /**
+   * Call it after {@link #close}. Without a quorum, the successor merges this term's changes. It
+   * must not get a grant that the holder never learned of, and may have released since.
+   */
+  void yieldToSuccessor() {
+    if (!peers.hasVoters() && record.includes(new LeaseVersion(term, 0))) {
+      records.update(record, this::retract);
+      records.send(record, false, peers::broadcast);
+    }
+  }
+
+  private void retract() {
+    for (Tentative grant : tentative.reversed()) {
+      if (record.has(grant.granted)) {
+        record.names.remove(grant.granted.name());
+        grant.before.ifPresent(record::put);
+      }
+    }
+    record.rewind(new LeaseVersion(term, confirmedVersion));
+  }
+}

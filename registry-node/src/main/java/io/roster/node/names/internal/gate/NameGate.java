@@ -1,0 +1,446 @@
+package io.roster.node.names.internal.gate;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Machine;
+import io.roster.core.naming.Registration;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.NameTable;
+import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.gate.Applicant.Step;
+import io.roster.node.quorum.internal.protocol.GateEffect;
+import io.roster.node.quorum.internal.protocol.GateInput;
+import io.roster.node.quorum.internal.protocol.LeaseInput;
+import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.node.quorum.internal.protocol.QuorumMessage.Ownership;
+import io.roster.node.quorum.internal.protocol.QuorumMessage.Question;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps a {@link NameTable}, and passes it a registration only if no other process can own the
+ * name, whatever gossip and the name store say.
+ *
+ * <p>It asks every node that may hold a lease, and waits for each reply or for the end of that
+ * lease. If two nodes want a name, the one with the lower ticket delays its reply until it has the
+ * outcome. That is the mutual exclusion of Ricart and Agrawala, for each name. It is enough that
+ * one of the two knows the other, because a node that is asked learns of the asker first.
+ *
+ * <p>It also hears a majority of the voters, because a client's lease keeps its names when its node
+ * fails. A grant to a lease is confirmed only when a majority has its reservation, and while the
+ * lease's node holds the quorum. So the replies that count are those after that node's reply, or
+ * after the end of its quorum lease.
+ */
+public final class NameGate implements Machine<NamesInput, NamesEffect> {
+  public static final String NO_QUORUM = "this node does not hold the quorum";
+
+  private static final long SCAN_NANOS = 50_000_000L;
+  private static final long REPEAT_NANOS = 500_000_000L;
+  private static final int WAITING_MAX = 200_000;
+
+  private final NodeId self;
+  private final Set<NodeName> voters;
+  private final Set<NodeId> linkedVoters = new LinkedHashSet<>();
+  private final NameTable table;
+  private final GateOutbox outbox = new GateOutbox();
+  private final List<NamesEffect> effects = new ArrayList<>();
+
+  /** Only the first applicant for a name is past {@link Step#QUEUED}. */
+  private final Map<ProcessName, SequencedSet<Applicant>> queues = new LinkedHashMap<>();
+
+  private final SetMultimap<Pid, Applicant> byPid = LinkedHashMultimap.create();
+  private final Map<Long, Applicant> admitted = new LinkedHashMap<>();
+
+  /** Names whose next applicant can start. The queue avoids deep recursion. */
+  private final ArrayDeque<ProcessName> ready = new ArrayDeque<>();
+
+  /** Processes that have lost a conflict. They count as owners until they exit. */
+  private final Map<ProcessName, Pid> losers = new HashMap<>();
+
+  private final SetMultimap<Pid, ProcessName> lostNames = LinkedHashMultimap.create();
+
+  /**
+   * Questions that arrive while the owners end. A lock's name is free before its holder has ended,
+   * so the replies wait.
+   */
+  private final List<GateInput.Asked> postponed = new ArrayList<>();
+
+  /** Successes that wait for news of the lease, because this thread has fallen behind. */
+  private final List<NamesEffect.Reply> withheld = new ArrayList<>();
+
+  private GateInput.@Nullable Held lease;
+  private boolean isEnding;
+
+  /** False while this voter may lack reservations that its earlier run has acknowledged. */
+  private boolean mayReply;
+
+  private int extensions;
+  private long lastTicket;
+  private long nowNanos;
+  private long scanNanos;
+
+  public NameGate(NodeId self, Set<NodeName> voters, NameTable table, long nowNanos) {
+    this.self = self;
+    this.voters = voters;
+    mayReply = !voters.contains(self.name());
+    this.table = table;
+    this.nowNanos = nowNanos;
+    scanNanos = nowNanos;
+  }
+
+  @Override
+  public List<NamesEffect> handle(NamesInput input, long nowNanos) {
+    this.nowNanos = nowNanos;
+    switch (input) {
+      case NamesInput.Register request -> enqueue(request);
+      case NamesInput.ForGate(var fromQuorum) -> apply(fromQuorum);
+      case NamesInput.Exited(Pid pid) -> {
+        exited(pid);
+        observe(table.handle(input, nowNanos));
+      }
+      case NamesInput.ReservationsLoaded() -> mayReply = true;
+      default -> {
+        followLinks(input);
+        observe(table.handle(input, nowNanos));
+      }
+    }
+    advance();
+    return takeEffects();
+  }
+
+  @Override
+  public List<NamesEffect> tick(long nowNanos) {
+    this.nowNanos = nowNanos;
+    observe(table.tick(nowNanos));
+    if (nowNanos >= scanNanos) {
+      scanNanos = nowNanos + SCAN_NANOS;
+      waiting().forEach(this::runTimers);
+    }
+    if (outbox.reportsOwner()) {
+      // The asker needs the owner's claim too.
+      observe(table.handle(new NamesInput.Flush(), nowNanos));
+    }
+    advance();
+    outbox.flushTo(effects);
+    extendLease();
+    return takeEffects();
+  }
+
+  @Override
+  public long wakeNanos() {
+    return outbox.isEmpty()
+        ? Math.min(table.wakeNanos(), queues.isEmpty() ? NEVER : scanNanos)
+        : nowNanos;
+  }
+
+  private void followLinks(NamesInput input) {
+    if (input instanceof NamesInput.LinkUp(NodeId peer) && voters.contains(peer.name())) {
+      linkedVoters.add(peer);
+    } else if (input instanceof NamesInput.LinkDown(NodeId peer)) {
+      linkedVoters.remove(peer);
+    }
+  }
+
+  private void extendLease() {
+    int needed = table.localOwnerCount() / LeaseTiming.OWNERS_PER_EXTENSION;
+    if (needed != extensions) {
+      extensions = needed;
+      var input = new LeaseInput.Extend(Math.min(needed, LeaseTiming.EXTENSIONS_MAX));
+      effects.add(new NamesEffect.OfGate(new GateEffect.ToLeases(input)));
+    }
+  }
+
+  private void apply(GateInput input) {
+    switch (input) {
+      case GateInput.Held held -> renewed(held);
+      case GateInput.Lost() -> lost();
+      case GateInput.Ended() -> {
+        isEnding = false;
+        postponed.forEach(this::apply);
+        postponed.clear();
+      }
+      case GateInput.Asked(var by, var questions) -> questions.forEach(one -> asked(by, one));
+      case GateInput.Told(var by, var ownerships) -> ownerships.forEach(one -> told(by, one));
+    }
+  }
+
+  private void renewed(GateInput.Held next) {
+    Set<NodeId> before = otherHolders();
+    boolean wasInTime = isInTime();
+    lease = next;
+    if (wasInTime && before.equals(next.otherHolders())) {
+      return;
+    }
+    releaseWithheld();
+    Set<NodeId> expired = Sets.difference(before, next.otherHolders());
+    for (var applicant : waiting()) {
+      if (applicant.step == Step.ASKING && !applicant.replied.containsAll(expired)) {
+        // The silent node may have granted the name to a lease after the voters replied.
+        pause(applicant);
+        start(applicant);
+      } else if (applicant.step == Step.ASKING) {
+        ask(applicant, before);
+        decide(applicant);
+      }
+    }
+  }
+
+  private void lost() {
+    lease = null;
+    isEnding = true;
+    waiting().forEach(one -> finish(one, new Registration.Refused(one.name(), NO_QUORUM)));
+    var owners = new LinkedHashSet<>(lostNames.keySet());
+    for (var applicant : admitted.values()) {
+      applicant.isTooLate = true;
+      owners.add(applicant.request.pid());
+    }
+    effects.add(new NamesEffect.OfGate(new GateEffect.EndOwners(owners)));
+    releaseWithheld();
+  }
+
+  private void enqueue(NamesInput.Register request) {
+    if (lease == null || byPid.size() >= WAITING_MAX) {
+      String why = lease == null ? NO_QUORUM : "too many pending registrations";
+      effects.add(
+          new NamesEffect.Reply(request.request(), new Registration.Refused(request.name(), why)));
+      return;
+    }
+    var applicant = new Applicant(request);
+    byPid.put(request.pid(), applicant);
+    queues.computeIfAbsent(request.name(), _ -> new LinkedHashSet<>(2)).add(applicant);
+    ready.add(request.name());
+  }
+
+  private void exited(Pid pid) {
+    lostNames.removeAll(pid).forEach(name -> losers.remove(name, pid));
+    for (var applicant : List.copyOf(byPid.get(pid))) {
+      if (applicant.step != Step.ADMITTED) {
+        finish(applicant, new Registration.NotAlive(applicant.name(), pid));
+      }
+    }
+  }
+
+  private void advance() {
+    for (var name = ready.poll(); name != null; name = ready.poll()) {
+      first(name).filter(next -> next.step == Step.QUEUED).ifPresent(this::start);
+    }
+  }
+
+  private void start(Applicant applicant) {
+    if (applicant.request.mode() instanceof Mode.Update) {
+      admit(applicant); // it gives the name no new owner
+      return;
+    }
+    applicant.step = Step.ASKING;
+    applicant.ticket = ++lastTicket;
+    applicant.replied.clear();
+    applicant.owners.clear();
+    applicant.reserved = 0;
+    decide(applicant);
+    if (applicant.step == Step.ASKING) {
+      repeat(applicant);
+    }
+  }
+
+  private void repeat(Applicant applicant) {
+    applicant.retryNanos = nowNanos + REPEAT_NANOS;
+    ask(applicant, Set.of());
+  }
+
+  private void ask(Applicant applicant, Set<NodeId> except) {
+    var question = applicant.question();
+    for (NodeId node : Sets.union(otherHolders(), linkedVoters)) {
+      if (!except.contains(node) && !applicant.replied.contains(node)) {
+        outbox.ask(node, question);
+      }
+    }
+  }
+
+  private void runTimers(Applicant applicant) {
+    if (nowNanos >= applicant.request.deadlineNanos()) {
+      finish(applicant, applicant.timedOut(otherHolders()));
+    } else if (applicant.step == Step.PAUSING) {
+      start(applicant);
+    } else if (applicant.step == Step.ASKING && nowNanos >= applicant.retryNanos) {
+      repeat(applicant);
+      decide(applicant);
+    }
+  }
+
+  private void asked(NodeId by, Question question) {
+    lastTicket = Math.max(lastTicket, question.ticket());
+    var rival = first(question.name()).filter(local -> local.precedes(by, question.ticket()));
+    if (rival.isPresent()) {
+      rival.get().deferred.merge(by, question.ticket(), Math::max);
+    } else if (isEnding) {
+      postponed.add(new GateInput.Asked(by, List.of(question)));
+    } else if (mayReply) {
+      long reserved = table.reservation(question.name()).map(Claim::epoch).orElse(0L);
+      outbox.tell(by, new Ownership(question, localOwner(question.name()), reserved));
+    }
+  }
+
+  private void told(NodeId by, Ownership ownership) {
+    var question = ownership.question();
+    first(question.name())
+        .filter(asker -> asker.step == Step.ASKING && asker.ticket == question.ticket())
+        .ifPresent(
+            asker -> {
+              asker.replied.add(by);
+              asker.reserved = Math.max(asker.reserved, ownership.reserved());
+              ownership.owner().ifPresent(asker.owners::add);
+              decide(asker);
+            });
+  }
+
+  /** An owner counts only when the table shows it too, so that lookups agree with the outcome. */
+  private void decide(Applicant applicant) {
+    var owners = applicant.owners;
+    Mode mode = applicant.request.mode();
+    localOwner(applicant.name()).ifPresent(owners::add);
+    if (mode instanceof Mode.Restore) {
+      owners.removeIf(table::isRetired);
+    }
+    var reservation = table.reservation(applicant.name()).filter(it -> mode.yieldsTo(it.epoch()));
+    var holder = table.winner(applicant.name()).filter(claim -> owners.contains(claim.owner()));
+    if (holder.isPresent() && !applicant.replaces(holder.get())) {
+      finish(applicant, applicant.heldBy(holder.get().owner()));
+    } else if (reservation.isPresent()) {
+      finish(applicant, applicant.heldBy(reservation.get().owner()));
+    } else if (isInTime()
+        && applicant.replied.containsAll(otherHolders())
+        && hasMajority(applicant)) {
+      if (owners.size() == (holder.isPresent() ? 1 : 0) && !mode.yieldsTo(applicant.reserved)) {
+        admit(applicant);
+      } else {
+        pause(applicant);
+      }
+    }
+  }
+
+  private void admit(Applicant applicant) {
+    applicant.step = Step.ADMITTED;
+    admitted.put(applicant.request.request(), applicant);
+    observe(table.handle(applicant.request, nowNanos));
+  }
+
+  private boolean hasMajority(Applicant applicant) {
+    int votes = mayReply && voters.contains(self.name()) ? 1 : 0;
+    for (NodeId node : applicant.replied) {
+      votes += voters.contains(node.name()) ? 1 : 0;
+    }
+    return 2 * votes > voters.size();
+  }
+
+  private void pause(Applicant applicant) {
+    applicant.step = Step.PAUSING;
+    replyToDeferred(applicant);
+  }
+
+  /** Passes the table's effects on, and learns from them. */
+  private void observe(List<NamesEffect> ofTable) {
+    for (var effect : ofTable) {
+      if (effect instanceof NamesEffect.Resolved(var lost, _)
+          && lost.owner().node().equals(self)
+          && !lost.isFenced()) {
+        losers.put(lost.name(), lost.owner());
+        lostNames.put(lost.owner(), lost.name());
+      }
+    }
+    for (var effect : ofTable) {
+      if (effect instanceof NamesEffect.Reply reply) {
+        replied(reply);
+      } else {
+        effects.add(effect);
+      }
+    }
+  }
+
+  private void replied(NamesEffect.Reply reply) {
+    var applicant = requireNonNull(admitted.get(reply.request()));
+    boolean isRegistered = reply.registration() instanceof Registration.Registered;
+    if (isRegistered && !applicant.isTooLate && !isInTime()) {
+      withheld.add(reply);
+      return;
+    }
+    admitted.remove(reply.request());
+    finish(
+        applicant,
+        isRegistered && applicant.isTooLate
+            ? new Registration.Refused(applicant.name(), NO_QUORUM)
+            : reply.registration());
+  }
+
+  private void releaseWithheld() {
+    var replies = List.copyOf(withheld);
+    withheld.clear();
+    replies.forEach(this::replied);
+  }
+
+  private void finish(Applicant applicant, Registration outcome) {
+    effects.add(new NamesEffect.Reply(applicant.request.request(), outcome));
+    remove(applicant);
+  }
+
+  private void remove(Applicant applicant) {
+    applicant.step = Step.DONE;
+    byPid.remove(applicant.request.pid(), applicant);
+    queues.computeIfPresent(
+        applicant.name(), (_, queue) -> queue.remove(applicant) && queue.isEmpty() ? null : queue);
+    ready.add(applicant.name());
+    replyToDeferred(applicant);
+  }
+
+  private void replyToDeferred(Applicant applicant) {
+    applicant.deferred.forEach((by, ticket) -> asked(by, new Question(applicant.name(), ticket)));
+    applicant.deferred.clear();
+  }
+
+  private Optional<Pid> localOwner(ProcessName name) {
+    return table.localOwner(name).or(() -> Optional.ofNullable(losers.get(name)));
+  }
+
+  private Optional<Applicant> first(ProcessName name) {
+    return Optional.ofNullable(queues.get(name)).map(SequencedSet::getFirst);
+  }
+
+  /** A copy of the applicants that the table does not know yet. */
+  private List<Applicant> waiting() {
+    return byPid.isEmpty()
+        ? List.of()
+        : byPid.values().stream().filter(applicant -> applicant.step != Step.ADMITTED).toList();
+  }
+
+  /** False if the lease has run out, or its renewal is still queued. */
+  private boolean isInTime() {
+    return lease != null && nowNanos < lease.untilNanos();
+  }
+
+  private Set<NodeId> otherHolders() {
+    return lease == null ? Set.of() : lease.otherHolders();
+  }
+
+  private List<NamesEffect> takeEffects() {
+    var taken = List.copyOf(effects);
+    effects.clear();
+    return taken;
+  }
+}

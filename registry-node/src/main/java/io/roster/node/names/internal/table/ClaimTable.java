@@ -1,0 +1,245 @@
+package io.roster.node.names.internal.table;
+
+import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Streams;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.node.names.claim.Claim;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's only copy of the claims of all nodes. Its {@code NameTable} writes the rows, and any
+ * thread reads them.
+ *
+ * <p>Any thread can hide a process or a node. Lookups then miss all its names at once, although
+ * removing them takes time.
+ */
+public final class ClaimTable {
+
+  private final RowMap rows;
+
+  // The names of the rows. Locks are apart, so that a list of names need not skip them.
+  private final SortedNames sortedNames = new SortedNames();
+  private final SortedNames sortedLocks = new SortedNames();
+
+  /** For each pid or node, the calls of hide that unhide has not matched. Usually empty. */
+  private final Map<Object, Integer> hidden = new ConcurrentHashMap<>();
+
+  /** The exact size of {@link #hidden}; the map only estimates it. */
+  private final AtomicInteger hiddenSize = new AtomicInteger();
+
+  /** The rows with a winner, except locks. */
+  private volatile int names;
+
+  /** The members whose claims have all arrived since they came up. */
+  public final Set<NodeId> complete = ConcurrentHashMap.newKeySet();
+
+  public final Reservations reservations = new Reservations();
+
+  public ClaimTable(long seed) {
+    rows = new RowMap(seed);
+  }
+
+  public boolean isComplete(NodeId member) {
+    return complete.contains(member);
+  }
+
+  public @Nullable Pid owner(String name) {
+    if (hiddenSize.get() == 0) {
+      return rows.owner(name);
+    }
+    Pid owner = rows.owner(name);
+    if (owner == null || (isHidden(owner) && reservations.of(name).isEmpty())) {
+      return null;
+    }
+    ClaimRow row = visibleRow(name);
+    return row == null ? null : row.owner();
+  }
+
+  public Optional<Claim> claim(String name) {
+    ClaimRow row = visibleRow(name);
+    return row == null ? Optional.empty() : row.winner();
+  }
+
+  private @Nullable ClaimRow visibleRow(String name) {
+    if (hiddenSize.get() == 0) {
+      return rows.get(name);
+    }
+    for (ClaimRow row = rows.get(name); row != null; ) {
+      if (isHidden(row)) {
+        return reservedRow(row);
+      }
+      // Reads again: an owner is no longer hidden once its rows have been removed.
+      ClaimRow again = rows.get(name);
+      if (row.equals(again)) {
+        return row;
+      }
+      row = again;
+    }
+    return null;
+  }
+
+  /** The names of a lease outlast its process and its node. */
+  private @Nullable ClaimRow reservedRow(ClaimRow hiddenRow) {
+    return reservations
+        .of(hiddenRow.name())
+        .filter(reserved -> reserved.since() == hiddenRow.winner().orElseThrow().since())
+        .map(reserved -> ClaimRow.of(List.of(), Optional.of(reserved)))
+        .orElse(null);
+  }
+
+  /** The fencing token of a claim's holder. A lease keeps it when a failover raises the epoch. */
+  public long tokenOf(Claim claim) {
+    return reservations
+        .of(claim.name().value())
+        .filter(it -> it.since() == claim.since())
+        .orElse(claim)
+        .epoch();
+  }
+
+  /** The claim of a process of {@code node}, even if lookups show another. */
+  public Optional<Claim> claimOf(String name, NodeId node) {
+    ClaimRow row = rows.get(name);
+    return row == null ? Optional.empty() : row.claimOf(node);
+  }
+
+  /** The winning claims, in order. Locks count only if the prefix is theirs. */
+  public Stream<Claim> claims(String prefix) {
+    return Streams.stream(claims(prefix, ""));
+  }
+
+  /** Those that sort behind {@code after}. */
+  Iterator<Claim> claims(String prefix, String after) {
+    return new PrefixScan(
+        prefix,
+        after,
+        first -> rows.prefetching(sorted(prefix).from(first), name -> name),
+        this::claim);
+  }
+
+  /** The number of {@link #claims}. */
+  public long count(String prefix) {
+    return prefix.isEmpty() && hiddenSize.get() == 0 ? names : claims(prefix).count();
+  }
+
+  private SortedNames sorted(String name) {
+    return name.startsWith(Claim.LOCK_PREFIX) ? sortedLocks : sortedNames;
+  }
+
+  /** Whether a list may have to skip many names that are about to be removed. */
+  public boolean hasHidden() {
+    return hiddenSize.get() != 0;
+  }
+
+  private boolean isHidden(ClaimRow row) {
+    if (hiddenSize.get() == 0) {
+      return false;
+    }
+    Pid owner = row.owner();
+    return owner != null && isHidden(owner);
+  }
+
+  private boolean isHidden(Pid owner) {
+    return hidden.getOrDefault(owner.node(), 0) > 0 || hidden.getOrDefault(owner, 0) > 0;
+  }
+
+  /** Hides the names of a process until a matching {@code unhide}. */
+  public void hide(Pid process) {
+    addHidden(process, 1);
+  }
+
+  /** Hides the names of a node until a matching {@code unhide}. */
+  public void hide(NodeId node) {
+    addHidden(node, 1);
+  }
+
+  public void unhide(Pid process) {
+    addHidden(process, -1);
+  }
+
+  public void unhide(NodeId node) {
+    addHidden(node, -1);
+  }
+
+  private void addHidden(Object owner, int calls) {
+    hidden.compute(
+        owner,
+        (_, before) -> {
+          int sum = before == null ? calls : before + calls;
+          hiddenSize.addAndGet((sum == 0 ? 0 : 1) - (before == null ? 0 : 1));
+          return sum == 0 ? null : sum;
+        });
+  }
+
+  public @Nullable ClaimRow row(String name) {
+    return rows.get(name);
+  }
+
+  /** A live view. An iteration may go on while rows change, and misses none that stays. */
+  public Iterable<ClaimRow> rows() {
+    return rows;
+  }
+
+  /** The same claims, for a caller that looks up the row of each. */
+  public Iterable<Claim> prefetching(List<Claim> claims) {
+    return () -> rows.prefetching(claims.iterator(), claim -> claim.name().value());
+  }
+
+  /** Like {@link #rows}, in the order in which changing them is fastest. */
+  public Iterator<ClaimRow> sortedRows() {
+    return rowsOf(Iterators.concat(sortedLocks.from(""), sortedNames.from("")), rows);
+  }
+
+  /** The {@link #sortedRows} as they are now. */
+  public Iterator<ClaimRow> frozenRows() {
+    return rowsOf(Iterators.concat(sortedLocks.frozen(), sortedNames.frozen()), rows.frozen());
+  }
+
+  private static Iterator<ClaimRow> rowsOf(Iterator<String> sorted, RowMap rows) {
+    Iterator<String> names = rows.prefetching(sorted, name -> name);
+    return new AbstractIterator<>() {
+      @Override
+      protected @Nullable ClaimRow computeNext() {
+        while (names.hasNext()) {
+          ClaimRow row = rows.get(names.next());
+          if (row != null) {
+            return row;
+          }
+        }
+        return endOfData();
+      }
+    };
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
+  void set(String name, @Nullable ClaimRow before, @Nullable ClaimRow row) {
+    if (row == null) {
+      rows.remove(name);
+    } else {
+      rows.put(row);
+    }
+    if (before == null && row != null) {
+      sorted(name).add(name);
+    } else if (before != null && row == null) {
+      sorted(name).remove(name);
+    }
+    names += weight(row) - weight(before);
+  }
+
+  private static int weight(@Nullable ClaimRow row) {
+    return row == null || row.owner() == null || isLock(row) ? 0 : 1;
+  }
+
+  private static boolean isLock(ClaimRow row) {
+    return row.name().startsWith(Claim.LOCK_PREFIX);
+  }
+}

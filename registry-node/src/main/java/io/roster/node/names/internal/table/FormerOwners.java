@@ -1,0 +1,70 @@
+package io.roster.node.names.internal.table;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.RegistrationId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/**
+ * Keeps lookups from going back to an earlier owner. The streams of two nodes have no common order,
+ * so the claim of a name's former owner can arrive after that of its successor. Such a claim has a
+ * lower epoch than the last one that lookups have shown. It is doubted, and not shown, until its
+ * node confirms it, as it does after a heal.
+ */
+public final class FormerOwners {
+  private static final int REMEMBERED_MAX = 16_384;
+  private static final int DOUBTED_MAX = 4_096;
+
+  /** The last owner of the names that have most recently lost theirs. */
+  private final SequencedMap<ProcessName, Tenure> last = new LinkedHashMap<>();
+
+  private final Map<RegistrationId, Claim> doubted = new LinkedHashMap<>();
+
+  private record Tenure(long epoch, long since) {}
+
+  /** Call it when lookups stop showing {@code claim}. */
+  void ended(Claim claim) {
+    last.putLast(claim.name(), new Tenure(claim.epoch(), claim.since()));
+    if (last.size() > REMEMBERED_MAX) {
+      last.pollFirstEntry();
+    }
+  }
+
+  /** Whether {@code claim} is older than what lookups show or have shown. */
+  boolean isOlder(Claim claim, Optional<Claim> shown) {
+    if (shown.isPresent() && shown.get().since() == claim.since()) {
+      return false;
+    }
+    Tenure before = last.get(claim.name());
+    return (shown.isPresent() && claim.epoch() < shown.get().epoch())
+        || (before != null && claim.epoch() <= before.epoch);
+  }
+
+  /** Returns false at the limit. So many at once are the conflicts of a heal, which are current. */
+  public boolean doubt(Claim claim) {
+    if (doubted.size() >= DOUBTED_MAX) {
+      return false;
+    }
+    doubted.put(claim.id(), claim);
+    return true;
+  }
+
+  /** Returns whether the registration was doubted. */
+  public boolean forget(RegistrationId id) {
+    return !doubted.isEmpty() && doubted.remove(id) != null;
+  }
+
+  public List<Claim> doubted() {
+    return List.copyOf(doubted.values());
+  }
+
+  List<Claim> withoutDoubted(List<Claim> claims) {
+    return doubted.isEmpty()
+        ? claims
+        : claims.stream().filter(claim -> !doubted.containsKey(claim.id())).toList();
+  }
+}

@@ -1,0 +1,134 @@
+package io.roster.node.quorum.internal;
+
+import static com.google.common.base.Preconditions.checkState;
+
+import com.google.common.collect.ImmutableSortedSet;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.process.ProcessSystem;
+import io.roster.node.quorum.internal.protocol.LeaseStatus;
+import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/**
+ * The state of the quorum, for the other parts of a node. Thread-safe.
+ *
+ * <p>A part that must run something on at most one node subscribes with {@link #onChange} and
+ * follows two rules:
+ *
+ * <ol>
+ *   <li>When the status is no longer held, it stops what it runs within {@link LeaseTiming#GRACE}.
+ *       The other nodes wait for that long, and a little more.
+ *   <li>It starts what a lost node ran only when {@link #mayHold} is false for that node. A node
+ *       that has never seen the other checks that all {@link LeaseStatus#otherHolders} are members.
+ * </ol>
+ *
+ * <p>A lost node can get a new lease at any time. It has then stopped everything once, and of the
+ * two nodes at least one lists the other.
+ */
+public final class QuorumLease {
+  final EndingOwners ending;
+  final List<LongConsumer> renewalListeners = new CopyOnWriteArrayList<>();
+
+  private final ProcessSystem system;
+  private final SortedSet<NodeName> voters;
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private volatile LeaseStatus status;
+  private volatile BooleanSupplier isInTime = () -> true;
+  private volatile Supplier<CompletableFuture<Boolean>> leave =
+      () -> CompletableFuture.completedFuture(true);
+
+  private QuorumLease(ProcessSystem system, SortedSet<NodeName> voters) {
+    this.system = system;
+    this.voters = voters;
+    ending = new EndingOwners(system);
+    status = LeaseStatus.alone(voters.isEmpty());
+  }
+
+  /** The leases of a node. Without a call of {@link #create}, the quorum is not enabled. */
+  public static QuorumLease of(ProcessSystem system) {
+    return system.extension(
+        QuorumLease.class, () -> new QuorumLease(system, ImmutableSortedSet.of()));
+  }
+
+  /** Must precede the first call of {@link #of}. */
+  public static QuorumLease create(ProcessSystem system, SortedSet<NodeName> voters) {
+    var leases = system.extension(QuorumLease.class, () -> new QuorumLease(system, voters));
+    checkState(leases.voters.equals(voters), "invariant: the leases were used before this call");
+    return leases;
+  }
+
+  public boolean isEnabled() {
+    return !voters.isEmpty();
+  }
+
+  public SortedSet<NodeName> voters() {
+    return voters;
+  }
+
+  /** Reads the clock, so after a pause it is false before {@link #status} changes. */
+  public boolean isHeld() {
+    return status.isHeld() && isInTime.getAsBoolean();
+  }
+
+  /** The status that the listeners were last told about. */
+  public LeaseStatus status() {
+    return status;
+  }
+
+  /**
+   * Whether {@code node} may still run something under a lease. Always false if the quorum is not
+   * enabled, and always true while this node does not hold it.
+   */
+  public boolean mayHold(NodeId node) {
+    var known = status;
+    return !known.isHeld() || !isInTime.getAsBoolean() || known.otherHolders().contains(node);
+  }
+
+  /**
+   * Calls {@code listener} after each change of {@link #status}, on the thread that renews the
+   * lease. It must not block. Running the result unsubscribes.
+   */
+  public Runnable onChange(Runnable listener) {
+    listeners.add(listener);
+    return () -> listeners.remove(listener);
+  }
+
+  /**
+   * Calls {@code listener} with the end of the lease after each renewal, and with {@link
+   * Long#MIN_VALUE} at its loss, before the owners are warned. It must not block.
+   */
+  public void onRenewal(LongConsumer listener) {
+    renewalListeners.add(listener);
+  }
+
+  /**
+   * Ends a local process after the loss of the quorum. It gets {@code QuorumLost}, and is killed
+   * with that reason when the grace period is over.
+   */
+  public void end(Pid owner) {
+    ending.end(owner);
+  }
+
+  /** Gives up the lease for good. Completes when the owners have ended and the others are told. */
+  public CompletableFuture<Boolean> leave() {
+    return leave.get();
+  }
+
+  void runBy(BooleanSupplier isInTime, Supplier<CompletableFuture<Boolean>> leave) {
+    this.isInTime = isInTime;
+    this.leave = leave;
+  }
+
+  void publish(LeaseStatus next) {
+    status = next;
+    listeners.forEach(listener -> system.guarded("a listener of the quorum", listener));
+  }
+}

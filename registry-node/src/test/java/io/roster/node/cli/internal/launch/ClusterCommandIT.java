@@ -1,0 +1,162 @@
+package io.roster.node.cli.internal.launch;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.roster.node.cli.Main;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The tutorial of the registry, which CI runs, covers a cluster of three nodes. */
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ClusterCommandIT {
+
+  /** Below the ports that the system assigns. */
+  private static final int PORT = 23_051;
+
+  private final StringWriter err = new StringWriter();
+  private final List<ProcessHandle> started = new ArrayList<>();
+
+  @TempDir Path folder;
+
+  @AfterEach
+  void stop() {
+    started.forEach(ProcessHandle::destroyForcibly);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--nodes,0",
+    "--nodes,10",
+    "--port,0",
+    "--port,65134",
+    "--restart-after,soon",
+    "--restart-after,-1",
+    "--module,missing.jar",
+    "--module,pom.xml",
+    "--module,src"
+  })
+  void a_bad_option_is_refused_before_a_node_starts(String option, String value) {
+    assertThat(run("cluster", option + "=" + value)).isEqualTo(2);
+    assertThat(err.toString()).contains("option " + option + ": expected", value);
+  }
+
+  @Test
+  void a_busy_port_is_named_before_a_node_starts() throws IOException {
+    try (var busy = new ServerSocket(PORT + 402, 1, InetAddress.ofLiteral(ClusterLayout.HOST))) {
+      assertThat(run("cluster", "--port=" + PORT)).isEqualTo(1);
+      assertThat(err.toString()).contains("node c at 127.0.0.1:" + busy.getLocalPort(), "--port");
+    }
+  }
+
+  @Test
+  void a_jar_without_a_module_fails_with_the_error_of_the_node() throws Exception {
+    Path jar = folder.resolve("no module.jar");
+    new JarOutputStream(Files.newOutputStream(jar), new Manifest()).close();
+
+    assertThat(cluster("--module=" + jar).waitFor()).isEqualTo(1);
+    assertThat(folder.resolve("err"))
+        .content(UTF_8)
+        .contains("node a did not start", "implements RosterModule", "no module.jar");
+  }
+
+  @Test
+  void the_nodes_end_when_the_command_is_killed() throws Exception {
+    Process cluster = cluster("--restart-after=0");
+    ProcessHandle node = nextNode(cluster);
+
+    cluster.toHandle().destroyForcibly();
+
+    // An orphan that nobody reaps counts as alive, but has no command.
+    await().atMost(Duration.ofMinutes(1)).until(() -> node.info().command().isEmpty());
+  }
+
+  @Test
+  @Tag("slow")
+  void a_killed_node_returns_with_the_same_http_token_and_a_stop_leaves_nothing() throws Exception {
+    Process cluster = cluster("--restart-after=1");
+    Path logs = Path.of(next(cluster, "starting").get("logs").getAsString());
+    ProcessHandle first = nextNode(cluster);
+    JsonObject ready = next(cluster, "ready");
+    var page = URI.create(ready.get("page").getAsString()).toURL();
+    assertThat(page.openConnection().getHeaderField(0)).contains("200");
+
+    first.destroyForcibly();
+    ProcessHandle second = nextNode(cluster);
+    next(cluster, "node-ready");
+    var url = URI.create("http://" + ready.get("http").getAsString() + "/v1/openapi.json").toURL();
+    var request = url.openConnection();
+    request.setRequestProperty("Authorization", "Bearer " + ready.get("httpToken").getAsString());
+    assertThat(request.getHeaderField(0)).contains("200");
+
+    cluster.toHandle().destroy();
+    assertThat(cluster.waitFor()).isZero();
+    assertThat(second.isAlive()).isFalse();
+    assertThat(logs).doesNotExist();
+  }
+
+  private int run(String... args) {
+    return Main.run(new PrintWriter(new StringWriter()), new PrintWriter(err), args);
+  }
+
+  private Process cluster(String option) throws IOException {
+    String quick = "-XX:TieredStopAtLevel=1";
+    var builder =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            quick,
+            "-Djava.io.tmpdir=" + folder,
+            "-Duser.home=" + folder,
+            "-Droster.node.args=" + Files.writeString(folder.resolve("node.args"), quick),
+            "-cp",
+            System.getProperty("java.class.path"),
+            Main.class.getName(),
+            "cluster",
+            "--json",
+            "--nodes=1",
+            "--port=" + PORT,
+            option);
+    builder.environment().put("ROSTER_WEIGHT", "would fail a node");
+    Process process = builder.redirectError(folder.resolve("err").toFile()).start();
+    started.add(process.toHandle());
+    return process;
+  }
+
+  private ProcessHandle nextNode(Process cluster) throws IOException {
+    started.add(
+        ProcessHandle.of(next(cluster, "node-started").get("pid").getAsLong()).orElseThrow());
+    return started.getLast();
+  }
+
+  private JsonObject next(Process cluster, String event) throws IOException {
+    while (true) {
+      String line = cluster.inputReader(UTF_8).readLine();
+      assertThat(line).as(Files.readString(folder.resolve("err"))).isNotNull();
+      JsonObject json = JsonParser.parseString(line).getAsJsonObject();
+      if (json.get("event").getAsString().equals(event)) {
+        return json;
+      }
+    }
+  }
+}

@@ -1,0 +1,44 @@
+package io.roster.node.leases.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.junit.TestCluster;
+import io.roster.node.RosterNode;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.quorum.internal.QuorumLease;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class NameFeedTest {
+  private final TestCluster cluster = TestCluster.start(List.of(NodeOptions.loopback("a")));
+  private final RosterNode node = cluster.node("a");
+  private final NameFeed feed =
+      new NameFeed(
+          node.system(),
+          node.names(),
+          new Certainty(QuorumLease.of(node.system()), node.membership(), node.names(), () -> {}),
+          this::readWhileStopping,
+          new Semaphore(1),
+          _ -> {});
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void a_watch_does_not_report_what_it_has_read_while_its_node_stopped() throws Exception {
+    assertThat(feed.next(Duration.ZERO)).isEqualTo(NameDirectory.LEAVING);
+  }
+
+  private Iterator<Claim> readWhileStopping() {
+    feed.end(NameDirectory.LEAVING);
+    return Collections.emptyIterator();
+  }
+}

@@ -1,0 +1,425 @@
+package io.roster.testkit.drill.internal.workers;
+
+import io.roster.net.client.RosterClient;
+import io.roster.testkit.agent.AgentLine;
+import io.roster.testkit.agent.ClientAgent;
+import io.roster.testkit.cluster.JvmCluster;
+import io.roster.testkit.cluster.JvmLaunch;
+import io.roster.testkit.cluster.JvmNode;
+import io.roster.testkit.cluster.Place;
+import io.roster.testkit.cluster.ReadyLine;
+import io.roster.testkit.cluster.SecretFile;
+import io.roster.testkit.drill.NodeReplies;
+import io.roster.testkit.journal.Filler;
+import io.roster.testkit.journal.Journal;
+import io.roster.testkit.journal.JournalModule;
+import io.roster.testkit.journal.WriterEntries;
+import io.roster.testkit.network.NetnsNetwork;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** The node JVMs of a drill, on loopback or in network namespaces. Not thread-safe. */
+public final class WorkerCluster implements AutoCloseable {
+
+  private static final List<String> CLIENT_OPTIONS =
+      List.of(JvmLaunch.NODE_LOGGING, "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+
+  private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /** The JVMs share few cores, so each gets one GC thread and one compiler. */
+  private static final List<String> JVM_OPTIONS =
+      List.of(
+          "-Xmx256m",
+          "-XX:+ExitOnOutOfMemoryError",
+          // Avoid pauses from page faults, metaspace collections and the JVM's statistics file.
+          "-Xms256m",
+          "-XX:+AlwaysPreTouch",
+          "-XX:MetaspaceSize=128m",
+          "-XX:+PerfDisableSharedMem",
+          "-XX:+UseSerialGC",
+          "-XX:TieredStopAtLevel=1",
+          "-D" + JournalModule.PROPERTY + "=on");
+
+  /** New for each drill, because a database keeps the workers of earlier ones. */
+  private final String clusterName = "drill-" + HexFormat.of().toHexDigits(new Random().nextLong());
+
+  private final JvmCluster jvms;
+  private final JvmCluster clients;
+  private final List<String> journals;
+  private final List<String> properties;
+  private final Optional<NetnsNetwork> network;
+  private final Optional<String> store;
+  private final SecretFile secret;
+  private final SecretFile clientSecret;
+  private final NodeReplies replies = new NodeReplies();
+  private final Map<Integer, JvmNode> running = new TreeMap<>();
+
+  private final List<WriterEntries> kept = new CopyOnWriteArrayList<>();
+
+  private final Map<Integer, ReadyLine> addresses = new TreeMap<>();
+
+  /** The addresses that each node had last, also if it is not running. */
+  private final Map<Integer, ReadyLine> lastAddresses = new TreeMap<>();
+
+  private final AtomicInteger passivations = new AtomicInteger();
+
+  /**
+   * The workers of the nodes.
+   *
+   * @param journals the declared ones
+   * @param properties the JVM options that install further types
+   */
+  public record Contents(List<String> journals, List<String> properties) {}
+
+  /**
+   * @param store a JDBC URL; empty for the memory store
+   */
+  public WorkerCluster(
+      Path folder, Contents contents, Optional<NetnsNetwork> network, Optional<String> store) {
+    this.store = store;
+    this.journals = contents.journals();
+    this.properties = contents.properties();
+    this.jvms = JvmCluster.open(folder, ReadyLine::is);
+    this.clients = JvmCluster.open(folder, ClientAgent::isReadyLine);
+    this.network = network;
+    this.secret = SecretFile.create(folder, "secret");
+    this.clientSecret = SecretFile.create(folder, "client-secret");
+  }
+
+  /** One node's count of live nodes and running journals, and its own journal processes. */
+  private record View(int nodes, int journalsRunning, List<String> processes) {
+
+    private static View parse(AgentLine line) {
+      return new View(line.number(1), line.number(2), line.words().subList(3, line.words().size()));
+    }
+  }
+
+  /** Returns without waiting for the node. */
+  public void start(int number) {
+    var address = network.map(hosts -> hosts.address(number)).orElse("127.0.0.1");
+    var arguments =
+        new ArrayList<>(
+            List.of(
+                "node",
+                "--json",
+                "--name=n" + number,
+                "--cluster=" + clusterName,
+                "--bind=" + address,
+                "--port=0",
+                "--unencrypted",
+                "--secret-file=" + secret.path(),
+                "--client-secret-file=" + clientSecret.path()));
+    if (store.isPresent()) {
+      // The nodes find each other through the database.
+      arguments.add("--store=" + store.get());
+      arguments.addAll(lastPorts(number));
+    } else if (!addresses.isEmpty()) {
+      arguments.add(
+          addresses.values().stream()
+              .map(ready -> ready.gossip().toString())
+              .collect(Collectors.joining(",", "--seeds=", "")));
+    }
+    var launch =
+        JvmLaunch.of("n" + number, "io.roster.node.cli.Main", arguments)
+            .withJvmOptions(JVM_OPTIONS)
+            .withJvmOptions(properties)
+            .withJvmOptions(JvmLaunch.classCache())
+            .withPlace(place(number));
+    running.put(number, jvms.start(launch, line -> AgentLine.parse(line).ifPresent(this::on)));
+  }
+
+  /** After all nodes were killed, clients know only their earlier addresses. */
+  private List<String> lastPorts(int number) {
+    var last = lastAddresses.get(number);
+    return last == null
+        ? List.of()
+        : List.of(
+            "--gossip-port=" + last.gossip().port(),
+            "--link-port=" + last.link().port(),
+            "--arbiter-port=" + last.arbiter().port(),
+            "--admin-port=" + last.admin().port());
+  }
+
+  private void on(AgentLine line) {
+    if (line.verb().equals(WriterEntries.VERB)) {
+      kept.add(WriterEntries.parse(line));
+    } else if (line.verb().equals(Journal.PASSIVATED)) {
+      passivations.incrementAndGet();
+    } else {
+      replies.on(line);
+    }
+  }
+
+  public void awaitReady(int number) throws InterruptedException {
+    var ready = ReadyLine.parse(node(number).awaitReady(READY_TIMEOUT));
+    addresses.put(number, ready);
+    lastAddresses.put(number, ready);
+  }
+
+  public String name() {
+    return clusterName;
+  }
+
+  public int passivations() {
+    return passivations.get();
+  }
+
+  public List<Integer> running() {
+    return List.copyOf(running.keySet());
+  }
+
+  public JvmNode node(int number) {
+    return Objects.requireNonNull(running.get(number), "the node is not running");
+  }
+
+  public void kill(int number) throws InterruptedException {
+    forget(number).kill();
+  }
+
+  /** Sends SIGTERM and returns at once. */
+  public JvmNode leave(int number) {
+    var node = forget(number);
+    node.askToEnd();
+    return node;
+  }
+
+  private JvmNode forget(int number) {
+    var node = node(number);
+    running.remove(number);
+    addresses.remove(number);
+    return node;
+  }
+
+  public void startJournals() throws InterruptedException {
+    var answer = ask(running().getFirst(), "start", journals.size());
+    if (answer.words().size() > 1) {
+      throw new IllegalStateException("cannot start " + answer.words().subList(1, 2));
+    }
+  }
+
+  /**
+   * Waits until all nodes see one process per declared journal, and no journal has two. All records
+   * must be replicated or, with a database, all nodes must be ready.
+   */
+  public void awaitRecovery() throws InterruptedException {
+    await(this::findProblem);
+  }
+
+  /** Also waits until every journal has moved to the node that it belongs on. */
+  public void awaitPlacement() throws InterruptedException {
+    await(this::findMisplaced);
+  }
+
+  private Optional<String> findMisplaced() throws InterruptedException {
+    for (int number : running()) {
+      if (!Boolean.parseBoolean(ask(number, "placed").word(1))) {
+        return Optional.of("n%d sees journals that have yet to move".formatted(number));
+      }
+    }
+    return findProblem();
+  }
+
+  @FunctionalInterface
+  private interface Check {
+    Optional<String> problem() throws InterruptedException;
+  }
+
+  private static void await(Check check) throws InterruptedException {
+    long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
+    var wrong = problemOf(check);
+    while (wrong.isPresent()) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IllegalStateException(
+            "the cluster has not recovered after %d s: %s"
+                .formatted(RECOVERY_TIMEOUT.toSeconds(), wrong.get()));
+      }
+      Thread.sleep(POLL);
+      wrong = problemOf(check);
+    }
+  }
+
+  private static Optional<String> problemOf(Check check) throws InterruptedException {
+    try {
+      return check.problem();
+    } catch (CommandFailed e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private Optional<String> findProblem() throws InterruptedException {
+    var views = views();
+    for (var view : views.entrySet()) {
+      if (view.getValue().nodes() != running.size()) {
+        return Optional.of(
+            "n%d sees %d of %d nodes"
+                .formatted(view.getKey(), view.getValue().nodes(), running.size()));
+      }
+      if (view.getValue().journalsRunning() != journals.size()) {
+        return Optional.of(
+            "n%d sees %d of %d journals"
+                .formatted(view.getKey(), view.getValue().journalsRunning(), journals.size()));
+      }
+    }
+    var wrong =
+        processes(views.values()).entrySet().stream()
+            .filter(journal -> journal.getValue() != 1)
+            .map(journal -> "%s has %d processes".formatted(journal.getKey(), journal.getValue()))
+            .findFirst();
+    if (wrong.isPresent()) {
+      return wrong;
+    }
+    for (int number : running()) {
+      if (store.isPresent() && !Boolean.parseBoolean(ask(number, "ready").word(1))) {
+        return Optional.of("n%d is not ready".formatted(number));
+      }
+      if (store.isEmpty() && !Boolean.parseBoolean(ask(number, "copies").word(1))) {
+        return Optional.of("n%d reports records without backups".formatted(number));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The number of processes of each declared journal, and of each other one that runs. */
+  public Map<String, Integer> processes() throws InterruptedException {
+    return processes(views().values());
+  }
+
+  private Map<String, Integer> processes(Collection<View> views) {
+    var processes = new TreeMap<String, Integer>();
+    journals.forEach(journal -> processes.put(journal, 0));
+    views.stream()
+        .flatMap(view -> view.processes().stream())
+        .forEach(journal -> processes.merge(journal, 1, Integer::sum));
+    return processes;
+  }
+
+  private Map<Integer, View> views() throws InterruptedException {
+    var views = new TreeMap<Integer, View>();
+    for (int number : running()) {
+      views.put(number, View.parse(ask(number, "state")));
+    }
+    return views;
+  }
+
+  /** Returns the number of states that could not be merged, and adds their entries to a list. */
+  public int readKept(List<WriterEntries> entries) throws InterruptedException {
+    kept.clear();
+    int conflicts = ask(running().getFirst(), "kept").number(1);
+    entries.addAll(kept);
+    return conflicts;
+  }
+
+  /** How many messages the running nodes have refused without telling their senders. */
+  public long dropped() throws InterruptedException {
+    long dropped = 0;
+    for (int number : running()) {
+      dropped += ask(number, "dropped").number(1);
+    }
+    return dropped;
+  }
+
+  /** A client in this JVM that enters through one node. */
+  public RosterClient.Builder client(int number) {
+    return RosterClient.builder(clusterName, clientSecret.text())
+        .addresses(Objects.requireNonNull(addresses.get(number)).link().toString());
+  }
+
+  /** Runs a step of the node's {@link Filler}, and returns its count. */
+  public int askFiller(int number, String verb) throws InterruptedException {
+    return ask(Filler.STEP_MAX.plus(REPLY_TIMEOUT), number, verb).number(1);
+  }
+
+  private AgentLine ask(int number, String verb, Object... words) throws InterruptedException {
+    return ask(REPLY_TIMEOUT, number, verb, words);
+  }
+
+  private AgentLine ask(Duration within, int number, String verb, Object... words)
+      throws InterruptedException {
+    requireAllAlive();
+    var question = replies.ask();
+    var all = new ArrayList<>(List.of(words));
+    all.addFirst(question.id());
+    node(number).writeLine(AgentLine.of(verb, all.toArray()).toString());
+    AgentLine answer;
+    try {
+      answer = replies.await(question, within, "node n" + number);
+    } finally {
+      // The exit of a node explains more than the missing reply.
+      requireAllAlive();
+    }
+    if (answer.verb().equals("failed")) {
+      throw new CommandFailed("node n%d: %s".formatted(number, answer.word(1)));
+    }
+    return answer;
+  }
+
+  public void requireAllAlive() {
+    for (var node : running.values()) {
+      if (!node.isAlive()) {
+        throw new IllegalStateException("%s has died: see %s".formatted(node.name(), node.log()));
+      }
+    }
+  }
+
+  /** A node has replied with an error. It may succeed later. */
+  private static final class CommandFailed extends IllegalStateException {
+    private static final long serialVersionUID = 1L;
+
+    CommandFailed(String message) {
+      super(message);
+    }
+  }
+
+  /** Starts a client on a host without a node, and waits until it is connected. */
+  public JvmNode startClient(String name, int host, Class<?> main, Consumer<AgentLine> output)
+      throws InterruptedException {
+    String links =
+        addresses.values().stream()
+            .map(ready -> ready.link().toString())
+            .collect(Collectors.joining(","));
+    var arguments =
+        List.of(
+            name,
+            clusterName,
+            clientSecret.path().toString(),
+            links,
+            String.valueOf(journals.size()));
+    var launch =
+        JvmLaunch.of(name, main.getName(), arguments)
+            .withJvmOptions(CLIENT_OPTIONS)
+            .withPlace(place(host));
+    var client = clients.start(launch, line -> AgentLine.parse(line).ifPresent(output));
+    var _ = client.awaitReady(READY_TIMEOUT);
+    return client;
+  }
+
+  public NetnsNetwork network() {
+    return network.orElseThrow();
+  }
+
+  private Place place(int host) {
+    return network.map(hosts -> hosts.place(host)).orElse(Place.HERE);
+  }
+
+  @Override
+  public void close() {
+    clients.close();
+    jvms.close();
+  }
+}
