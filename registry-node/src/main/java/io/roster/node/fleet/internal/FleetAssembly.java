@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
-import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.ByteBudget;
@@ -14,7 +13,9 @@ import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.internal.Waits;
 import io.roster.net.internal.call.FailureCode;
+import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Sent;
@@ -22,7 +23,8 @@ import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
 import io.roster.node.common.internal.Inline;
 import io.roster.node.common.internal.meters.NodeMeters;
-import io.roster.node.fleet.Fleet;
+import io.roster.node.fleet.FleetStats;
+import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ActivationPorts;
 import io.roster.node.fleet.internal.activation.Ending;
@@ -82,10 +84,20 @@ import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.memory.WorkersFile;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
+import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.query.StoreAudit;
+import io.roster.node.fleet.internal.query.StoreReader;
+import io.roster.node.fleet.internal.query.StoredKeptStates;
+import io.roster.node.fleet.internal.query.StoredWorkers;
+import io.roster.node.fleet.internal.query.WorkerInspector;
+import io.roster.node.fleet.internal.query.WorkerSearch;
+import io.roster.node.fleet.internal.shard.Directory;
+import io.roster.node.fleet.internal.shard.LocalShards;
+import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.Ring;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.shard.ShardEnvironment;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.side.DatabaseSide;
@@ -111,58 +123,63 @@ import io.roster.node.names.NameEvent;
 import io.roster.node.names.internal.table.WorkerNames;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Creates the parts of a fleet from the bottom up, and starts, ticks and closes them. Only here are
  * the store, the side and the stand-in chosen. A part that calls one above it gets a port or a
  * method of this class.
  */
-final class FleetAssembly {
+final class FleetAssembly implements ShardFleet.Engine {
 
   private static final ExitReason NAME_TAKEN =
       new ExitReason.Shutdown("another process has its name");
 
   private static final Duration MERGE_WAKE_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
   /** Completes if this node must stop, because it does not fit its cluster. */
-  final CompletableFuture<String> refusal = new CompletableFuture<>();
+  private final CompletableFuture<String> refusal = new CompletableFuture<>();
 
-  final ShardLoop loop;
-  final WorkerTypes types;
-  final ShardLinks links;
-  final NameReports names;
-  final RunningWorkers running;
-  final WorkerFailures failures = new WorkerFailures();
-  final TypeWarnings warnings;
-  final StoreLanes lanes;
-  final IdLimits idLimits;
-  final ShardNode node;
-  final StandIn standIn;
-  final StoreHost store;
-  final OutageWatch outage;
-  final Freeze freeze;
-  final ImportHolds holds;
-  final ChangeLimits changes;
-  final ShardAddresses addresses;
-  final Envelopes envelopes;
-  final WorkerLocator locator;
-  final RoutedCalls calls;
-  final RoutedCasts casts;
-  final Jobs jobs;
-  final StoreAudit audit;
-  final MailTransport mailTransport;
-  final StoredTopics topics;
-  final Declarations starts;
-  final ShardDrain drain;
-  final StandingWatch standing;
-  final FrameReceiver frames;
-  final HeapWatch heap = new HeapWatch();
+  private final ShardLoop loop;
+  private final WorkerTypes types;
+  private final ShardLinks links;
+  private final NameReports names;
+  private final RunningWorkers running;
+  private final WorkerFailures failures = new WorkerFailures();
+  private final TypeWarnings warnings;
+  private final StoreLanes lanes;
+  private final IdLimits idLimits;
+  private final Directory directory = new Directory();
+  private final LocalShards shards = new LocalShards();
+  private final Placement placement;
+  private final Router router;
+  private final ShardNode node;
+  private final WorkingSide side;
+  private final StandIn standIn;
+  private final StoreHost store;
+  private final OutageWatch outage;
+  private final Freeze freeze;
+  private final ImportHolds holds;
+  private final ChangeLimits changes;
+  private final ShardAddresses addresses;
+  private final Envelopes envelopes;
+  private final WorkerLocator locator;
+  private final RoutedCalls calls;
+  private final Jobs jobs;
+  private final StoreAudit audit;
+  private final MailTransport mailTransport;
+  private final StoredTopics topics;
+  private final Declarations starts;
+  private final ShardDrain drain;
+  private final StandingWatch standing;
+  private final FrameReceiver frames;
+  private final HeapWatch heap = new HeapWatch();
 
   private final FleetPorts ports;
   private final ShardSetup setup;
@@ -180,18 +197,24 @@ final class FleetAssembly {
   private final SideAdmission admission;
   private final TrafficReceiver traffic;
   private final WorkerProcess.Shared processes;
+  private final NodeId self;
+  private final Pid supervisor;
+  private final OnceCalls once;
+  private final ShardFleet fleet;
+  private volatile boolean isClosed;
 
-  FleetAssembly(Fleet api, FleetPorts ports, ShardSetup setup, FleetOptions options) {
+  FleetAssembly(FleetPorts ports, ShardSetup setup, FleetOptions options) {
     this.ports = ports;
     this.setup = setup;
     system = ports.processes();
-    NodeId self = system.node();
+    self = system.node();
     Membership membership = ports.membership();
     MessageCodec codec = ports.messages();
     NodeMeters meters = ports.meters();
     warnings = codec.warnings();
     Part part = Part.start(system, "workers");
-    loop = new ShardLoop(part, this::tick);
+    supervisor = Part.supervisor(system);
+    loop = new ShardLoop(self, part, this::tick);
     types = new WorkerTypes(membership, codec, meters, options.messageBytesMax());
 
     // Sending to other nodes
@@ -205,57 +228,107 @@ final class FleetAssembly {
     memory =
         setup.database().isPresent()
             ? Optional.empty()
-            : Optional.of(new MemoryStore(setup.partitions(), this::headers));
+            : Optional.of(new MemoryStore(setup.partitions(), directory::all));
     WorkerStore rows = memory.isPresent() ? memory.get() : setup.database().orElseThrow();
     lanes = new StoreLanes(rows, part, setup.threads(), loop::tickSoon, meters);
     client = memory.isPresent() ? new MemoryClient(memory.get(), lanes, part, meters) : lanes;
     lanes.slowLoadsWhile(heap::isShort);
     idLimits = new IdLimits(lanes);
     var host = new NodeHost();
-    node = new ShardNode(self, rows.shardsPerType(), new Router(self, host), host, this::newSide);
+    placement = new Placement(self, rows.shardsPerType(), Ring::new);
+    router = new Router(self, host);
+    node = new ShardNode(directory, placement, shards, router, host);
+    side = newSide(node);
     upgrade = setup.upgrade().map(this::newUpgrade);
     standIn = upgrade.isPresent() ? upgrade.get() : StandIn.NONE;
     store = newStoreHost(options);
-    outage = new OutageWatch(store, node, loop, membership);
-    freeze = new Freeze(node, links, membership, identity.id());
-    holds = new ImportHolds(node.directory);
+    outage = new OutageWatch(store, side, shards, node::isEmpty, loop, membership);
+    freeze = new Freeze(side, shards, node::hasPendingRequests, links, membership, identity.id());
+    holds = new ImportHolds(directory);
     changes = new ChangeLimits(freeze, store);
 
     // Messages to workers
-    addresses = new ShardAddresses(node, types, names.table, ports.names(), standIn);
-    obstacles = new Obstacles(node, types, membership, outage, standIn);
+    addresses =
+        new ShardAddresses(
+            directory, placement, shards, types, names.table, ports.names(), standIn);
+    obstacles = new Obstacles(self, directory, placement, side, types, membership, outage, standIn);
     checks = new StartChecks(addresses, running, types, idLimits, obstacles, holds);
     envelopes =
         new Envelopes(
-            system, names.table, codec.types(), node, links, probes, part.timers(), standIn);
-    locator = new WorkerLocator(system, names.table, envelopes, node.router, links, part);
-    var meter = new CallerMeter(system, types, node.directory, meters);
+            system,
+            names.table,
+            codec.types(),
+            router,
+            shards,
+            links,
+            probes,
+            part.timers(),
+            standIn);
+    locator = new WorkerLocator(system, names.table, envelopes, router, links, part);
+    var meter = new CallerMeter(system, types, directory, meters);
     calls = new RoutedCalls(system, envelopes, codec, meter, part);
-    casts = new RoutedCasts(system, envelopes, types, locator, checks);
+    var casts = new RoutedCasts(system, envelopes, types, locator, checks);
     var services =
         new NodeWorkerContext.Services(
-            api, ports.names(), types, ports.provided(), ports.clock(), meters, warnings);
+            this::fleet, ports.names(), types, ports.provided(), ports.clock(), meters, warnings);
     jobs = new Jobs(newJobPorts(services));
-    audit = new StoreAudit(lanes, node, types, setup.database());
+    audit = new StoreAudit(lanes, placement, types, setup.database());
     mailTransport = new MailTransport(system, envelopes, addresses, loop, store, jobs::onDeleting);
     topics = new StoredTopics(loop, lanes, mailTransport, ByteBudget.of(system));
     alarms =
-        new Alarms(node, loop, lanes, links, mailTransport, ports.clock(), system.timers(), heap);
+        new Alarms(
+            placement,
+            shards,
+            loop,
+            lanes,
+            links,
+            mailTransport,
+            ports.clock(),
+            system.timers(),
+            heap);
     starts =
         new Declarations(
-            node, loop, lanes, names, checks, changes, standIn, options.startTimeout());
+            node.declared(),
+            router,
+            side,
+            loop,
+            lanes,
+            names,
+            checks,
+            changes,
+            standIn,
+            options.startTimeout());
 
     // Events of the cluster
     members = new MemberWatch(membership, node, loop, names, running);
     peers = new StorePeers(identity, links, freeze, members, standIn);
     // With the memory store, the upgrade looks for the seeds.
     var seeds = new SeedSearch(memory.isEmpty() && setup.hasSeeds(), loop.nowNanos());
-    admission = new SideAdmission(node.side, membership, seeds, peers::hasNamedStore);
-    standing = new StandingWatch(node.side, membership, loop);
+    admission = new SideAdmission(side, membership, seeds, peers::hasNamedStore);
+    standing = new StandingWatch(side, membership, loop);
     drain =
-        new ShardDrain(node, loop, members, running, store, standIn, jobs, options.drainTimeout());
+        new ShardDrain(
+            shards,
+            node::isEmpty,
+            node::abandon,
+            loop,
+            members,
+            running,
+            store,
+            standIn,
+            jobs,
+            options.drainTimeout());
     traffic =
-        new TrafficReceiver(node, loop, envelopes, names, starts, addresses, freeze, alarms::onDue);
+        new TrafficReceiver(
+            side,
+            node::onMessage,
+            loop,
+            envelopes,
+            names,
+            starts,
+            addresses,
+            freeze,
+            alarms::onDue);
     frames = new FrameReceiver(traffic, peers, probes, this::onFailed, this::onOldFrame);
 
     // The processes of workers
@@ -269,6 +342,41 @@ final class FleetAssembly {
             heap,
             options.messageBytesMax(),
             services);
+
+    // The API
+    once = new OnceCalls(system, codec.types(), ports.clock(), false);
+    var refs =
+        new WorkerRefs(types, directory, addresses, ports.names(), once, calls, casts, locator);
+    fleet = newFleet(refs, options.startTimeout());
+  }
+
+  private ShardFleet newFleet(WorkerRefs refs, Duration startTimeout) {
+    var reader = new StoreReader(self.name(), store, outage, standIn);
+    var requests =
+        new WorkerStarts(
+            system, types, addresses, names.table, locator, starts, lanes, standIn, startTimeout);
+    var stored = new StoredWorkers(reader, directory, placement, addresses, names.table, standIn);
+    var search = new WorkerSearch(reader, directory);
+    var kept = new StoredKeptStates(reader, types, freeze, standIn);
+    var inspector =
+        new WorkerInspector(reader, lanes, self.name(), directory, placement, types, mailTransport);
+    var exports =
+        new ExportAccess(
+            store,
+            side,
+            placement,
+            shards,
+            node.declared(),
+            node::hasPendingRequests,
+            loop,
+            freeze,
+            holds,
+            types,
+            ports.membership(),
+            name -> requests.delete(name, ShardEnvelope.Kind.PURGE));
+    return new ShardFleet(
+        this, system, types, refs, requests, stored, search, kept, inspector, exports, audit, jobs,
+        store, outage, freeze, side, standIn, drain, failures);
   }
 
   private ActivationPorts newActivationPorts() {
@@ -304,7 +412,9 @@ final class FleetAssembly {
   private Upgrade newUpgrade(Upgrade.Setup from) {
     var host =
         new UpgradeHost(
-            node,
+            directory,
+            router,
+            node::onMessage,
             loop,
             ports.transport(),
             ports.names(),
@@ -319,14 +429,22 @@ final class FleetAssembly {
 
   private StoreHost newStoreHost(FleetOptions options) {
     if (memory.isEmpty()) {
-      return new DatabaseHost(setup.database().orElseThrow(), lanes, node, loop);
+      return new DatabaseHost(setup.database().orElseThrow(), lanes, side, node::onGoneBack, loop);
     }
-    var file =
-        options.dataDirectory().map(it -> new WorkersFile(it, node.self.name(), this::isOldId));
-    return new MemoryHost(memory.get(), lanes, node, loop, file, standIn, this::wakeToMerge);
+    var file = options.dataDirectory().map(it -> new WorkersFile(it, self.name(), this::isOldId));
+    return new MemoryHost(
+        memory.get(),
+        lanes,
+        directory,
+        shards,
+        node.declared(),
+        loop,
+        file,
+        standIn,
+        this::wakeToMerge);
   }
 
-  void start() {
+  ShardFleet start() {
     // Otherwise the first workers that move here would wait while its codec is built.
     loop.execute(() -> Reflection.initialize(Mail.class));
 
@@ -336,7 +454,7 @@ final class FleetAssembly {
     PublicationTap.of(system).listen(topics::onPublished);
     store.start();
     upgrade.ifPresent(Upgrade::start);
-    if (node.side instanceof QuorumSide) {
+    if (side instanceof QuorumSide) {
       var _ = ports.quorum().onChange(() -> loop.execute(() -> {}));
     }
     ports.membership().subscribe(event -> loop.execute(() -> members.onMember(event.member())));
@@ -347,6 +465,7 @@ final class FleetAssembly {
           members.onMember(ports.membership().self());
           node.setTypes(types.runnable());
         });
+    return fleet;
   }
 
   private boolean tick() {
@@ -368,13 +487,13 @@ final class FleetAssembly {
     jobs.tick();
     heap.relieve(
         system,
-        () -> node.activations().filter(it -> !alarms.hasTurn(it)),
+        () -> shards.activations().filter(it -> !alarms.hasTurn(it)),
         setup.partitions().localBytes());
     return isBusy;
   }
 
   private boolean canStore() {
-    return node.side.standing() == Standing.WORKING
+    return side.standing() == Standing.WORKING
         && outage.reason().isEmpty()
         && freeze.refusal().isEmpty();
   }
@@ -382,7 +501,8 @@ final class FleetAssembly {
   private JobPorts newJobPorts(NodeWorkerContext.Services services) {
     return new JobPorts(
         system,
-        node,
+        placement,
+        side,
         loop,
         lanes,
         envelopes,
@@ -396,20 +516,61 @@ final class FleetAssembly {
   private boolean seesAllWorkers() {
     return store instanceof MemoryHost host
         ? host.status().filter(it -> it.lostPercent() == 0).isPresent()
-        : node.side.seesAllWorkers();
+        : side.seesAllWorkers();
   }
 
-  void close(boolean isPartAlive) {
-    store.close(drain.isFinal() && isPartAlive);
-    String reason = FailureCode.closed(node.self.name());
+  @Override
+  public void register(WorkerType<?, ?, ?> type) {
+    types.register(type);
+    topics.onRegistered(type);
+    loop.execute(() -> node.setTypes(types.runnable()));
+  }
+
+  @Override
+  public void whileOutside(Consumer<Set<NodeId>> listener) {
+    standing.whileOutside(listener);
+  }
+
+  @Override
+  public List<MoveView> moves() {
+    return query(() -> running.moves(node.moves()), List.of());
+  }
+
+  @Override
+  public FleetStats stats() {
+    return query(
+        () -> running.stats(shards.workerCount(), node.moves(), frames.framesRefused()),
+        new FleetStats(0, 0, 0, 0, 0, 0, Duration.ZERO, 0));
+  }
+
+  private <T> T query(Supplier<T> query, T ifClosed) {
+    return isClosed || !system.isAlive(supervisor)
+        ? ifClosed
+        : Waits.await(CompletableFuture.supplyAsync(query, loop.part()), QUERY_TIMEOUT, ifClosed);
+  }
+
+  @Override
+  public CompletableFuture<String> refusal() {
+    return refusal.copy();
+  }
+
+  @Override
+  public void close() {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
+    once.close();
+    store.close(drain.isFinal() && system.isAlive(supervisor));
+    String reason = FailureCode.closed(self.name());
     standIn.close(new CallFailure.NotSent(reason));
     lanes.close();
     loop.part().close();
-    node.router.refuseWhile(() -> Optional.of(reason));
-    var _ = node.router.tick(_ -> reason);
+    router.refuseWhile(() -> Optional.of(reason));
+    var _ = router.tick(_ -> reason);
     calls.close(reason);
-    var leaving = new ExitReason.NodeLeaving(node.self.name());
-    for (Shard shard : node.shards()) {
+    var leaving = new ExitReason.NodeLeaving(self.name());
+    for (Shard shard : shards.all()) {
       shard.lose(Ending.of(leaving));
       shard.activations().forEach(activation -> system.exit(activation.pid(), leaving));
     }
@@ -417,16 +578,16 @@ final class FleetAssembly {
 
   // Calls from a part to those above it
 
-  private Collection<Header> headers() {
-    return node.directory.all();
+  private ShardFleet fleet() {
+    return fleet;
   }
 
   private void onOwnTraffic(ShardTraffic notice) {
-    traffic.onTraffic(node.self, notice);
+    traffic.onTraffic(self, notice);
   }
 
   private void onOwnStart(ShardTraffic.FirstStart start) {
-    starts.onFirstStart(node.self, start);
+    starts.onFirstStart(self, start);
   }
 
   private void onFailed(FleetMessage.Failed failed) {
@@ -465,14 +626,19 @@ final class FleetAssembly {
     WorkerType<?, ?, ?> type = types.get(state.type());
     if (type != null && type.merge().isPresent() && type.idOf(state.name()).isPresent()) {
       ShardId shard = addresses.shardOf(state.type(), state.name());
-      if (node.belongsHere(shard)) {
+      if (placement.belongsHere(shard)) {
         var _ = locator.wake(new Envelopes.Address(shard, state.name(), ""), MERGE_WAKE_TIMEOUT);
       }
     }
   }
 
   /** The ports of the shards and the router. */
-  private final class NodeHost implements ShardNode.Host, Router.Host {
+  private final class NodeHost implements ShardEnvironment, Router.Host {
+    @Override
+    public NodeId self() {
+      return self;
+    }
+
     @Override
     public long nowNanos() {
       return loop.nowNanos();
@@ -495,7 +661,7 @@ final class FleetAssembly {
 
     @Override
     public WorkingSide side() {
-      return node.side;
+      return side;
     }
 
     @Override
@@ -519,14 +685,9 @@ final class FleetAssembly {
     }
 
     @Override
-    public Ring ringOf(Map<NodeName, Integer> weights) {
-      return new Ring(weights);
-    }
-
-    @Override
-    public ShardNode.Type type(String alias) {
+    public Type type(String alias) {
       WorkerType<?, ?, ?> type = requireNonNull(types.get(alias));
-      return new ShardNode.Type(type.isPerId(), type.durability().holdsAnswers(), type.isMovable());
+      return new Type(type.isPerId(), type.durability().holdsAnswers(), type.isMovable());
     }
 
     @Override
@@ -545,7 +706,7 @@ final class FleetAssembly {
     }
 
     @Override
-    public void onMoveEnded(ShardNode.Moving move, Optional<String> failure) {
+    public void onMoveEnded(Moving move, Optional<String> failure) {
       running.onMoveEnded(move, failure);
     }
 
@@ -577,7 +738,7 @@ final class FleetAssembly {
 
     @Override
     public boolean offer(Header ownership, ShardEnvelope envelope) {
-      return node.offer(ownership.shard(), ownership.term(), envelope);
+      return shards.offer(ownership.shard(), ownership.term(), envelope);
     }
 
     @Override

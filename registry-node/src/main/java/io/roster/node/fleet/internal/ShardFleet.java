@@ -2,22 +2,13 @@ package io.roster.node.fleet.internal;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.process.ProcessRuntime;
-import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
-import io.roster.net.codec.CodecException;
-import io.roster.net.internal.Waits;
-import io.roster.net.internal.call.CallerFuture;
-import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.internal.entry.WorkerRoute;
-import io.roster.node.common.internal.Words;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.FleetStats;
 import io.roster.node.fleet.KeptStates;
@@ -26,29 +17,28 @@ import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.codec.TypeWarnings;
+import io.roster.node.fleet.internal.codec.WorkerTypes;
+import io.roster.node.fleet.internal.host.cluster.ShardDrain;
 import io.roster.node.fleet.internal.host.job.JobCounts;
+import io.roster.node.fleet.internal.host.job.Jobs;
+import io.roster.node.fleet.internal.host.limit.Freeze;
 import io.roster.node.fleet.internal.host.report.WorkerFailures;
-import io.roster.node.fleet.internal.host.routing.Envelopes;
-import io.roster.node.fleet.internal.host.routing.RoutedRef;
 import io.roster.node.fleet.internal.host.storage.DatabaseHost;
 import io.roster.node.fleet.internal.host.storage.MemoryHost;
 import io.roster.node.fleet.internal.host.storage.MemoryStatus;
+import io.roster.node.fleet.internal.host.storage.OutageWatch;
+import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.query.DeadLetterSweep;
 import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.query.StoreAudit;
-import io.roster.node.fleet.internal.query.StoreReader;
-import io.roster.node.fleet.internal.query.StoredKeptStates;
 import io.roster.node.fleet.internal.query.StoredWorkers;
 import io.roster.node.fleet.internal.query.WorkerInspector;
 import io.roster.node.fleet.internal.query.WorkerSearch;
-import io.roster.node.fleet.internal.shard.Shard;
 import io.roster.node.fleet.internal.side.Standing;
-import io.roster.node.fleet.internal.standin.FleetRequest;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.ShardId;
-import io.roster.node.names.GlobalNames;
 import io.roster.node.toolbox.Toolbox;
 import io.roster.worker.JobType;
 import io.roster.worker.TopicSubscription;
@@ -61,189 +51,173 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
-/** The fleet of one node. */
+/**
+ * Implements the workers' API on one node, for programs, clients and the admin port. It has no
+ * state: each method passes its request to the part that does the work. {@link FleetAssembly}
+ * creates those Thread-safe.
+ */
 public final class ShardFleet implements NodeFleet {
 
-  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
+  /** The requests that concern the running engine as a whole. */
+  interface Engine {
+    void register(WorkerType<?, ?, ?> type);
 
+    void whileOutside(Consumer<Set<NodeId>> listener);
+
+    List<MoveView> moves();
+
+    FleetStats stats();
+
+    CompletableFuture<String> refusal();
+
+    void close();
+  }
+
+  private final Engine engine;
   private final ProcessSystem system;
-  private final GlobalNames names;
-  private final OnceCalls once;
-  private final FleetAssembly parts;
+  private final WorkerTypes types;
+  private final WorkerRefs refs;
+  private final WorkerStarts starts;
   private final StoredWorkers stored;
-  private final KeptStates kept;
-  private final ExportAccess exports;
   private final WorkerSearch search;
+  private final KeptStates kept;
   private final WorkerInspector inspector;
-  private final Duration startTimeout;
-  private final Pid supervisor;
-  private volatile boolean isClosed;
+  private final ExportAccess exports;
+  private final StoreAudit audit;
+  private final Jobs jobs;
+  private final StoreHost store;
+  private final OutageWatch outage;
+  private final Freeze freeze;
+  private final WorkingSide side;
+  private final StandIn standIn;
+  private final ShardDrain drain;
+  private final WorkerFailures failures;
 
-  private ShardFleet(FleetPorts ports, ShardSetup setup, FleetOptions options) {
-    system = ports.processes();
-    names = ports.names();
-    once = new OnceCalls(system, ports.messages().types(), ports.clock(), false);
-    parts = new FleetAssembly(this, ports, setup, options);
-    var reader = new StoreReader(system.node().name(), parts.store, parts.outage, parts.standIn);
-    stored =
-        new StoredWorkers(reader, parts.node, parts.addresses, parts.names.table, parts.standIn);
-    kept = new StoredKeptStates(reader, parts.types, parts.freeze, parts.standIn);
-    search = new WorkerSearch(reader, parts.node.directory);
-    inspector =
-        new WorkerInspector(reader, parts.lanes, parts.node, parts.types, parts.mailTransport);
-    exports =
-        new ExportAccess(
-            parts.store,
-            parts.node,
-            parts.loop,
-            parts.freeze,
-            parts.holds,
-            parts.types,
-            ports.membership(),
-            name -> delete(name, ShardEnvelope.Kind.PURGE));
-    startTimeout = options.startTimeout();
-    supervisor = Part.supervisor(system);
+  ShardFleet(
+      Engine engine,
+      ProcessSystem system,
+      WorkerTypes types,
+      WorkerRefs refs,
+      WorkerStarts starts,
+      StoredWorkers stored,
+      WorkerSearch search,
+      KeptStates kept,
+      WorkerInspector inspector,
+      ExportAccess exports,
+      StoreAudit audit,
+      Jobs jobs,
+      StoreHost store,
+      OutageWatch outage,
+      Freeze freeze,
+      WorkingSide side,
+      StandIn standIn,
+      ShardDrain drain,
+      WorkerFailures failures) {
+    this.engine = engine;
+    this.system = system;
+    this.types = types;
+    this.refs = refs;
+    this.starts = starts;
+    this.stored = stored;
+    this.search = search;
+    this.kept = kept;
+    this.inspector = inspector;
+    this.exports = exports;
+    this.audit = audit;
+    this.jobs = jobs;
+    this.store = store;
+    this.outage = outage;
+    this.freeze = freeze;
+    this.side = side;
+    this.standIn = standIn;
+    this.drain = drain;
+    this.failures = failures;
   }
 
   public static ShardFleet start(FleetPorts ports, ShardSetup setup, FleetOptions options) {
-    var fleet = new ShardFleet(ports, setup, options);
-    fleet.parts.start();
-    return fleet;
+    return new FleetAssembly(ports, setup, options).start();
   }
 
   /** Whether the database lists nodes that this one may yet meet, or has not been read. */
   public boolean isLooking() {
-    return parts.node.side.hasStrangers();
+    return side.hasStrangers();
   }
 
   @Override
   public Standing standing() {
-    return parts.node.side.standing();
+    return side.standing();
   }
 
   /** {@code listener} gets the working side often, while this node is cut off from it. */
   public void whileOutside(Consumer<Set<NodeId>> listener) {
-    parts.standing.whileOutside(listener);
+    engine.whileOutside(listener);
   }
 
   @Override
   public void register(WorkerType<?, ?, ?> type) {
-    parts.types.register(type);
-    parts.topics.onRegistered(type);
-    parts.loop.execute(() -> parts.node.setTypes(types()));
+    engine.register(type);
   }
 
   @Override
   public void register(JobType<?, ?> type) {
-    register(parts.jobs.add(type));
+    register(jobs.add(type));
   }
 
   @Override
   public List<JobCounts> jobCounts() {
-    return parts.jobs.counts();
+    return jobs.counts();
   }
 
   @Override
   public Optional<StoreAudit.Report> auditStore() {
-    return standing() == Standing.WORKING && !parts.standIn.isActive() && parts.store.isUp()
-        ? parts.audit.read()
+    return standing() == Standing.WORKING && !standIn.isActive() && store.isUp()
+        ? audit.read()
         : Optional.empty();
   }
 
   @Override
   public Set<String> types() {
-    return parts.types.runnable();
+    return types.runnable();
   }
 
   @Override
   public Optional<WorkerType<?, ?, ?>> type(String alias) {
-    return Optional.ofNullable(parts.types.get(alias));
+    return Optional.ofNullable(types.get(alias));
   }
 
   // References
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
-    return type.traits().isExactlyOnce() ? once.wrap(plainRef(type, id)) : plainRef(type, id);
-  }
-
-  private <M> WorkerRef<M> plainRef(WorkerType<?, ?, ?> type, String id) {
-    ProcessName name = parts.types.nameOf(type, id);
-    return type.isPerId()
-        ? routed(parts.addresses.shardOf(type.alias(), name), name, "")
-        : routed(ShardId.declared(name), name, type.alias());
-  }
-
-  private <M> RoutedRef<M> routed(ShardId shard, ProcessName name, String type) {
-    return new RoutedRef<>(
-        new Envelopes.Address(shard, name, type), parts.calls, parts.casts, parts.locator);
-  }
-
-  /** Empty if the name is not a worker's, or another process has it. */
-  private <M> Optional<RoutedRef<M>> routed(ProcessName name) {
-    return parts
-        .addresses
-        .shardOf(name)
-        .filter(_ -> parts.addresses.otherOwner(name).isEmpty())
-        .map(shard -> routed(shard, name, ""));
+    return refs.worker(type, id);
   }
 
   @Override
   public <M> WorkerRef<M> ref(ProcessName name) {
-    Optional<RoutedRef<M>> worker = routed(name);
-    return worker.isPresent()
-        ? worker.get()
-        : new OwnerRef<>(name.value(), names.ref(name.value()));
+    return refs.ref(name);
   }
 
   @Override
   public Optional<WorkerType<?, ?, ?>> typeOf(ProcessName name) {
-    return routed(name)
-        .map(worker -> worker.to().shard())
-        .flatMap(
-            shard ->
-                shard.isDeclared()
-                    ? parts.node.directory.find(shard).flatMap(header -> type(header.type()))
-                    : type(shard.name()));
+    return refs.typeOf(name);
   }
 
   @Override
   public Optional<WorkerRoute> route(ProcessName name, String workerType) {
-    return workerType.isEmpty()
-        ? routed(name).map(WorkerRoute.class::cast)
-        : Optional.of(routed(ShardId.declared(name), name, workerType));
+    return refs.route(name, workerType);
   }
 
   @Override
   public CompletableFuture<CallResult<Pid>> locate(
       ProcessName name, Optional<Pid> gone, Duration timeout) {
-    Optional<RoutedRef<Object>> worker = routed(name);
-    if (worker.isPresent()) {
-      return outsideLocks(worker.get().locate(gone, timeout));
-    }
-    Optional<Pid> owner = names.whereis(name);
-    return CompletableFuture.completedFuture(
-        owner.isEmpty() || owner.equals(gone)
-            ? CallResult.failed(new CallFailure.NoSuchName(name))
-            : new CallResult.Replied<>(owner.get()));
+    return refs.locate(name, gone, timeout);
   }
 
   @Override
   public CompletableFuture<CallResult<Pid>> locateDeclared(
       ProcessName name, String workerType, Optional<Pid> gone, Duration timeout) {
-    return outsideLocks(routed(ShardId.declared(name), name, workerType).locate(gone, timeout));
-  }
-
-  /** A wake is answered under the lock of its shard, where no code of a program may run. */
-  private static <T> CompletableFuture<T> outsideLocks(CompletableFuture<T> woken) {
-    if (woken.isDone()) {
-      return woken;
-    }
-    var result = new CallerFuture<T>();
-    var _ = woken.thenAccept(value -> result.complete(() -> value));
-    return result.cancelling(() -> woken.cancel(false));
+    return refs.locateDeclared(name, workerType, gone, timeout);
   }
 
   @Override
@@ -256,87 +230,30 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public WorkerStart start(ProcessName name, String workerType, Object args) {
-    var noReply = new WorkerStart.Pending("interrupted, or this node did not reply");
-    CompletableFuture<WorkerStart> result = startAsync(name, workerType, args);
-    result.complete(Waits.await(result, startTimeout.multipliedBy(2), noReply));
-    return result.join();
+    return starts.start(name, workerType, args);
   }
 
   @Override
   public CompletableFuture<WorkerStart> startAsync(
       ProcessName name, String workerType, Object args) {
-    var result = new CompletableFuture<WorkerStart>();
-    var type = parts.types.get(workerType);
-    if (type == null) {
-      result.complete(new WorkerStart.UnknownType(workerType, Set.copyOf(parts.types.aliases())));
-      return result;
-    }
-    try {
-      ByteString encoded = parts.types.encodeArgs(type, args);
-      ProcessRuntime.of(system).onEffect();
-      if (type.idOf(name).isPresent()) {
-        startId(type, name, result);
-      } else {
-        parts.starts.submit(new FleetRequest.Start(name, workerType, encoded, result));
-      }
-    } catch (CodecException | RuntimeException e) {
-      result.complete(new WorkerStart.BadArguments(String.valueOf(e)));
-    }
-    return result;
-  }
-
-  private void startId(
-      WorkerType<?, ?, ?> type, ProcessName name, CompletableFuture<WorkerStart> result) {
-    var worker = routed(parts.addresses.shardOf(type.alias(), name), name, "");
-    var _ =
-        parts
-            .standIn
-            .listing()
-            .map(it -> CompletableFuture.completedFuture(it.find(name).isPresent()))
-            .orElseGet(() -> parts.lanes.ask(store -> store.exists(type.alias(), name)))
-            .thenCompose(
-                exists ->
-                    exists
-                        ? CompletableFuture.completedFuture(
-                            new WorkerStart.AlreadyDesired(
-                                type.alias(), parts.names.table.whereis(name)))
-                        : outsideLocks(worker.wake(startTimeout)).thenApply(ShardFleet::startOf))
-            .exceptionally(e -> new WorkerStart.Failed(String.valueOf(e.getCause())))
-            .thenAccept(result::complete);
-  }
-
-  private static WorkerStart startOf(CallResult<Pid> woken) {
-    return switch (woken) {
-      case CallResult.Replied<Pid>(Pid pid) -> new WorkerStart.Started(pid);
-      case CallResult.Failed<Pid>(CallFailure failure) -> new WorkerStart.Failed(Words.of(failure));
-    };
+    return starts.startAsync(name, workerType, args);
   }
 
   @Override
   public boolean stop(ProcessName name) {
-    parts.freeze.requireOff("stop worker " + name);
-    Optional<String> obstacle = parts.node.side.cutOff().or(parts.outage::certainReason);
+    freeze.requireOff("stop worker " + name);
+    Optional<String> obstacle = side.cutOff().or(outage::certainReason);
     if (obstacle.isPresent()) {
       throw new IllegalStateException("cannot stop worker " + name + ": " + obstacle.get());
     }
     boolean wasDesired = isDesired(name);
-    delete(name, ShardEnvelope.Kind.STOP);
+    starts.delete(name, ShardEnvelope.Kind.STOP);
     return wasDesired;
   }
 
   @Override
   public Optional<ExportAccess> exportAccess() {
-    return Optional.of(exports).filter(_ -> !parts.standIn.isActive());
-  }
-
-  private void delete(ProcessName name, ShardEnvelope.Kind kind) {
-    ShardId shard = parts.addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
-    if (shard.isDeclared()) {
-      ProcessRuntime.of(system).onEffect();
-      parts.starts.submit(new FleetRequest.Stop(name));
-    } else {
-      parts.locator.stop(new Envelopes.Address(shard, name, ""), kind);
-    }
+    return Optional.of(exports).filter(_ -> !standIn.isActive());
   }
 
   // What there is
@@ -348,7 +265,7 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public boolean exists(WorkerType<?, ?, ?> type, String id) {
-    return exists(type.alias(), parts.types.nameOf(type, id));
+    return exists(type.alias(), types.nameOf(type, id));
   }
 
   @Override
@@ -383,7 +300,7 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public boolean isWorker(ProcessName name) {
-    return parts.addresses.shardOf(name).isPresent();
+    return refs.isWorker(name);
   }
 
   @Override
@@ -422,7 +339,7 @@ public final class ShardFleet implements NodeFleet {
   }
 
   private long sweep(WorkerType<?, ?, ?> type, boolean isRetry) {
-    parts.freeze.requireOff("change the dead letters of " + type);
+    freeze.requireOff("change the dead letters of " + type);
     return new DeadLetterSweep(inspector, type.alias(), isRetry).all();
   }
 
@@ -438,29 +355,29 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public WorkerFailures failures() {
-    return parts.failures;
+    return failures;
   }
 
   @Override
   public TypeWarnings warnings() {
-    return parts.warnings;
+    return types.codec().warnings();
   }
 
   @Override
   public Optional<Database> database() {
-    return parts.store.store() instanceof Database it ? Optional.of(it) : Optional.empty();
+    return store.store() instanceof Database it ? Optional.of(it) : Optional.empty();
   }
 
   @Override
   public Optional<StoreStatus> storeStatus() {
-    return parts.store instanceof DatabaseHost database
+    return store instanceof DatabaseHost database
         ? Optional.of(database.status())
         : Optional.empty();
   }
 
   @Override
   public Optional<StoreStatus> readStoreStatus() {
-    if (parts.store instanceof DatabaseHost database) {
+    if (store instanceof DatabaseHost database) {
       database.refresh();
     }
     return storeStatus();
@@ -468,83 +385,65 @@ public final class ShardFleet implements NodeFleet {
 
   @Override
   public Optional<MemoryStatus> memoryStatus() {
-    return parts.store instanceof MemoryHost memory ? memory.status() : Optional.empty();
+    return store instanceof MemoryHost memory ? memory.status() : Optional.empty();
   }
 
   @Override
   public void acceptLoss() {
-    if (parts.store instanceof MemoryHost memory) {
+    if (store instanceof MemoryHost memory) {
       memory.acceptLoss();
     }
   }
 
   @Override
   public List<MoveView> moves() {
-    return query(() -> parts.running.moves(parts.node.moves()), List.of());
+    return engine.moves();
   }
 
   @Override
   public FleetStats stats() {
-    return query(
-        () ->
-            parts.running.stats(
-                parts.node.shards().stream().mapToInt(Shard::size).sum(),
-                parts.node.moves(),
-                parts.frames.framesRefused()),
-        new FleetStats(0, 0, 0, 0, 0, 0, Duration.ZERO, 0));
-  }
-
-  private <T> T query(Supplier<T> query, T ifClosed) {
-    return isClosed || !system.isAlive(supervisor)
-        ? ifClosed
-        : Waits.await(
-            CompletableFuture.supplyAsync(query, parts.loop.part()), QUERY_TIMEOUT, ifClosed);
+    return engine.stats();
   }
 
   @Override
   public StandIn standIn() {
-    return parts.standIn;
+    return standIn;
   }
 
   @Override
   public CompletableFuture<String> refusal() {
-    return parts.refusal.copy();
+    return engine.refusal();
   }
 
   // Leaving
 
   @Override
   public CompletableFuture<DrainReport> drain() {
-    return parts.drain.start(false);
+    return drain.start(false);
   }
 
   @Override
   public CompletableFuture<DrainReport> drainToLeave() {
-    return parts.drain.start(true);
+    return drain.start(true);
   }
 
   @Override
   public boolean undrain() {
-    return parts.drain.cancel();
+    return drain.cancel();
   }
 
   @Override
   public void endDrain() {
-    parts.loop.execute(parts.drain::timeOut);
+    drain.timeOut();
   }
 
   @Override
   public DrainReport drainProgress() {
-    return parts.drain.progress();
+    return drain.progress();
   }
 
   @Override
   public void close() {
-    if (isClosed) {
-      return;
-    }
-    isClosed = true;
-    once.close();
-    parts.close(system.isAlive(supervisor));
+    engine.close();
   }
 }

@@ -19,7 +19,7 @@ class DrainTest {
   void large_shards_wait_for_their_turn_after_a_join_but_not_in_a_drain() {
     var world = new ShardsSim(new Simulation(1), new ShardsSim.Plan(2, true));
     SimShardNode node =
-        world.nodes().stream().max(comparingInt(it -> it.node.shards().size())).orElseThrow();
+        world.nodes().stream().max(comparingInt(it -> it.shards.all().size())).orElseThrow();
     ProcessName id =
         ShardsSim.WORKERS.stream()
             .filter(it -> !ShardsSim.shardOf(it).isDeclared())
@@ -34,9 +34,9 @@ class DrainTest {
     var _ = world.simulation.runUntil("drained", Duration.ofMillis(2_500), node.node::isEmpty);
     undrain.run();
     world.simulation.runFor(Duration.ofMillis(2_500));
-    assertThat(node.node.activations()).hasSizeLessThan(2);
+    assertThat(node.shards.activations()).hasSizeLessThan(2);
     world.simulation.runFor(Duration.ofSeconds(3));
-    assertThat(node.node.activations()).hasSizeGreaterThan(100);
+    assertThat(node.shards.activations()).hasSizeGreaterThan(100);
   }
 
   @ParameterizedTest

@@ -27,7 +27,7 @@ class LateAnswerTest {
     world.simulation.runFor(Duration.ofMillis(50));
     asker.answerDelay = Duration.ZERO;
     starter.execute(
-        () -> starter.node.declare(name, ShardsSim.DECLARED, ByteString.EMPTY, _ -> {}));
+        () -> starter.node.declared().declare(name, ShardsSim.DECLARED, ByteString.EMPTY, _ -> {}));
     world.simulation.runFor(Duration.ofSeconds(5));
 
     assertThat(world.database.headers(List.of(shard))).hasSize(1);
@@ -43,10 +43,10 @@ class LateAnswerTest {
     var shard = List.of(ShardId.declared(name));
 
     stopper.storeCuts++;
-    stopper.execute(() -> stopper.node.undeclare(name));
+    stopper.execute(() -> stopper.node.declared().undeclare(name));
     world.simulation.runFor(Duration.ofSeconds(10));
     starter.execute(
-        () -> starter.node.declare(name, ShardsSim.DECLARED, ByteString.EMPTY, _ -> {}));
+        () -> starter.node.declared().declare(name, ShardsSim.DECLARED, ByteString.EMPTY, _ -> {}));
     world.simulation.runFor(Duration.ofSeconds(10));
     assertThat(world.database.headers(shard)).hasSize(1);
     stopper.storeCuts--;

@@ -303,7 +303,7 @@ final class MailSim {
       var account = new ProcessName(due.name());
       for (SimShardNode node : cluster.nodes()) {
         if (due.millis() <= node.wallMillis()
-            && node.node
+            && node.shards
                 .find(ShardsSim.shardOf(account))
                 .filter(it -> it.find(account).isEmpty())
                 .isPresent()) {

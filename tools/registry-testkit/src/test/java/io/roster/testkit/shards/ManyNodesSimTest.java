@@ -48,7 +48,7 @@ class ManyNodesSimTest {
     SimShardNode returning = world.nodes().getLast();
     Runnable undrain = world.drain(returning);
     world.simulation.runFor(Duration.ofSeconds(2));
-    assertThat(returning.node.shards()).isEmpty();
+    assertThat(returning.shards.all()).isEmpty();
     var suspect = new Placement.Node(world.nodes().getFirst().id, 1, false, true);
     world.nodes().forEach(node -> node.node.onUp(suspect));
 
@@ -56,7 +56,7 @@ class ManyNodesSimTest {
     world.simulation.runFor(Duration.ofSeconds(1));
     world.awaitCalm();
 
-    assertThat(returning.node.shards()).isNotEmpty();
+    assertThat(returning.shards.all()).isNotEmpty();
   }
 
   @Test
@@ -69,7 +69,7 @@ class ManyNodesSimTest {
     world.nodes().subList(0, 2).forEach(world::kill);
     world.simulation.runFor(Duration.ofSeconds(5));
 
-    assertThat(world.nodes().stream().mapToInt(node -> node.node.shards().size()).sum())
+    assertThat(world.nodes().stream().mapToInt(node -> node.shards.all().size()).sum())
         .isEqualTo(ShardsSim.SHARDS + 1);
   }
 }

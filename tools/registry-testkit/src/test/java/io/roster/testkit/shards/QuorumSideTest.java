@@ -25,7 +25,7 @@ class QuorumSideTest {
       world.nodes().stream().filter(node -> !node.equals(owner)).toList();
 
   private boolean runsJob(SimShardNode node) {
-    return node.node.find(ShardsSim.shardOf(JOB)).isPresent();
+    return node.shards.find(ShardsSim.shardOf(JOB)).isPresent();
   }
 
   @Test
@@ -60,8 +60,8 @@ class QuorumSideTest {
     owner.node.onMessage(
         others.getLast().id, new ShardMessage.OfSide(new SideMessage.Shares(false, false)));
     world.simulation.runFor(Duration.ofSeconds(1));
-    assertThat(owner.node.side.standing()).isEqualTo(Standing.JOINING);
-    assertThat(owner.node.shards()).isEmpty();
+    assertThat(owner.side().standing()).isEqualTo(Standing.JOINING);
+    assertThat(owner.shards.all()).isEmpty();
 
     owner.node.onMessage(
         others.getLast().id, new ShardMessage.OfSide(new SideMessage.Shares(true, true)));

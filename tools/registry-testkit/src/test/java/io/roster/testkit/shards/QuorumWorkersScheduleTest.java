@@ -85,7 +85,7 @@ class QuorumWorkersScheduleTest {
   }
 
   private static List<?> openShards(SimShardNode node) {
-    return node.node.shards().stream()
+    return node.shards.all().stream()
         .filter(shard -> shard.phase() == Shard.Phase.OPEN)
         .map(shard -> shard.ownership().shard())
         .toList();

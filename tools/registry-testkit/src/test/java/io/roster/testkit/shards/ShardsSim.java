@@ -139,7 +139,8 @@ final class ShardsSim {
     }
     SimShardNode first = nodes.getFirst();
     first.execute(
-        () -> first.node.declare(WORKERS.getFirst(), DECLARED, ByteString.EMPTY, _ -> {}));
+        () ->
+            first.node.declared().declare(WORKERS.getFirst(), DECLARED, ByteString.EMPTY, _ -> {}));
     awaitCalm();
   }
 
@@ -499,18 +500,18 @@ final class ShardsSim {
     return headers.size() == plan.shards() + 1
         && side.stream().flatMap(node -> node.links.values().stream()).noneMatch(it -> it.isBroken)
         && side.stream()
-            .allMatch(node -> node.node.side.nodes().equals(ids) && node.node.moves().isEmpty())
+            .allMatch(node -> node.side().nodes().equals(ids) && node.node.moves().isEmpty())
         && headers.stream().allMatch(header -> side.stream().allMatch(node -> knows(node, header)))
-        && side.stream().mapToInt(node -> node.node.shards().size()).sum() == headers.size()
+        && side.stream().mapToInt(node -> node.shards.all().size()).sum() == headers.size()
         && side.stream()
             .flatMap(node -> node.processes.values().stream())
             .anyMatch(it -> it.hasLoaded() && it.activation.ownership().shard().isDeclared());
   }
 
   private boolean knows(SimShardNode node, Header header) {
-    return node.node.side.standing() == Standing.WORKING
+    return node.side().standing() == Standing.WORKING
         && header.owner().isPresent()
-        && node.node.placement.place(header.type(), header.shard()).equals(header.owner())
+        && node.placement.place(header.type(), header.shard()).equals(header.owner())
         && node.router.target(header.shard()).equals(Optional.of(header));
   }
 }

@@ -40,7 +40,7 @@ final class SimMemory implements MemoryPartitions {
   /** Joins the oldest node, or founds a store. */
   SimMemory(SimShardNode node) {
     this.node = node;
-    store = new MemoryStore(this, () -> node.node.directory.all());
+    store = new MemoryStore(this, () -> node.directory.all());
     List<SimShardNode> others = node.world.nodes();
     if (others.isEmpty()) {
       partitions = new LocalPartitions();
@@ -67,7 +67,7 @@ final class SimMemory implements MemoryPartitions {
       throw new AssertionError(e);
     }
     if (lost > before) {
-      node.node.shards().forEach(shard -> shard.activations().forEach(Activation::check));
+      node.shards.all().forEach(shard -> shard.activations().forEach(Activation::check));
     }
   }
 

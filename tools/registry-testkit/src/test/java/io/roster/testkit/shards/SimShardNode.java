@@ -11,10 +11,13 @@ import io.roster.node.fleet.internal.activation.ActivationPorts;
 import io.roster.node.fleet.internal.activation.LoopPort;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.mail.Mail;
+import io.roster.node.fleet.internal.shard.Directory;
+import io.roster.node.fleet.internal.shard.LocalShards;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.Ring;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.Shard;
+import io.roster.node.fleet.internal.shard.ShardEnvironment;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
@@ -43,7 +46,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** One incarnation of a node: the real router and {@link ShardNode}, on simulated links. */
-final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Gossip {
+final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.Gossip {
 
   private static final Object CONTROL = "control";
   private static final InetSocketAddress NOWHERE = InetSocketAddress.createUnresolved("none", 1);
@@ -61,6 +64,9 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   final NodeId id;
   final Router router;
   final ActivationPorts ports = new SimPorts(this).all();
+  final Directory directory = new Directory();
+  final LocalShards shards = new LocalShards();
+  final Placement placement;
   final ShardNode node;
   final Optional<SimVoters> voters;
   final Map<Pid, SimProcess> processes = new LinkedHashMap<>();
@@ -81,6 +87,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   boolean hidesTypes;
 
   private final SimStore store;
+  private final WorkingSide workingSide;
   private final Optional<SimMemory> memory;
   private final long clockSkewMicros;
   private final Queue<Runnable> held = new ArrayDeque<>();
@@ -97,13 +104,15 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
     store = new SimStore(world, this);
     voters = world.plan.hasQuorum() ? Optional.of(new SimVoters(this)) : Optional.empty();
     router = new Router(id, this);
-    node = new ShardNode(id, world.plan.shards(), router, this, this::newSide);
+    placement = new Placement(id, world.plan.shards(), this::ringOf);
+    node = new ShardNode(directory, placement, shards, router, this);
+    workingSide = newSide(node);
     memory = world.plan.isInMemory() ? Optional.of(new SimMemory(this)) : Optional.empty();
     execute(
         () -> {
           node.onUp(describe());
           node.setTypes(Set.of(ShardsSim.PER_ID, ShardsSim.DECLARED));
-          node.side.admit();
+          workingSide.admit();
         });
   }
 
@@ -189,11 +198,12 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   private void tick(long due) {
     if (due == tickNanos) {
       tickNanos = Long.MAX_VALUE;
-      boolean wasAway = node.side.isStoreAway() || wasStoreAway;
+      boolean wasAway = workingSide.isStoreAway() || wasStoreAway;
       tickWithin(node.tick() ? 100 : 200);
-      wasStoreAway = node.side.isStoreAway();
+      wasStoreAway = workingSide.isStoreAway();
       if (wasAway) {
-        node.shards()
+        shards
+            .all()
             .forEach(
                 it -> it.activations().forEach(activation -> activation.expire(Optional.empty())));
       }
@@ -240,7 +250,8 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
 
   @Override
   public boolean offer(Header ownership, ShardEnvelope envelope) {
-    return node.find(ownership.shard())
+    return shards
+        .find(ownership.shard())
         .filter(it -> it.offer(ownership.term(), envelope))
         .isPresent();
   }
@@ -291,13 +302,17 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   }
 
   @Override
-  public Ring ringOf(Map<NodeName, Integer> weights) {
+  public NodeId self() {
+    return id;
+  }
+
+  private Ring ringOf(Map<NodeName, Integer> weights) {
     return world.plan.isLarge() ? new Ring(weights, 4) : RINGS.computeIfAbsent(weights, Ring::new);
   }
 
   @Override
-  public ShardNode.Type type(String alias) {
-    return new ShardNode.Type(alias.equals(ShardsSim.PER_ID), world.plan.holdsAnswers(), true);
+  public Type type(String alias) {
+    return new Type(alias.equals(ShardsSim.PER_ID), world.plan.holdsAnswers(), true);
   }
 
   @Override
@@ -316,7 +331,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
   }
 
   @Override
-  public void onMoveEnded(ShardNode.Moving move, Optional<String> failure) {
+  public void onMoveEnded(Moving move, Optional<String> failure) {
     world.simulation.note(() -> "%s: %s has ended: %s".formatted(id, move, failure));
   }
 
@@ -343,7 +358,7 @@ final class SimShardNode implements ShardNode.Host, Router.Host, DatabaseSide.Go
 
   @Override
   public WorkingSide side() {
-    return node.side;
+    return workingSide;
   }
 
   @Override

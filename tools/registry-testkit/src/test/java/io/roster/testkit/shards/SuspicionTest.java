@@ -30,7 +30,7 @@ class SuspicionTest {
 
     suspectEachOther(false);
     world.awaitCalm();
-    assertThat(world.nodes().getLast().node.shards()).isNotEmpty();
+    assertThat(world.nodes().getLast().shards.all()).isNotEmpty();
   }
 
   private void suspectEachOther(boolean isSuspect) {

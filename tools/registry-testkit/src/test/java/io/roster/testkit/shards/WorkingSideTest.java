@@ -75,7 +75,7 @@ class WorkingSideTest {
 
     world.simulation.runFor(Duration.ofSeconds(5));
     List<SimShardNode> working =
-        world.nodes().stream().filter(it -> it.node.side.standing() == Standing.WORKING).toList();
+        world.nodes().stream().filter(it -> it.side().standing() == Standing.WORKING).toList();
     assertThat(working).isIn(world.nodes().subList(1, 3), world.nodes().subList(3, 5));
     assertOnlySide(world, working);
   }
@@ -122,7 +122,7 @@ class WorkingSideTest {
     world.awaitCalm(world.nodes().subList(1, 3));
     assertThat(world.readAll(List.of(cut))).allMatch(read -> read.isAnswered);
     world.simulation.runFor(Duration.ofMillis(100)); // the last announcement
-    assertThat(cut.node.shards()).isEmpty();
+    assertThat(cut.shards.all()).isEmpty();
     cut.storeCuts--;
     world.awaitCalm();
   }
@@ -138,7 +138,7 @@ class WorkingSideTest {
     Runnable heal = world.split(List.of(cut));
     world.simulation.runFor(Duration.ofSeconds(6));
 
-    assertThat(cut.node.shards()).isEmpty();
+    assertThat(cut.shards.all()).isEmpty();
     cut.storeCuts--;
     heal.run();
     world.awaitCalm();
@@ -150,7 +150,7 @@ class WorkingSideTest {
     ShardsSim world = cluster(3, seed);
     var backup = new InMemoryDatabase(world.database.id(), ShardsSim.SHARDS);
     world.nodes().forEach(node -> backup.beat(node.presence(node.up, 1)));
-    var _ = backup.choose(new NodeTable.Side(1, world.nodes().getFirst().node.side.nodes()));
+    var _ = backup.choose(new NodeTable.Side(1, world.nodes().getFirst().side().nodes()));
     world.simulation.runFor(Duration.ofSeconds(10));
     List<Header> before = world.database.headers();
 
@@ -209,6 +209,6 @@ class WorkingSideTest {
     Duration begin = world.simulation.now();
     assertThat(world.readAll(others)).allMatch(read -> read.failure instanceof CallFailure.NotSent);
     assertThat(world.simulation.now()).isEqualTo(begin);
-    assertThat(others).allMatch(node -> node.node.shards().isEmpty());
+    assertThat(others).allMatch(node -> node.shards.all().isEmpty());
   }
 }

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.host;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Part;
 import io.roster.core.time.Timers;
 import java.time.Duration;
@@ -16,6 +17,7 @@ public final class ShardLoop {
   public static final Duration TICK = Duration.ofMillis(50);
   private static final Duration BUSY_TICK = Duration.ofMillis(20);
 
+  private final NodeId self;
   private final Part part;
   private final BooleanSupplier step;
 
@@ -24,9 +26,14 @@ public final class ShardLoop {
   private Timers.Scheduled timer = () -> false;
 
   /** {@code step} does what is due, and returns whether the next tick should follow soon. */
-  public ShardLoop(Part part, BooleanSupplier step) {
+  public ShardLoop(NodeId self, Part part, BooleanSupplier step) {
+    this.self = self;
     this.part = part;
     this.step = step;
+  }
+
+  public NodeId self() {
+    return self;
   }
 
   public Part part() {

@@ -16,7 +16,10 @@ import io.roster.node.fleet.internal.host.limit.Freeze;
 import io.roster.node.fleet.internal.host.limit.ImportHolds;
 import io.roster.node.fleet.internal.host.limit.NameFilter;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.DeclaredShards;
+import io.roster.node.fleet.internal.shard.LocalShards;
+import io.roster.node.fleet.internal.shard.Placement;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -43,7 +46,11 @@ public final class ExportAccess {
   public record Agreement(long stamp, boolean isFrozen, Set<NodeId> nodes) {}
 
   private final StoreHost source;
-  private final ShardNode node;
+  private final WorkingSide side;
+  private final Placement placement;
+  private final LocalShards shards;
+  private final DeclaredShards declared;
+  private final BooleanSupplier hasPendingRequests;
   private final ShardLoop loop;
   private final Freeze freeze;
   private final ImportHolds holds;
@@ -53,7 +60,11 @@ public final class ExportAccess {
 
   public ExportAccess(
       StoreHost source,
-      ShardNode node,
+      WorkingSide side,
+      Placement placement,
+      LocalShards shards,
+      DeclaredShards declared,
+      BooleanSupplier hasPendingRequests,
       ShardLoop loop,
       Freeze freeze,
       ImportHolds holds,
@@ -61,7 +72,11 @@ public final class ExportAccess {
       Membership membership,
       Consumer<ProcessName> stop) {
     this.source = source;
-    this.node = node;
+    this.side = side;
+    this.placement = placement;
+    this.shards = shards;
+    this.declared = declared;
+    this.hasPendingRequests = hasPendingRequests;
     this.loop = loop;
     this.freeze = freeze;
     this.holds = holds;
@@ -105,7 +120,7 @@ public final class ExportAccess {
       if (missing.isEmpty() && state.equals(freeze.state())) {
         return new Agreement(state.stamp(), state.isOn(), nodes);
       }
-      Optional<String> cutOff = node.side.cutOff();
+      Optional<String> cutOff = side.cutOff();
       if (cutOff.isPresent()) {
         throw new IllegalStateException(cutOff.get());
       }
@@ -120,7 +135,7 @@ public final class ExportAccess {
 
   /** The nodes that are up, or may run workers. */
   public Set<NodeId> nodes() {
-    var nodes = new TreeSet<>(node.side.nodes());
+    var nodes = new TreeSet<>(side.nodes());
     membership.members().stream().filter(Member::isUp).forEach(member -> nodes.add(member.id()));
     return nodes;
   }
@@ -169,7 +184,8 @@ public final class ExportAccess {
           "the workers to replace have not ended",
           () -> {
             List<Activation> running =
-                node.activations()
+                shards
+                    .activations()
                     .filter(it -> holds.covers(hold, it.name()) && survivesItsEnd(it))
                     .toList();
             running.stream().filter(asked::add).forEach(it -> it.requestStop(Ending.PASSIVATED));
@@ -185,12 +201,12 @@ public final class ExportAccess {
 
   /** The types that some node can run. */
   public Set<String> types() {
-    return node.placement.types();
+    return placement.types();
   }
 
   /** Makes all nodes see these declared workers, which were inserted into the store. */
-  public void notice(List<ProcessName> declared) {
-    loop.execute(() -> node.notice(declared));
+  public void notice(List<ProcessName> workers) {
+    loop.execute(() -> declared.notice(workers));
   }
 
   /** Like {@code Fleet.stop}, but also in a frozen cluster, and it leaves no mail behind. */
@@ -210,7 +226,7 @@ public final class ExportAccess {
   }
 
   private boolean hasPendingRequests() {
-    var answer = CompletableFuture.supplyAsync(node::hasPendingRequests, loop.part());
+    var answer = CompletableFuture.supplyAsync(hasPendingRequests::getAsBoolean, loop.part());
     return Waits.await(answer, WAIT_MAX, true);
   }
 }

@@ -7,7 +7,7 @@ import io.roster.node.fleet.internal.host.job.Jobs;
 import io.roster.node.fleet.internal.host.job.StuckJobs;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.mail.Labels;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -41,7 +41,7 @@ public final class StoreAudit {
   private static final long VIEWS_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final StoreLanes lanes;
-  private final ShardNode node;
+  private final Placement placement;
   private final WorkerTypes types;
   private final Optional<Database> database;
   private final OutdatedViews views;
@@ -56,9 +56,9 @@ public final class StoreAudit {
   private int typeCount;
 
   public StoreAudit(
-      StoreLanes lanes, ShardNode node, WorkerTypes types, Optional<Database> database) {
+      StoreLanes lanes, Placement placement, WorkerTypes types, Optional<Database> database) {
     this.lanes = lanes;
-    this.node = node;
+    this.placement = placement;
     this.types = types;
     this.database = database;
     views = new OutdatedViews(types);
@@ -89,7 +89,7 @@ public final class StoreAudit {
   }
 
   private Report report(WorkerStore store) throws StoreException {
-    Set<String> runnable = Set.copyOf(node.placement.types());
+    Set<String> runnable = Set.copyOf(placement.types());
     var unreadable = new ArrayList<String>();
     for (String type :
         runnable.stream().filter(it -> it.startsWith(Jobs.PREFIX)).sorted().toList()) {

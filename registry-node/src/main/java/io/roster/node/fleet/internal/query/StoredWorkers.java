@@ -2,14 +2,14 @@ package io.roster.node.fleet.internal.query;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.host.routing.ShardAddresses;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Directory;
+import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -29,24 +29,23 @@ public final class StoredWorkers {
 
   private static final int PAGE_MAX = 10_000;
 
-  private static final Comparator<String> BY_BYTES =
-      Comparator.comparing(
-          ByteString::copyFromUtf8, ByteString.unsignedLexicographicalComparator());
-
   private final StoreReader reader;
-  private final ShardNode node;
+  private final Directory directory;
+  private final Placement placement;
   private final ShardAddresses addresses;
   private final WorkerNames names;
   private final StandIn standIn;
 
   public StoredWorkers(
       StoreReader reader,
-      ShardNode node,
+      Directory directory,
+      Placement placement,
       ShardAddresses addresses,
       WorkerNames names,
       StandIn standIn) {
     this.reader = reader;
-    this.node = node;
+    this.directory = directory;
+    this.placement = placement;
     this.addresses = addresses;
     this.names = names;
     this.standIn = standIn;
@@ -73,9 +72,9 @@ public final class StoredWorkers {
 
   private Optional<NodeName> placeOf(ShardId shard) {
     return (shard.isDeclared()
-            ? node.directory.find(shard).map(Header::type)
+            ? directory.find(shard).map(Header::type)
             : Optional.of(shard.name()))
-        .flatMap(type -> node.placement.place(type, shard))
+        .flatMap(type -> placement.place(type, shard))
         .map(NodeId::name);
   }
 
@@ -94,7 +93,7 @@ public final class StoredWorkers {
   public List<WorkerView> page(String after, int limit) {
     checkArgument(
         limit >= 1 && limit <= PAGE_MAX, "expected a limit of 1 to %s, got: %s", PAGE_MAX, limit);
-    var page = new TreeMap<String, WorkerView>(BY_BYTES);
+    var page = new TreeMap<String, WorkerView>(WorkerSearch.BY_BYTES);
     Map<String, Long> counts =
         standIn.isActive() ? Map.of() : reader.read(WorkerStore::counts, Map.of());
     for (String type : counts.keySet()) {
@@ -103,7 +102,7 @@ public final class StoredWorkers {
       }
     }
     declared()
-        .filter(worker -> BY_BYTES.compare(worker.name().value(), after) > 0)
+        .filter(worker -> WorkerSearch.BY_BYTES.compare(worker.name().value(), after) > 0)
         .forEach(worker -> page.put(worker.name().value(), worker));
     return page.values().stream().limit(limit).toList();
   }
@@ -133,7 +132,7 @@ public final class StoredWorkers {
     names
         .names()
         .filter(isWantedId)
-        .filter(name -> node.directory.find(ShardId.declared(name)).isEmpty())
+        .filter(name -> directory.find(ShardId.declared(name)).isEmpty())
         .forEach(
             name ->
                 addresses
@@ -150,7 +149,7 @@ public final class StoredWorkers {
     if (listing.isPresent()) {
       return listing.get().all().stream();
     }
-    return node.directory.all().stream()
+    return directory.all().stream()
         .filter(header -> header.shard().isDeclared())
         .map(
             header -> {

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.query;
 
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.codec.CodecException;
 import io.roster.net.internal.Waits;
@@ -13,7 +14,8 @@ import io.roster.node.fleet.internal.host.delivery.MailTransport;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.Labels;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Directory;
+import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -42,7 +44,9 @@ public final class WorkerInspector {
 
   private final StoreReader reader;
   private final StoreLanes lanes;
-  private final ShardNode node;
+  private final NodeName self;
+  private final Directory directory;
+  private final Placement placement;
   private final WorkerTypes types;
   private final MailTransport mailTransport;
 
@@ -55,12 +59,16 @@ public final class WorkerInspector {
   public WorkerInspector(
       StoreReader reader,
       StoreLanes lanes,
-      ShardNode node,
+      NodeName self,
+      Directory directory,
+      Placement placement,
       WorkerTypes types,
       MailTransport mailTransport) {
     this.reader = reader;
     this.lanes = lanes;
-    this.node = node;
+    this.self = self;
+    this.directory = directory;
+    this.placement = placement;
     this.types = types;
     this.mailTransport = mailTransport;
   }
@@ -82,20 +90,18 @@ public final class WorkerInspector {
   /** Whether this node has registered the type, or any node has run it. */
   boolean isType(String alias) {
     return types.get(alias) != null
-        || node.directory.all().stream().anyMatch(it -> it.type().equals(alias));
+        || directory.all().stream().anyMatch(it -> it.type().equals(alias));
   }
 
   Optional<Header> headerOf(ProcessName name) {
-    return node.directory.find(ShardId.declared(name)).or(() -> headerOfId(name));
+    return directory.find(ShardId.declared(name)).or(() -> headerOfId(name));
   }
 
   private Optional<Header> headerOfId(ProcessName name) {
     int slash = name.value().indexOf('/');
     return slash < 1
         ? Optional.empty()
-        : Optional.of(
-            Header.unopened(
-                ShardId.of(name.value().substring(0, slash), name, node.shardsPerType)));
+        : Optional.of(Header.unopened(placement.shardOf(name.value().substring(0, slash), name)));
   }
 
   /**
@@ -111,7 +117,7 @@ public final class WorkerInspector {
     WorkerType<?, ?, ?> type = types.get(worker.header().type());
     if (type == null) {
       throw new IllegalStateException(
-          "node %s does not have the type %s".formatted(node.self.name(), worker.header().type()));
+          "node %s does not have the type %s".formatted(self, worker.header().type()));
     }
     return Optional.of(types.codec().decodeStoredForm(type, state));
   }

@@ -25,7 +25,7 @@ public record WorkerSearch(StoreReader reader, Directory directory) {
   private static final int PAGE_MAX = 10_000;
   private static final int TEXT_BYTES_MAX = 255;
 
-  private static final Comparator<String> BY_BYTES =
+  static final Comparator<String> BY_BYTES =
       Comparator.comparing(
           ByteString::copyFromUtf8, ByteString.unsignedLexicographicalComparator());
 

@@ -6,6 +6,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.time.Duration;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
  * is tried again later. On a leaving node, it continues without its {@link Stragglers}. If the
  * target does not take it, the source opens it again.
  */
-final class Handovers {
+final class Handovers implements ShardLifecycle.Moves {
 
   /** Callers wait while their worker moves, so only so many workers move at once. */
   private static final int WORKERS_MAX = 1_000;
@@ -98,8 +99,11 @@ final class Handovers {
 
   private record Retry(int attempts, long dueNanos) {}
 
-  private final ShardNode node;
-  private final ShardNode.Host host;
+  private final Placement placement;
+  private final LocalShards shards;
+  private final DirectorySync sync;
+  private final ShardLifecycle lifecycle;
+  private final ShardEnvironment host;
   private final Map<ShardId, Move> leaving = new LinkedHashMap<>();
   private final Map<ShardId, Move> arriving = new LinkedHashMap<>();
   private final Map<ShardId, Retry> retries = new HashMap<>();
@@ -110,8 +114,16 @@ final class Handovers {
 
   private long slowedNanos;
 
-  Handovers(ShardNode node, ShardNode.Host host) {
-    this.node = node;
+  Handovers(
+      Placement placement,
+      LocalShards shards,
+      DirectorySync sync,
+      ShardLifecycle lifecycle,
+      ShardEnvironment host) {
+    this.placement = placement;
+    this.shards = shards;
+    this.sync = sync;
+    this.lifecycle = lifecycle;
     this.host = host;
   }
 
@@ -125,7 +137,7 @@ final class Handovers {
   }
 
   private boolean isDraining() {
-    return node.placement.isLeaving(node.self);
+    return placement.isLeaving(host.self());
   }
 
   /** The next targets may be new nodes. */
@@ -139,7 +151,7 @@ final class Handovers {
     return leaving.containsKey(shard) || arriving.containsKey(shard);
   }
 
-  List<ShardNode.Moving> moves() {
+  List<ShardEnvironment.Moving> moves() {
     return Stream.concat(
             leaving.values().stream().filter(move -> move.stage != Stage.SETTLING),
             arriving.values().stream().filter(move -> move.stage != Stage.STARTING))
@@ -147,9 +159,9 @@ final class Handovers {
         .toList();
   }
 
-  private ShardNode.Moving describe(Move move) {
-    boolean isLeaving = move.ownership.isOwnedBy(node.self);
-    return new ShardNode.Moving(
+  private ShardEnvironment.Moving describe(Move move) {
+    boolean isLeaving = move.ownership.isOwnedBy(host.self());
+    return new ShardEnvironment.Moving(
         move.ownership.shard(), move.peer, isLeaving, move.workers, move.startNanos);
   }
 
@@ -173,7 +185,8 @@ final class Handovers {
     return true;
   }
 
-  void onChanged(Shard shard) {
+  @Override
+  public void onChanged(Shard shard) {
     Move move = leaving.get(shard.ownership().shard());
     if (move == null || !move.ownership.equals(shard.ownership())) {
       return;
@@ -184,7 +197,7 @@ final class Handovers {
       var _ = host.send(move.peer, new ShardMessage.Forwarded(move.ownership));
       enter(move, Stage.SETTLING, FORWARD_NANOS);
       host.onMoveEnded(describe(move), Optional.empty());
-      node.forget(shard);
+      lifecycle.forget(shard);
     }
   }
 
@@ -197,7 +210,7 @@ final class Handovers {
 
   /** Lets the quick workers run for a while, and those that a handler of this node waits for. */
   private void yieldToWorkers(Move move) {
-    Shard shard = node.find(move.ownership.shard()).orElseThrow();
+    Shard shard = shards.find(move.ownership.shard()).orElseThrow();
     leaveWindow(move);
     move.stragglers.onPauseEnded(shard.restless(), host.nowNanos());
     enter(move, Stage.YIELDING, PAUSE_NANOS);
@@ -208,7 +221,7 @@ final class Handovers {
   }
 
   private void pauseAgain(Move move) {
-    Shard shard = node.find(move.ownership.shard()).orElseThrow();
+    Shard shard = shards.find(move.ownership.shard()).orElseThrow();
     enter(move, Stage.PAUSING, PAUSE_NANOS);
     shard.pause();
     onChanged(shard);
@@ -221,7 +234,7 @@ final class Handovers {
       case Sent.Queued _ -> {}
       case Sent.TooLarge _ -> {
         end(move);
-        node.shutDown(shard);
+        lifecycle.shutDown(shard);
       }
       case Sent.NotConnected _, Sent.Overloaded _ -> abort(move, "no link to the target");
     }
@@ -233,11 +246,11 @@ final class Handovers {
   }
 
   private void onTaken(Move move, ShardMessage.Taken taken) {
-    Shard shard = node.find(move.ownership.shard()).orElseThrow();
+    Shard shard = shards.find(move.ownership.shard()).orElseThrow();
     retries.remove(move.ownership.shard());
     enter(move, Stage.FORWARDING, PAUSE_NANOS);
     shard.moveTo(move.workers, taken.serials().stream().map(it -> new Pid(move.peer, it)).toList());
-    node.learn(move.ownership.openedBy(move.peer, taken.term()));
+    sync.learn(move.ownership.openedBy(move.peer, taken.term()));
     onChanged(shard);
   }
 
@@ -248,11 +261,11 @@ final class Handovers {
     retries.put(id, new Retry(attempts, host.nowNanos() + (PAUSE_NANOS << (attempts - 1))));
     end(move);
     host.onMoveEnded(describe(move), Optional.of(reason));
-    Shard shard = node.find(id).orElseThrow();
+    Shard shard = shards.find(id).orElseThrow();
     if (move.stage == Stage.PAUSING || move.stage == Stage.YIELDING) {
       shard.open(shard.ownership());
     } else {
-      node.open(move.ownership);
+      lifecycle.open(move.ownership);
     }
   }
 
@@ -268,11 +281,11 @@ final class Handovers {
       }
     }
     arriving.remove(id, move);
-    node.review(id);
+    lifecycle.review(id);
   }
 
-  /** The shard is gone from this node. */
-  void onLost(ShardId shard) {
+  @Override
+  public void onLost(ShardId shard) {
     retries.remove(shard);
     for (Move move : Arrays.asList(leaving.get(shard), arriving.get(shard))) {
       if (move != null && move.stage != Stage.SETTLING && move.stage != Stage.OPENING) {
@@ -284,8 +297,8 @@ final class Handovers {
     }
   }
 
-  /** Whether the source has offered the shard, and expects to hear of a later term. */
-  boolean isOffered(ShardId shard) {
+  @Override
+  public boolean isOffered(ShardId shard) {
     Move move = leaving.get(shard);
     return move != null && (move.stage == Stage.OFFERED || move.stage == Stage.FORWARDING);
   }
@@ -294,18 +307,27 @@ final class Handovers {
 
   private void onOffer(NodeId from, ShardMessage.Offer offer) {
     ShardId id = offer.ownership().shard();
-    if (arriving.containsKey(id) || !node.mayTake(offer.ownership(), offer.workers().size())) {
+    if (arriving.containsKey(id) || !mayTake(offer.ownership(), offer.workers().size())) {
       var _ = host.send(from, new ShardMessage.Declined(offer.ownership()));
       return;
     }
     var move = new Move(offer.ownership(), from, Stage.OPENING, host.nowNanos());
     move.workers = offer.workers();
     arriving.put(id, move);
-    node.open(offer.ownership());
+    lifecycle.open(offer.ownership());
   }
 
-  /** The store has answered an opening. Returns false if that was not for a hand-over. */
-  boolean onOpened(ShardId id, Optional<Shard> opened) {
+  private boolean mayTake(Header ownership, int workers) {
+    return host.side().standing() == Standing.WORKING
+        && !isDraining()
+        && placement.typesOf(host.self()).contains(ownership.type())
+        && !lifecycle.isBusy(ownership.shard())
+        && shards.find(ownership.shard()).isEmpty()
+        && host.hasRoomFor(workers);
+  }
+
+  @Override
+  public boolean onOpened(ShardId id, Optional<Shard> opened) {
     Move move = arriving.get(id);
     if (move == null || move.stage != Stage.OPENING) {
       return false;
@@ -337,7 +359,9 @@ final class Handovers {
   private void arrive(Move move) {
     enter(move, Stage.STARTING, FORWARD_NANOS);
     host.onMoveEnded(describe(move), Optional.empty());
-    node.find(move.ownership.shard()).ifPresent(shard -> node.serve(shard, shard.ownership()));
+    shards
+        .find(move.ownership.shard())
+        .ifPresent(shard -> lifecycle.serve(shard, shard.ownership()));
   }
 
   // Both
@@ -370,7 +394,7 @@ final class Handovers {
   void tick() {
     for (Move move : all()) {
       if (move.stage == Stage.STARTING
-          && node.find(move.ownership.shard()).map(Shard::hasSettled).orElse(true)) {
+          && shards.find(move.ownership.shard()).map(Shard::hasSettled).orElse(true)) {
         var _ = host.send(move.peer, new ShardMessage.Settled(move.ownership));
         end(move);
       } else if (host.nowNanos() - move.deadlineNanos >= 0) {
@@ -397,7 +421,7 @@ final class Handovers {
   private boolean isStillReceiving(Move move) {
     long before = move.arrived;
     move.arrived =
-        node.find(move.ownership.shard()).stream()
+        shards.find(move.ownership.shard()).stream()
             .flatMap(shard -> shard.activations().stream())
             .mapToLong(Activation::heldMessages)
             .sum();

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.shard;
 import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +18,8 @@ public final class Placement {
   /** What gossip says about a node that is up. */
   public record Node(NodeId id, int weight, boolean isLeaving, boolean isSuspect) {}
 
+  private final NodeId self;
+  private final int shardsPerType;
   private final Function<Map<NodeName, Integer>, Ring> ringOf;
   private final Map<NodeId, Node> nodes = new HashMap<>();
 
@@ -29,8 +32,24 @@ public final class Placement {
 
   private volatile Map<String, Candidates> byType = Map.of();
 
-  Placement(Function<Map<NodeName, Integer>, Ring> ringOf) {
+  public Placement(NodeId self, int shardsPerType, Function<Map<NodeName, Integer>, Ring> ringOf) {
+    this.self = self;
+    this.shardsPerType = shardsPerType;
     this.ringOf = ringOf;
+  }
+
+  int shardsPerType() {
+    return shardsPerType;
+  }
+
+  /** The shard of an id. Thread-safe. */
+  public ShardId shardOf(String type, ProcessName worker) {
+    return ShardId.of(type, worker, shardsPerType);
+  }
+
+  /** Whether the ring assigns a shard of ids to this node. Thread-safe. */
+  public boolean belongsHere(ShardId shard) {
+    return place(shard.name(), shard).equals(Optional.of(self));
   }
 
   /** Empty if no node can run the shard. */

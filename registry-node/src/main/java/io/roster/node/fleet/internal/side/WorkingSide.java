@@ -105,6 +105,11 @@ public interface WorkingSide {
     return false;
   }
 
+  /** Whether another node has left the side, and its shards cannot be opened yet. */
+  default boolean awaits(NodeId owner) {
+    return !contains(owner) && mayStillRun(owner);
+  }
+
   /**
    * How long the workers of a lost shard keep this node from opening it again, unless they exit.
    */

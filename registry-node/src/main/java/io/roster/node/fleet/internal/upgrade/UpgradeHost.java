@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal.upgrade;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Part;
 import io.roster.net.transport.Transport;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
@@ -9,8 +10,9 @@ import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.memory.Census;
 import io.roster.node.fleet.internal.memory.MemoryStore;
+import io.roster.node.fleet.internal.shard.Directory;
+import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.ShardMessage;
-import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
@@ -21,11 +23,14 @@ import io.roster.node.names.GlobalNames;
 import io.roster.worker.WorkerType;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Connects the {@link Upgrade} to the shards of a node. */
 public record UpgradeHost(
-    ShardNode node,
+    Directory directory,
+    Router router,
+    BiConsumer<NodeId, ShardMessage> onMessage,
     ShardLoop loop,
     Transport transport,
     GlobalNames names,
@@ -67,18 +72,18 @@ public record UpgradeHost(
 
   @Override
   public boolean knowsShards() {
-    return node.directory.all().stream().anyMatch(header -> header.owner().isPresent());
+    return directory.all().stream().anyMatch(header -> header.owner().isPresent());
   }
 
   @Override
   public void learn(List<Header> stored) {
-    node.onMessage(node.self, new ShardMessage.Learned(stored));
+    onMessage.accept(loop.self(), new ShardMessage.Learned(stored));
     loop.execute(() -> {});
   }
 
   @Override
   public void route(ShardId shard, ShardEnvelope envelope) {
-    node.router.send(shard, envelope);
+    router.send(shard, envelope);
   }
 
   @Override

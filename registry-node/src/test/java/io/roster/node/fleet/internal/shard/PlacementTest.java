@@ -20,7 +20,7 @@ final class PlacementTest {
   private static final NodeId B = new NodeId(new NodeName("b"), 1);
   private static final NodeId C = new NodeId(new NodeName("c"), 1);
 
-  private final Placement placement = new Placement(Ring::new);
+  private final Placement placement = new Placement(A, 1, Ring::new);
 
   @BeforeEach
   void startA() {

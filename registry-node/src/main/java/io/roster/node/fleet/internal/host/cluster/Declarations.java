@@ -11,8 +11,10 @@ import io.roster.node.fleet.internal.host.limit.ChangeLimits;
 import io.roster.node.fleet.internal.host.report.NameReports;
 import io.roster.node.fleet.internal.host.routing.StartChecks;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.DeclaredShards;
+import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Header;
@@ -39,7 +41,9 @@ public final class Declarations {
   /** A declaration that has returned before the first start of this generation was known. */
   private record Promised(long generation, FleetRequest.Start start) {}
 
-  private final ShardNode node;
+  private final DeclaredShards declared;
+  private final Router router;
+  private final WorkingSide side;
   private final ShardLoop loop;
   private final StoreLanes lanes;
   private final NameReports names;
@@ -51,7 +55,9 @@ public final class Declarations {
   private final Map<ProcessName, Promised> promised = new HashMap<>();
 
   public Declarations(
-      ShardNode node,
+      DeclaredShards declared,
+      Router router,
+      WorkingSide side,
       ShardLoop loop,
       StoreLanes lanes,
       NameReports names,
@@ -59,7 +65,9 @@ public final class Declarations {
       ChangeLimits changes,
       StandIn standIn,
       Duration timeout) {
-    this.node = node;
+    this.declared = declared;
+    this.router = router;
+    this.side = side;
     this.loop = loop;
     this.lanes = lanes;
     this.names = names;
@@ -78,7 +86,7 @@ public final class Declarations {
       return;
     }
     if (request instanceof FleetRequest.Stop) {
-      node.router.suspend(ShardId.declared(request.worker()));
+      router.suspend(ShardId.declared(request.worker()));
     }
     loop.execute(() -> perform(request));
   }
@@ -88,7 +96,7 @@ public final class Declarations {
       case FleetRequest.Start start -> declare(start);
       case FleetRequest.Stop(ProcessName name) -> {
         promised.remove(name);
-        node.undeclare(name);
+        declared.undeclare(name);
       }
     }
   }
@@ -96,13 +104,14 @@ public final class Declarations {
   private void declare(FleetRequest.Start request) {
     ProcessName name = request.worker();
     CompletableFuture<WorkerStart> result = request.result();
-    Optional<String> refusal = node.side.cutOff().or(() -> changes.refusal(0, 1));
+    Optional<String> refusal = side.cutOff().or(() -> changes.refusal(0, 1));
     if (refusal.isPresent()) {
       refuseIfNew(request, refusal.get());
       return;
     }
     Optional<Header> proposed =
-        node.declare(name, request.type(), request.args(), stored -> onDeclared(request, stored));
+        declared.declare(
+            name, request.type(), request.args(), stored -> onDeclared(request, stored));
     if (proposed.isEmpty()) {
       result.complete(new WorkerStart.Failed("too many declarations wait for the store"));
       return;
@@ -193,7 +202,7 @@ public final class Declarations {
       outcome = new WorkerStart.Started(new Pid(from, start.serial()));
     } else {
       checks.forget(start.worker());
-      node.onEnded(ShardId.declared(start.worker()), start.generation());
+      declared.onEnded(ShardId.declared(start.worker()), start.generation());
       outcome =
           start.failure().isEmpty()
               ? new WorkerStart.Ignored()
@@ -206,7 +215,8 @@ public final class Declarations {
     if (promise != null && promise.generation == start.generation()) {
       promised.remove(start.worker());
       if (outcome instanceof WorkerStart.Failed) {
-        var _ = node.declare(start.worker(), promise.start.type(), promise.start.args(), _ -> {});
+        var _ =
+            declared.declare(start.worker(), promise.start.type(), promise.start.args(), _ -> {});
       }
     }
   }

@@ -37,7 +37,7 @@ public final class MemberWatch {
   public void onMember(Member member) {
     NodeId id = member.id();
     // An event may be older than what this node has just published.
-    Member current = id.equals(node.self) ? membership.self() : member;
+    Member current = id.equals(loop.self()) ? membership.self() : member;
     if (current.isUp()) {
       var metadata = current.metadata();
       boolean isSuspect = current.state() == MemberState.SUSPECT;

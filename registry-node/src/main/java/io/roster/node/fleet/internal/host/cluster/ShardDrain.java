@@ -8,12 +8,13 @@ import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.host.job.Jobs;
 import io.roster.node.fleet.internal.host.report.RunningWorkers;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
-import io.roster.node.fleet.internal.shard.Shard;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.LocalShards;
 import io.roster.node.fleet.internal.standin.StandIn;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +33,9 @@ public final class ShardDrain {
   /** Time to forward late messages for the old processes before the drain completes. */
   private static final Duration LINGER = Duration.ofMillis(300);
 
-  private final ShardNode node;
+  private final LocalShards shards;
+  private final BooleanSupplier isEmpty;
+  private final Consumer<Ending> abandon;
   private final ShardLoop loop;
   private final MemberWatch members;
   private final RunningWorkers workers;
@@ -54,7 +57,9 @@ public final class ShardDrain {
   private volatile DrainReport progress = new DrainReport(0, 0);
 
   public ShardDrain(
-      ShardNode node,
+      LocalShards shards,
+      BooleanSupplier isEmpty,
+      Consumer<Ending> abandon,
       ShardLoop loop,
       MemberWatch members,
       RunningWorkers workers,
@@ -62,7 +67,9 @@ public final class ShardDrain {
       StandIn standIn,
       Jobs jobs,
       Duration timeout) {
-    this.node = node;
+    this.shards = shards;
+    this.isEmpty = isEmpty;
+    this.abandon = abandon;
     this.loop = loop;
     this.members = members;
     this.workers = workers;
@@ -99,7 +106,7 @@ public final class ShardDrain {
   public synchronized boolean cancel() {
     if (isFinal) {
       throw new IllegalStateException(
-          "expected a drained node, got: " + node.self.name() + ", which is shutting down");
+          "expected a drained node, got: " + loop.self().name() + ", which is shutting down");
     }
     var result = requested;
     requested = null;
@@ -125,9 +132,8 @@ public final class ShardDrain {
     return progress;
   }
 
-  /** Runs on the part. */
   public void timeOut() {
-    deadlineNanos = loop.nowNanos();
+    loop.execute(() -> deadlineNanos = loop.nowNanos());
   }
 
   /** Runs on the part. */
@@ -138,15 +144,15 @@ public final class ShardDrain {
     }
     boolean isLate = loop.nowNanos() - deadlineNanos >= 0;
     if (isLate) {
-      int stuck = node.shards().stream().mapToInt(Shard::size).sum();
-      LOG.warn("{}: could not move {} workers; they restart elsewhere", node.self.name(), stuck);
+      int stuck = shards.workerCount();
+      LOG.warn("{}: could not move {} workers; they restart elsewhere", loop.self().name(), stuck);
       workers.onShutDown(stuck);
-      node.abandon(Ending.of(new ExitReason.NodeLeaving(node.self.name())));
+      abandon.accept(Ending.of(new ExitReason.NodeLeaving(loop.self().name())));
     }
     DrainReport now = workers.departures();
     progress = new DrainReport(now.moved() - before.moved(), now.ended() - before.ended());
     // Behind a stand-in it has no shard, and its requests to the store would wait for the switch.
-    if (isLate || (node.isEmpty() && !jobs.areAwaited()) || standIn.isActive()) {
+    if (isLate || (isEmpty.getAsBoolean() && !jobs.areAwaited()) || standIn.isActive()) {
       running = null;
       // A leaving node gives up the memory store next, and cannot read its workers after that.
       var saved = store.save();

@@ -8,15 +8,17 @@ import io.roster.node.fleet.internal.host.report.NameReports;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
 import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.shard.ShardMessage;
-import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.names.internal.table.WorkerNames;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Passes each {@link ShardTraffic} to the part that it is for. Thread-safe. */
 public record TrafficReceiver(
-    ShardNode node,
+    WorkingSide side,
+    BiConsumer<NodeId, ShardMessage> onMessage,
     ShardLoop loop,
     Envelopes envelopes,
     NameReports names,
@@ -42,22 +44,22 @@ public record TrafficReceiver(
       case ShardTraffic.StartFailed failed -> loop.execute(() -> starts.onStartFailed(failed));
       case ShardTraffic.NewKept(var worker) ->
           addresses.activationOf(worker).ifPresent(Activation::load);
-      case ShardTraffic.DueIds _ when !from.equals(node.self) && !node.side.heeds(from) -> {}
+      case ShardTraffic.DueIds _ when !from.equals(loop.self()) && !side.heeds(from) -> {}
       case ShardTraffic.DueIds due -> loop.execute(() -> onDue.accept(due));
       case ShardTraffic.Frozen frozen -> freeze.onFrozen(from, frozen);
       case ShardMessage.Resend message ->
           loop.execute(
               () -> {
-                node.onMessage(from, message);
+                onMessage.accept(from, message);
                 names.onLinkUp(from);
               });
-      case ShardMessage message -> loop.execute(() -> node.onMessage(from, message));
+      case ShardMessage message -> loop.execute(() -> onMessage.accept(from, message));
     }
   }
 
   /** The end of a worker counts on any side. */
   private List<WorkerNames.Update> heeded(NodeId from, List<WorkerNames.Update> updates) {
-    return updates.isEmpty() || node.side.heeds(from)
+    return updates.isEmpty() || side.heeds(from)
         ? updates
         : updates.stream().filter(update -> update.serial() == 0).toList();
   }

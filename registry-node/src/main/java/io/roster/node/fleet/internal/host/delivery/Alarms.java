@@ -11,7 +11,8 @@ import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.host.limit.HeapWatch;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.mail.Mail;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.LocalShards;
+import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import java.time.Duration;
@@ -41,7 +42,7 @@ public final class Alarms {
   private final MailTransport mailTransport;
   private final InstantSource clock;
   private final Timers timers;
-  private final ShardNode node;
+  private final Placement placement;
   private final DueStarts senders;
   private final DueStarts sleepers;
   private final List<DueReader> readers;
@@ -56,7 +57,8 @@ public final class Alarms {
   private boolean isUrgent = true;
 
   public Alarms(
-      ShardNode node,
+      Placement placement,
+      LocalShards shards,
       ShardLoop loop,
       StoreLanes lanes,
       ShardLinks links,
@@ -69,17 +71,24 @@ public final class Alarms {
     this.mailTransport = mailTransport;
     this.clock = clock;
     this.timers = timers;
-    this.node = node;
-    var ports = new DueReader.Ports(node, loop, lanes, links, clock, timers);
+    this.placement = placement;
+    var ports = new DueReader.Ports(placement, loop, lanes, links, clock, timers);
     readers = List.of(new DueReader(ports, true), new DueReader(ports, false));
     DueInbox.Store stored =
         (types, after, until) -> lanes.search(it -> it.due(types, after, until, PAGE));
     senderInbox = new DueInbox(stored);
     timerInbox = new DueInbox(stored);
     secondNanos = loop.nowNanos();
-    senders = new DueStarts(node, lanes, mailTransport, clock, heap, TURN);
+    senders = new DueStarts(placement, shards, lanes, mailTransport, clock, heap, TURN);
     sleepers =
-        new DueStarts(node, lanes, mailTransport, clock, heap, TURN.plusMillis(Mail.AHEAD_MILLIS));
+        new DueStarts(
+            placement,
+            shards,
+            lanes,
+            mailTransport,
+            clock,
+            heap,
+            TURN.plusMillis(Mail.AHEAD_MILLIS));
   }
 
   /** Whether a large row has just been loaded for its stored work, and needs time to do any. */
@@ -101,8 +110,8 @@ public final class Alarms {
     readers.forEach(reader -> reader.tick(() -> typesWithIds(registered)));
     if (loop.nowNanos() - secondNanos >= SCAN_NANOS) {
       secondNanos = loop.nowNanos();
-      senderInbox.onSecond(type -> DueReader.isShared(node, type));
-      timerInbox.onSecond(type -> DueReader.isShared(node, type));
+      senderInbox.onSecond(type -> DueReader.isShared(placement, type));
+      timerInbox.onSecond(type -> DueReader.isShared(placement, type));
     }
     if ((isScanning || !isUrgent) && loop.nowNanos() - scanNanos < SCAN_NANOS) {
       return;

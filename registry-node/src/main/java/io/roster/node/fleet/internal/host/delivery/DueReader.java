@@ -8,7 +8,7 @@ import io.roster.node.fleet.internal.host.ShardLinks;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.mail.Mail;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.ShardTraffic.DueIds;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -42,7 +43,7 @@ final class DueReader {
 
   /** What it uses of its node. */
   record Ports(
-      ShardNode node,
+      Placement placement,
       ShardLoop loop,
       StoreLanes lanes,
       ShardLinks links,
@@ -82,8 +83,8 @@ final class DueReader {
     fullPassNanos = announcedNanos - PASS_NANOS;
   }
 
-  static boolean isShared(ShardNode node, String type) {
-    return node.placement.nodesOf(type).size() > FEW_NODES;
+  static boolean isShared(Placement placement, String type) {
+    return placement.nodesOf(type).size() > FEW_NODES;
   }
 
   void tick(Supplier<Set<String>> runnable) {
@@ -114,20 +115,17 @@ final class DueReader {
   }
 
   private Set<String> own(Set<String> types) {
-    ShardNode node = ports.node;
-    return Set.copyOf(
-        Sets.filter(
-            types,
-            it ->
-                isShared(node, it)
-                    && node.placement.place(it, RING_KEY).filter(node.self::equals).isPresent()));
+    return Set.copyOf(Sets.filter(types, it -> isShared(ports.placement, it) && isReader(it)));
+  }
+
+  private boolean isReader(String type) {
+    return ports.placement.place(type, RING_KEY).equals(Optional.of(ports.loop.self()));
   }
 
   private void announce(Set<String> types) {
     var byNode = new HashMap<NodeId, Set<String>>();
     for (String type : types) {
       ports
-          .node
           .placement
           .nodesOf(type)
           .forEach(it -> byNode.computeIfAbsent(it, _ -> new HashSet<>()).add(type));
@@ -161,9 +159,8 @@ final class DueReader {
       if (id.millis() <= until) {
         String type = id.name().substring(0, id.name().indexOf('/'));
         ports
-            .node
             .placement
-            .place(type, ShardId.of(type, new ProcessName(id.name()), ports.node.shardsPerType))
+            .place(type, ports.placement.shardOf(type, new ProcessName(id.name())))
             .ifPresent(it -> byNode.computeIfAbsent(it, _ -> new ArrayList<>()).add(id));
       } else if (!readsSenders) {
         expect(id.millis());

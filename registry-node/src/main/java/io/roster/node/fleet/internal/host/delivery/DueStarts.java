@@ -8,7 +8,8 @@ import io.roster.node.fleet.internal.host.routing.Envelopes;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.mail.StoredWork;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.LocalShards;
+import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
@@ -30,7 +31,8 @@ final class DueStarts implements StartTurns.Workers {
   /** Two scans with two queues each leave a fifth of the workers' heap to the others. */
   private static final int SHARES = 5;
 
-  private final ShardNode node;
+  private final Placement placement;
+  private final LocalShards shards;
   private final StoreLanes lanes;
   private final MailTransport mailTransport;
   private final InstantSource clock;
@@ -39,13 +41,15 @@ final class DueStarts implements StartTurns.Workers {
   private @Nullable Runnable nextPage;
 
   DueStarts(
-      ShardNode node,
+      Placement placement,
+      LocalShards shards,
       StoreLanes lanes,
       MailTransport mailTransport,
       InstantSource clock,
       HeapWatch heap,
       Duration turn) {
-    this.node = node;
+    this.placement = placement;
+    this.shards = shards;
     this.lanes = lanes;
     this.mailTransport = mailTransport;
     this.clock = clock;
@@ -62,7 +66,7 @@ final class DueStarts implements StartTurns.Workers {
     List<Due> ids =
         page.stream()
             .filter(id -> !small.isWaiting(id.name()) && !large.isWaiting(id.name()))
-            .filter(id -> node.belongsHere(addressOf(id).shard()) && find(id).isEmpty())
+            .filter(id -> placement.belongsHere(addressOf(id).shard()) && find(id).isEmpty())
             .toList();
     if (ids.isEmpty()) {
       done.run();
@@ -104,7 +108,7 @@ final class DueStarts implements StartTurns.Workers {
   @Override
   public void start(List<Due> ids, Runnable done) {
     mailTransport.poke(
-        ids.stream().map(this::addressOf).filter(id -> node.belongsHere(id.shard())).toList(),
+        ids.stream().map(this::addressOf).filter(id -> placement.belongsHere(id.shard())).toList(),
         done);
   }
 
@@ -144,7 +148,7 @@ final class DueStarts implements StartTurns.Workers {
 
   Optional<Activation> find(Due id) {
     Envelopes.Address address = addressOf(id);
-    return node.find(address.shard()).flatMap(shard -> shard.find(address.worker()));
+    return shards.find(address.shard(), address.worker());
   }
 
   private Envelopes.Address addressOf(Due id) {

@@ -37,7 +37,7 @@ record JobCalls(JobPorts ports, WorkerType<JobState, JobMessage, String> keepers
   }
 
   boolean belongsHere(String key) {
-    return ports.node().belongsHere(shardOf(key));
+    return ports.placement().belongsHere(shardOf(key));
   }
 
   <R> void call(

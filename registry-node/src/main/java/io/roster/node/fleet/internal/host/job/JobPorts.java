@@ -6,7 +6,8 @@ import io.roster.node.fleet.internal.host.process.NodeWorkerContext;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
 import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Placement;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -18,7 +19,8 @@ import java.util.function.BooleanSupplier;
  */
 public record JobPorts(
     ProcessSystem system,
-    ShardNode node,
+    Placement placement,
+    WorkingSide side,
     ShardLoop loop,
     StoreLanes lanes,
     Envelopes envelopes,

@@ -2,7 +2,6 @@ package io.roster.node.fleet.internal.host.job;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.process.FailureLog;
-import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.JobMessage;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -208,7 +207,7 @@ final class JobQueue {
   // Finding jobs
 
   void tick() {
-    List<NodeId> nodes = ports.node().placement.nodesOf(keepers().alias());
+    List<NodeId> nodes = ports.placement().nodesOf(keepers().alias());
     if (!nodes.equals(ring)) {
       ring = nodes;
       isRingNew = true;
@@ -218,7 +217,7 @@ final class JobQueue {
     long now = ports.loop().nowNanos();
     if (!isScanning
         && now - scanNanos >= scanInterval().toNanos()
-        && ring.contains(ports.node().self)
+        && ring.contains(ports.system().node())
         && ports.canStore().getAsBoolean()) {
       scan(now);
     }
@@ -290,7 +289,7 @@ final class JobQueue {
 
     @Override
     public boolean isUp(NodeId node) {
-      return ports.node().side.contains(node);
+      return ports.side().contains(node);
     }
 
     @Override

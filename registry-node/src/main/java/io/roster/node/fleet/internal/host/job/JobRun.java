@@ -85,7 +85,7 @@ final class JobRun {
     meters = shared.meters;
     host = shared.host;
     ports = calls.ports();
-    self = ports.node().self;
+    self = ports.system().node();
   }
 
   boolean isRunning() {

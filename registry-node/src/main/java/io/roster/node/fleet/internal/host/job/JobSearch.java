@@ -102,8 +102,8 @@ record JobSearch(JobCalls calls) {
       JobState state = ports.services().types().codec().decodeState(calls.keepers(), stored);
       boolean isFree =
           state.isFreeFor(
-              Optional.of(ports.node().self),
-              ports.node().side::contains,
+              Optional.of(ports.system().node()),
+              ports.side()::contains,
               ports.services().clock().millis());
       return isFree ? Optional.of(JobTurns.Entry.of(key, state)) : Optional.empty();
     } catch (CodecException | IllegalArgumentException _) {

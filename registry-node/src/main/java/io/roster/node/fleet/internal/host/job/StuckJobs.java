@@ -37,7 +37,7 @@ public final class StuckJobs {
 
   void tick(List<JobCounts> counts) {
     long now = ports.loop().nowNanos();
-    Set<String> types = ports.node().placement.types();
+    Set<String> types = ports.placement().types();
     var nowBlocked = new HashSet<String>();
     counts.stream().filter(JobCounts::isBlocked).forEach(it -> nowBlocked.add(it.type()));
     if (!types.equals(runnable) || !nowBlocked.equals(blocked)) {

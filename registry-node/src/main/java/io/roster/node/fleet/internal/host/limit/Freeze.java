@@ -6,8 +6,9 @@ import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.host.ShardLinks;
 import io.roster.node.fleet.internal.host.ShardLoop;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.LocalShards;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,9 @@ public final class Freeze {
   private static final Optional<String> REFUSAL =
       Optional.of("the cluster is frozen for an export; 'roster unfreeze' ends that");
 
-  private final ShardNode node;
+  private final WorkingSide side;
+  private final LocalShards shards;
+  private final BooleanSupplier hasPendingRequests;
   private final ShardLinks links;
   private final Membership membership;
   private final Map<NodeId, ShardTraffic.Frozen> others = new ConcurrentHashMap<>();
@@ -41,8 +44,16 @@ public final class Freeze {
   /** The workers that may have unsaved changes. Null until the first tick of a freeze. */
   private @Nullable List<BooleanSupplier> saving;
 
-  public Freeze(ShardNode node, ShardLinks links, Membership membership, String storeId) {
-    this.node = node;
+  public Freeze(
+      WorkingSide side,
+      LocalShards shards,
+      BooleanSupplier hasPendingRequests,
+      ShardLinks links,
+      Membership membership,
+      String storeId) {
+    this.side = side;
+    this.shards = shards;
+    this.hasPendingRequests = hasPendingRequests;
     this.links = links;
     this.membership = membership;
     own = new ShardTraffic.Frozen(storeId, 0, false, true);
@@ -66,7 +77,7 @@ public final class Freeze {
   /** Whether that node has the same state as this one, and has nothing left to store. */
   public boolean isConfirmedBy(NodeId peer) {
     ShardTraffic.Frozen mine = own;
-    ShardTraffic.Frozen theirs = peer.equals(node.self) ? mine : others.get(peer);
+    ShardTraffic.Frozen theirs = peer.equals(membership.self().id()) ? mine : others.get(peer);
     return theirs != null && theirs.stamp() == mine.stamp() && theirs.isSaved();
   }
 
@@ -84,7 +95,7 @@ public final class Freeze {
     if (isOn != own.isOn()) {
       LOG.warn(
           isOn ? "{}: frozen: workers refuse all changes" : "{}: no longer frozen",
-          node.self.name());
+          membership.self().id().name());
     }
     saving = null;
     publish(new ShardTraffic.Frozen(own.store(), stamp, isOn, !isOn));
@@ -132,10 +143,10 @@ public final class Freeze {
 
   private synchronized void save() {
     if (saving == null) {
-      saving = new ArrayList<>(node.activations().map(Activation::save).toList());
+      saving = new ArrayList<>(shards.activations().map(Activation::save).toList());
     }
     saving.removeIf(BooleanSupplier::getAsBoolean);
-    if (saving.isEmpty() && !node.hasPendingRequests() && sharesStore()) {
+    if (saving.isEmpty() && !hasPendingRequests.getAsBoolean() && sharesStore()) {
       publish(new ShardTraffic.Frozen(own.store(), own.stamp(), own.isOn(), true));
     }
   }
@@ -144,6 +155,6 @@ public final class Freeze {
     return membership.members().stream()
         .filter(Member::isUp)
         .map(Member::id)
-        .allMatch(node.side::sharesStoreWith);
+        .allMatch(side::sharesStoreWith);
   }
 }

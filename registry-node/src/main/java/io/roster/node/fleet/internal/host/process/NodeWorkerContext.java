@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** The services of this node for one process of a worker. */
 public record NodeWorkerContext(
@@ -61,7 +62,7 @@ public record NodeWorkerContext(
 
   /** What the contexts of a node share. Modules supply the {@code provided} objects. */
   public record Services(
-      Workers workers,
+      Supplier<Workers> workers,
       GlobalNames names,
       WorkerTypes types,
       Map<Class<?>, Object> provided,
@@ -116,22 +117,22 @@ public record NodeWorkerContext(
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String otherId) {
-    return services.workers.worker(type, otherId);
+    return services.workers.get().worker(type, otherId);
   }
 
   @Override
   public boolean exists(WorkerType<?, ?, ?> type, String otherId) {
-    return services.workers.exists(type, otherId);
+    return services.workers.get().exists(type, otherId);
   }
 
   @Override
   public List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
-    return services.workers.ids(type, prefix, after, limit);
+    return services.workers.get().ids(type, prefix, after, limit);
   }
 
   @Override
   public List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
-    return services.workers.idsTagged(type, tag, after, limit);
+    return services.workers.get().idsTagged(type, tag, after, limit);
   }
 
   @Override

@@ -17,7 +17,7 @@ import io.roster.node.fleet.internal.activation.Ending.Cause;
 import io.roster.node.fleet.internal.host.ShardLinks;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.ShardEnvironment.Moving;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +135,7 @@ public final class RunningWorkers {
 
   // On the part
 
-  public void onMoveEnded(ShardNode.Moving move, Optional<String> failure) {
+  public void onMoveEnded(Moving move, Optional<String> failure) {
     int count = move.workers().size();
     if (failure.isPresent()) {
       aborted += count;
@@ -160,14 +160,14 @@ public final class RunningWorkers {
     return new DrainReport((int) movedOut, (int) shutDown);
   }
 
-  public List<MoveView> moves(List<ShardNode.Moving> active) {
+  public List<MoveView> moves(List<Moving> active) {
     var views = new ArrayList<>(recent);
     active.forEach(
         move -> views(move, move.isLeaving() ? "leaving" : "arriving", false).forEach(views::add));
     return views;
   }
 
-  private Stream<MoveView> views(ShardNode.Moving move, String phase, boolean isOver) {
+  private Stream<MoveView> views(Moving move, String phase, boolean isOver) {
     NodeName from = move.isLeaving() ? self : move.peer().name();
     NodeName to = move.isLeaving() ? move.peer().name() : self;
     return move.workers().stream()
@@ -175,11 +175,11 @@ public final class RunningWorkers {
         .map(worker -> new MoveView(worker, from, to, phase, isOver, age(move)));
   }
 
-  private Duration age(ShardNode.Moving move) {
+  private Duration age(Moving move) {
     return Duration.ofNanos(part.nowNanos() - move.startNanos());
   }
 
-  public FleetStats stats(int running, List<ShardNode.Moving> active, long framesRefused) {
+  public FleetStats stats(int running, List<Moving> active, long framesRefused) {
     return new FleetStats(
         running,
         started.sum(),

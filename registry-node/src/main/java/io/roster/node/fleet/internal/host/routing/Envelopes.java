@@ -35,8 +35,8 @@ import io.roster.node.common.internal.Words;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.host.ShardLinks;
+import io.roster.node.fleet.internal.shard.LocalShards;
 import io.roster.node.fleet.internal.shard.Router;
-import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
@@ -76,7 +76,8 @@ public final class Envelopes {
     }
   }
 
-  private final ShardNode node;
+  private final Router router;
+  private final LocalShards shards;
   private final ShardLinks links;
   private final CallProbes probes;
   private final Timers timers;
@@ -94,12 +95,14 @@ public final class Envelopes {
       ProcessSystem system,
       WorkerNames names,
       MessageTypes types,
-      ShardNode node,
+      Router router,
+      LocalShards shards,
       ShardLinks links,
       CallProbes probes,
       Timers timers,
       StandIn standIn) {
-    this.node = node;
+    this.router = router;
+    this.shards = shards;
     this.links = links;
     this.probes = probes;
     this.timers = timers;
@@ -119,7 +122,7 @@ public final class Envelopes {
 
   /** The pid of no process if this node knows none. */
   Pid processOf(ProcessName worker) {
-    return names.whereis(worker).orElseGet(() -> Pid.outside(node.self));
+    return names.whereis(worker).orElseGet(() -> Pid.outside(system.node()));
   }
 
   // Sending. Thread-safe, like everything here.
@@ -147,7 +150,7 @@ public final class Envelopes {
 
   private void dispatch(ShardId shard, ShardEnvelope envelope) {
     if (!standIn.offer(shard, envelope)) {
-      node.router.send(shard, envelope);
+      router.send(shard, envelope);
     }
   }
 
@@ -236,7 +239,7 @@ public final class Envelopes {
         Signal.Message.withBudget(body, contents.budgetMillis())
             .withMonitor(letter.call() == 0 ? null : new Ref(from, letter.call()))
             .withTrace(contents.traceparent());
-    if (!node.offer(letter.shard(), letter.term(), new Incoming(from, letter, message))) {
+    if (!shards.offer(letter.shard(), letter.term(), new Incoming(from, letter, message))) {
       giveBack(from, letter, letter.term(), false);
     }
   }
@@ -279,7 +282,7 @@ public final class Envelopes {
     } else {
       envelope = reread(to, letter);
     }
-    envelope.ifPresent(it -> node.router.onReturned(letter.shard(), letter.term(), it));
+    envelope.ifPresent(it -> router.onReturned(letter.shard(), letter.term(), it));
   }
 
   private Optional<ShardEnvelope> reread(Address to, Letter cast) {
@@ -299,7 +302,7 @@ public final class Envelopes {
   public void onMarker(NodeId from, ShardTraffic.Marker marker) {
     Header ownership = marker.ownership();
     if (marker.isBack()) {
-      node.router.onMarker(ownership.shard(), ownership.term());
+      router.onMarker(ownership.shard(), ownership.term());
     } else {
       var _ = links.send(from, new ShardTraffic.Marker(ownership, true));
     }
@@ -533,7 +536,7 @@ public final class Envelopes {
 
     @Override
     public void giveBack(Header ownership) {
-      node.router.onReturned(to.shard, ownership.term(), this);
+      router.onReturned(to.shard, ownership.term(), this);
     }
 
     @Override

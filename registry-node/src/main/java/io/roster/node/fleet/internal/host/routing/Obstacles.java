@@ -1,10 +1,13 @@
 package io.roster.node.fleet.internal.host.routing;
 
+import io.roster.core.identity.NodeId;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.host.storage.OutageWatch;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Directory;
+import io.roster.node.fleet.internal.shard.Placement;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -14,18 +17,25 @@ import java.util.stream.Collectors;
 
 /** Explains why a shard does not run. Thread-safe unless a method says otherwise. */
 public record Obstacles(
-    ShardNode node, WorkerTypes types, Membership membership, OutageWatch outage, StandIn standIn) {
+    NodeId self,
+    Directory directory,
+    Placement placement,
+    WorkingSide side,
+    WorkerTypes types,
+    Membership membership,
+    OutageWatch outage,
+    StandIn standIn) {
 
   /** Why messages wait. Runs on the part. */
   public String of(ShardId shard) {
     return ofAll()
-        .or(() -> Optional.of(joining()).filter(_ -> node.side.nodes().isEmpty()))
+        .or(() -> Optional.of(joining()).filter(_ -> side.nodes().isEmpty()))
         .or(
             () ->
-                node.directory
+                directory
                     .find(shard)
-                    .filter(node::awaitsLostOwner)
                     .flatMap(Header::owner)
+                    .filter(owner -> !owner.equals(self) && side.awaits(owner))
                     .map(lost -> "the lease of node " + lost.name() + " has not ended yet"))
         .or(() -> unplaced(shard).map(why -> "no node can run it: " + why))
         .orElseGet(() -> "shard " + shard + " did not run on a connected node in time");
@@ -41,14 +51,14 @@ public record Obstacles(
   }
 
   private String joining() {
-    return "node " + node.self.name() + " " + node.side.describeJoining();
+    return "node " + self.name() + " " + side.describeJoining();
   }
 
   /** Why the ring has no node for a shard, if it has none. */
   Optional<String> unplaced(ShardId shard) {
     String type =
-        shard.isDeclared() ? node.directory.find(shard).map(Header::type).orElse("") : shard.name();
-    if (!type.isEmpty() && node.placement.place(type, shard).isEmpty()) {
+        shard.isDeclared() ? directory.find(shard).map(Header::type).orElse("") : shard.name();
+    if (!type.isEmpty() && placement.place(type, shard).isEmpty()) {
       String role =
           Optional.ofNullable(types.get(type))
               .flatMap(WorkerType::role)

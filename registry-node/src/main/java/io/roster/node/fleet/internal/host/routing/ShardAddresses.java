@@ -4,7 +4,9 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.Directory;
+import io.roster.node.fleet.internal.shard.LocalShards;
+import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.GlobalNames;
@@ -15,10 +17,16 @@ import java.util.Optional;
 
 /** Finds the shard and the process of a worker's name, in local memory. Thread-safe. */
 public record ShardAddresses(
-    ShardNode node, WorkerTypes types, WorkerNames names, GlobalNames global, StandIn standIn) {
+    Directory directory,
+    Placement placement,
+    LocalShards shards,
+    WorkerTypes types,
+    WorkerNames names,
+    GlobalNames global,
+    StandIn standIn) {
 
   public ShardId shardOf(String type, ProcessName worker) {
-    return ShardId.of(type, worker, node.shardsPerType);
+    return placement.shardOf(type, worker);
   }
 
   /** Empty unless this node knows the name as a worker's. A declared worker goes before an id. */
@@ -28,7 +36,7 @@ public record ShardAddresses(
       return listed;
     }
     ShardId declared = ShardId.declared(name);
-    if (node.directory.find(declared).isPresent()) {
+    if (directory.find(declared).isPresent()) {
       return Optional.of(declared);
     }
     int slash = name.value().indexOf('/');
@@ -38,20 +46,19 @@ public record ShardAddresses(
     ShardId shard = shardOf(name.value().substring(0, slash), name);
     WorkerType<?, ?, ?> type = types.get(shard.name());
     // A node without the type's module forwards the messages of clients too.
-    return (type != null && type.isPerId()) || node.directory.find(shard).isPresent()
+    return (type != null && type.isPerId()) || directory.find(shard).isPresent()
         ? Optional.of(shard)
         : Optional.empty();
   }
 
   /** False for a declared worker that this node does not know with that type. */
   boolean exists(Envelopes.Address to) {
-    return !to.shard().isDeclared()
-        || node.directory.find(to.shard()).filter(to::accepts).isPresent();
+    return !to.shard().isDeclared() || directory.find(to.shard()).filter(to::accepts).isPresent();
   }
 
   /** Empty unless the worker runs on this node. */
   public Optional<Activation> activationOf(ProcessName worker) {
-    return shardOf(worker).flatMap(node::find).flatMap(shard -> shard.find(worker));
+    return shardOf(worker).flatMap(shard -> shards.find(shard, worker));
   }
 
   /** The owner of a name, if that is no worker. The workers behind a stand-in have fenced names. */

@@ -2,7 +2,7 @@ package io.roster.node.fleet.internal.host.storage;
 
 import io.roster.net.internal.Waits;
 import io.roster.node.fleet.internal.host.ShardLoop;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -30,7 +30,7 @@ public final class DatabaseHost implements StoreHost {
 
   private final Database database;
   private final StoreLanes lanes;
-  private final ShardNode node;
+  private final WorkingSide side;
   private final ShardLoop loop;
   private final GoneBackWatch watch;
 
@@ -38,12 +38,13 @@ public final class DatabaseHost implements StoreHost {
   private volatile Reading reading = new Reading(Map.of(), List.of(), 0);
   private volatile long readNanos = System.nanoTime() - STATUS_NANOS;
 
-  public DatabaseHost(Database database, StoreLanes lanes, ShardNode node, ShardLoop loop) {
+  public DatabaseHost(
+      Database database, StoreLanes lanes, WorkingSide side, Runnable onGoneBack, ShardLoop loop) {
     this.database = database;
     this.lanes = lanes;
-    this.node = node;
+    this.side = side;
     this.loop = loop;
-    watch = new GoneBackWatch(database, lanes, node::onGoneBack, loop.nowNanos());
+    watch = new GoneBackWatch(database, lanes, onGoneBack, loop.nowNanos());
   }
 
   @Override
@@ -105,9 +106,9 @@ public final class DatabaseHost implements StoreHost {
     Reading last = reading;
     return new StoreStatus(
         database.location(),
-        node.side.standing(),
+        side.standing(),
         lanes.problem(),
-        node.side.nodes(),
+        side.nodes(),
         last.ids,
         last.warnings,
         last.kept,
@@ -126,11 +127,11 @@ public final class DatabaseHost implements StoreHost {
     CompletableFuture<Boolean> left =
         lanes.ask(
             _ -> {
-              database.nodes().leave(node.self);
+              database.nodes().leave(loop.self());
               return true;
             });
     if (!Waits.await(left.exceptionally(_ -> false), LEAVE_TIMEOUT, false)) {
-      LOG.debug("{}: its row stays in the store", node.self.name());
+      LOG.debug("{}: its row stays in the store", loop.self().name());
     }
   }
 }

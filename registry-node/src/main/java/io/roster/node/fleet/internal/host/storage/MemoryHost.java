@@ -9,7 +9,9 @@ import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.memory.WorkersFile;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.DeclaredShards;
+import io.roster.node.fleet.internal.shard.Directory;
+import io.roster.node.fleet.internal.shard.LocalShards;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
@@ -50,7 +52,9 @@ public final class MemoryHost implements StoreHost {
 
   private final MemoryStore store;
   private final StoreLanes lanes;
-  private final ShardNode node;
+  private final Directory directory;
+  private final LocalShards shards;
+  private final DeclaredShards declared;
   private final ShardLoop loop;
   private final Optional<WorkersFile> file;
   private final StandIn standIn;
@@ -73,14 +77,18 @@ public final class MemoryHost implements StoreHost {
   public MemoryHost(
       MemoryStore store,
       StoreLanes lanes,
-      ShardNode node,
+      Directory directory,
+      LocalShards shards,
+      DeclaredShards declared,
       ShardLoop loop,
       Optional<WorkersFile> file,
       StandIn standIn,
       Consumer<Kept.Summary> onKept) {
     this.store = store;
     this.lanes = lanes;
-    this.node = node;
+    this.directory = directory;
+    this.shards = shards;
+    this.declared = declared;
     this.loop = loop;
     this.file = file;
     this.standIn = standIn;
@@ -97,7 +105,7 @@ public final class MemoryHost implements StoreHost {
   /** Running workers have their states, which these partitions may have lost. */
   private void restore(IntPredicate partition) {
     isOutdated = true;
-    node.shards().stream()
+    shards.all().stream()
         .filter(shard -> partition.test(Keys.partition(shard.ownership().shard())))
         .forEach(shard -> shard.activations().forEach(Activation::check));
   }
@@ -139,7 +147,7 @@ public final class MemoryHost implements StoreHost {
       return Optional.empty();
     }
     if (notices.allows()) {
-      LOG.warn("{}: {}", node.self.name(), FULL.orElseThrow());
+      LOG.warn("{}: {}", loop.self().name(), FULL.orElseThrow());
     }
     return FULL;
   }
@@ -203,9 +211,9 @@ public final class MemoryHost implements StoreHost {
   public void tick() {
     boolean isUsable = !partitions.side().nodes().isEmpty();
     NodeTable.Side now = store.side();
-    isOutdated |= !now.equals(side) || declarations != node.directory.declarations();
+    isOutdated |= !now.equals(side) || declarations != directory.declarations();
     side = now;
-    declarations = node.directory.declarations();
+    declarations = directory.declarations();
     long interval =
         (failingSince.isPresent() || now.nodes().isEmpty()) && isUsable
             ? SURVEY_AGAIN_NANOS
@@ -228,7 +236,7 @@ public final class MemoryHost implements StoreHost {
             failingSince = OptionalLong.empty();
             problem = Optional.empty();
             if (hasRestored) {
-              node.notice(file.orElseThrow().names());
+              declared.notice(file.orElseThrow().names());
             }
             onReport(store.census.report().orElseThrow());
           }
@@ -258,7 +266,7 @@ public final class MemoryHost implements StoreHost {
     if (report.lost() > lost) {
       LOG.warn(
           "{}: {} of {} partitions of the memory store have no copy on the nodes that it reaches",
-          node.self.name(),
+          loop.self().name(),
           report.lost(),
           MemoryPartitions.COUNT);
       restore(_ -> true);

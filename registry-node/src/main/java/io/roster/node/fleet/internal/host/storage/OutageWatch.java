@@ -3,8 +3,10 @@ package io.roster.node.fleet.internal.host.storage;
 import io.roster.core.server.CallFailure;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.host.ShardLoop;
-import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.shard.LocalShards;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,16 +16,26 @@ public final class OutageWatch {
   private static final Logger LOG = LoggerFactory.getLogger(OutageWatch.class);
 
   private final StoreHost store;
-  private final ShardNode node;
+  private final WorkingSide side;
+  private final LocalShards shards;
+  private final BooleanSupplier isEmpty;
   private final ShardLoop loop;
   private final Membership membership;
   private volatile Optional<String> outage = Optional.empty();
   private long sweptNanos;
   private boolean hasLoggedProblem;
 
-  public OutageWatch(StoreHost store, ShardNode node, ShardLoop loop, Membership membership) {
+  public OutageWatch(
+      StoreHost store,
+      WorkingSide side,
+      LocalShards shards,
+      BooleanSupplier isEmpty,
+      ShardLoop loop,
+      Membership membership) {
     this.store = store;
-    this.node = node;
+    this.side = side;
+    this.shards = shards;
+    this.isEmpty = isEmpty;
     this.loop = loop;
     this.membership = membership;
     sweptNanos = loop.nowNanos();
@@ -36,7 +48,7 @@ public final class OutageWatch {
 
   /** Like {@link #reason}, but only if a request to the database has failed or hangs. */
   public Optional<String> certainReason() {
-    return node.side.isStoreAway() && store.problem().isPresent()
+    return side.isStoreAway() && store.problem().isPresent()
         ? outage.or(() -> Optional.of("the store cannot be reached"))
         : Optional.empty();
   }
@@ -46,17 +58,17 @@ public final class OutageWatch {
     Optional<String> before = outage;
     Optional<String> problem = store.problem();
     outage =
-        problem.isPresent() || node.side.isStoreAway()
+        problem.isPresent() || side.isStoreAway()
             ? Optional.of("the store cannot be reached: " + problem.orElse("no recent reply"))
             : Optional.empty();
     // A leaving node closes the memory store once it has no shards.
-    boolean isDone = node.isEmpty() && membership.self().metadata().leaving();
+    boolean isDone = isEmpty.getAsBoolean() && membership.self().metadata().leaving();
     if (problem.isPresent() != hasLoggedProblem && !isDone) {
       hasLoggedProblem = problem.isPresent();
       if (hasLoggedProblem) {
-        LOG.warn("{}: {}", node.self.name(), outage.orElseThrow());
+        LOG.warn("{}: {}", loop.self().name(), outage.orElseThrow());
       } else {
-        LOG.info("{}: the store replies again", node.self.name());
+        LOG.info("{}: the store replies again", loop.self().name());
       }
     }
     if (outage.isPresent()
@@ -64,7 +76,7 @@ public final class OutageWatch {
         : before.isPresent()) {
       sweptNanos = loop.nowNanos();
       Optional<CallFailure> failure = outage.map(CallFailure.NotSent::new);
-      node.activations().forEach(activation -> activation.expire(failure));
+      shards.activations().forEach(activation -> activation.expire(failure));
     }
   }
 }

@@ -1,0 +1,116 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.net.internal.call.CallerFuture;
+import io.roster.net.internal.call.OnceCalls;
+import io.roster.net.internal.entry.WorkerRoute;
+import io.roster.node.fleet.internal.codec.WorkerTypes;
+import io.roster.node.fleet.internal.host.routing.Envelopes;
+import io.roster.node.fleet.internal.host.routing.RoutedCalls;
+import io.roster.node.fleet.internal.host.routing.RoutedCasts;
+import io.roster.node.fleet.internal.host.routing.RoutedRef;
+import io.roster.node.fleet.internal.host.routing.ShardAddresses;
+import io.roster.node.fleet.internal.host.routing.WorkerLocator;
+import io.roster.node.fleet.internal.shard.Directory;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.names.GlobalNames;
+import io.roster.worker.WorkerRef;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Turns an id or a name into a reference, a route or a pid, for {@link NodeFleet}. Thread-safe. */
+record WorkerRefs(
+    WorkerTypes types,
+    Directory directory,
+    ShardAddresses addresses,
+    GlobalNames names,
+    OnceCalls once,
+    RoutedCalls calls,
+    RoutedCasts casts,
+    WorkerLocator locator) {
+
+  <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
+    return type.traits().isExactlyOnce() ? once.wrap(plainRef(type, id)) : plainRef(type, id);
+  }
+
+  private <M> WorkerRef<M> plainRef(WorkerType<?, ?, ?> type, String id) {
+    ProcessName name = types.nameOf(type, id);
+    return type.isPerId()
+        ? routed(addresses.shardOf(type.alias(), name), name, "")
+        : routed(ShardId.declared(name), name, type.alias());
+  }
+
+  private <M> RoutedRef<M> routed(ShardId shard, ProcessName name, String type) {
+    return new RoutedRef<>(new Envelopes.Address(shard, name, type), calls, casts, locator);
+  }
+
+  /** Empty if the name is not a worker's, or another process has it. */
+  private <M> Optional<RoutedRef<M>> routed(ProcessName name) {
+    return addresses
+        .shardOf(name)
+        .filter(_ -> addresses.otherOwner(name).isEmpty())
+        .map(shard -> routed(shard, name, ""));
+  }
+
+  <M> WorkerRef<M> ref(ProcessName name) {
+    Optional<RoutedRef<M>> worker = routed(name);
+    return worker.isPresent()
+        ? worker.get()
+        : new OwnerRef<>(name.value(), names.ref(name.value()));
+  }
+
+  Optional<WorkerType<?, ?, ?>> typeOf(ProcessName name) {
+    return routed(name)
+        .map(worker -> worker.to().shard())
+        .flatMap(
+            shard ->
+                shard.isDeclared()
+                    ? directory.find(shard).map(Header::type)
+                    : Optional.of(shard.name()))
+        .map(types::get);
+  }
+
+  Optional<WorkerRoute> route(ProcessName name, String workerType) {
+    return workerType.isEmpty()
+        ? routed(name).map(WorkerRoute.class::cast)
+        : Optional.of(routed(ShardId.declared(name), name, workerType));
+  }
+
+  CompletableFuture<CallResult<Pid>> locate(
+      ProcessName name, Optional<Pid> gone, Duration timeout) {
+    Optional<RoutedRef<Object>> worker = routed(name);
+    if (worker.isPresent()) {
+      return outsideLocks(worker.get().locate(gone, timeout));
+    }
+    Optional<Pid> owner = names.whereis(name);
+    return CompletableFuture.completedFuture(
+        owner.isEmpty() || owner.equals(gone)
+            ? CallResult.failed(new CallFailure.NoSuchName(name))
+            : new CallResult.Replied<>(owner.get()));
+  }
+
+  CompletableFuture<CallResult<Pid>> locateDeclared(
+      ProcessName name, String workerType, Optional<Pid> gone, Duration timeout) {
+    return outsideLocks(routed(ShardId.declared(name), name, workerType).locate(gone, timeout));
+  }
+
+  boolean isWorker(ProcessName name) {
+    return addresses.shardOf(name).isPresent();
+  }
+
+  /** A wake is answered under the lock of its shard, where no code of a program may run. */
+  static <T> CompletableFuture<T> outsideLocks(CompletableFuture<T> woken) {
+    if (woken.isDone()) {
+      return woken;
+    }
+    var result = new CallerFuture<T>();
+    var _ = woken.thenAccept(value -> result.complete(() -> value));
+    return result.cancelling(() -> woken.cancel(false));
+  }
+}

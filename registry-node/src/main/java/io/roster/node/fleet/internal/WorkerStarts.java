@@ -1,0 +1,108 @@
+package io.roster.node.fleet.internal;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.ProcessRuntime;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.net.codec.CodecException;
+import io.roster.net.internal.Waits;
+import io.roster.node.common.internal.Words;
+import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.internal.activation.ShardEnvelope;
+import io.roster.node.fleet.internal.codec.WorkerTypes;
+import io.roster.node.fleet.internal.host.cluster.Declarations;
+import io.roster.node.fleet.internal.host.routing.Envelopes;
+import io.roster.node.fleet.internal.host.routing.ShardAddresses;
+import io.roster.node.fleet.internal.host.routing.WorkerLocator;
+import io.roster.node.fleet.internal.host.storage.StoreLanes;
+import io.roster.node.fleet.internal.standin.FleetRequest;
+import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.names.internal.table.WorkerNames;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Starts and deletes workers on request: a declared worker through {@link Declarations}, and an id
+ * with a message to it. Thread-safe.
+ */
+record WorkerStarts(
+    ProcessSystem system,
+    WorkerTypes types,
+    ShardAddresses addresses,
+    WorkerNames names,
+    WorkerLocator locator,
+    Declarations declarations,
+    StoreLanes lanes,
+    StandIn standIn,
+    Duration startTimeout) {
+
+  WorkerStart start(ProcessName name, String workerType, Object args) {
+    var noReply = new WorkerStart.Pending("interrupted, or this node did not reply");
+    CompletableFuture<WorkerStart> result = startAsync(name, workerType, args);
+    result.complete(Waits.await(result, startTimeout.multipliedBy(2), noReply));
+    return result.join();
+  }
+
+  CompletableFuture<WorkerStart> startAsync(ProcessName name, String workerType, Object args) {
+    var result = new CompletableFuture<WorkerStart>();
+    var type = types.get(workerType);
+    if (type == null) {
+      result.complete(new WorkerStart.UnknownType(workerType, Set.copyOf(types.aliases())));
+      return result;
+    }
+    try {
+      ByteString encoded = types.encodeArgs(type, args);
+      ProcessRuntime.of(system).onEffect();
+      if (type.idOf(name).isPresent()) {
+        startId(type, name, result);
+      } else {
+        declarations.submit(new FleetRequest.Start(name, workerType, encoded, result));
+      }
+    } catch (CodecException | RuntimeException e) {
+      result.complete(new WorkerStart.BadArguments(String.valueOf(e)));
+    }
+    return result;
+  }
+
+  private void startId(
+      WorkerType<?, ?, ?> type, ProcessName name, CompletableFuture<WorkerStart> result) {
+    var worker = new Envelopes.Address(addresses.shardOf(type.alias(), name), name, "");
+    var _ =
+        standIn
+            .listing()
+            .map(it -> CompletableFuture.completedFuture(it.find(name).isPresent()))
+            .orElseGet(() -> lanes.ask(store -> store.exists(type.alias(), name)))
+            .thenCompose(
+                exists ->
+                    exists
+                        ? CompletableFuture.completedFuture(
+                            new WorkerStart.AlreadyDesired(type.alias(), names.whereis(name)))
+                        : WorkerRefs.outsideLocks(locator.wake(worker, startTimeout))
+                            .thenApply(WorkerStarts::startOf))
+            .exceptionally(e -> new WorkerStart.Failed(String.valueOf(e.getCause())))
+            .thenAccept(result::complete);
+  }
+
+  private static WorkerStart startOf(CallResult<Pid> woken) {
+    return switch (woken) {
+      case CallResult.Replied<Pid>(Pid pid) -> new WorkerStart.Started(pid);
+      case CallResult.Failed<Pid>(CallFailure failure) -> new WorkerStart.Failed(Words.of(failure));
+    };
+  }
+
+  void delete(ProcessName name, ShardEnvelope.Kind kind) {
+    ShardId shard = addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
+    if (shard.isDeclared()) {
+      ProcessRuntime.of(system).onEffect();
+      declarations.submit(new FleetRequest.Stop(name));
+    } else {
+      locator.stop(new Envelopes.Address(shard, name, ""), kind);
+    }
+  }
+}

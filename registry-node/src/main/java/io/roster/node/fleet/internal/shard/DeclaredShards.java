@@ -1,0 +1,128 @@
+package io.roster.node.fleet.internal.shard;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Adds declared workers to the store and removes them. Each is a shard of its own, which runs once
+ * the directory has it. Confined to its node's thread.
+ */
+public final class DeclaredShards {
+
+  private static final int BATCHES_MAX = 1_000;
+
+  /** It may reach the store late, and must then spare a worker that was declared since. */
+  private record Removal(ShardId shard, long generationMax) {}
+
+  private record Declaring(WorkerStore.Declaration worker, Consumer<Header> done) {}
+
+  private final Directory directory;
+  private final DirectorySync sync;
+  private final StoreQueue requests;
+  private final ShardAnnouncer announcer;
+  private final ShardEnvironment host;
+  private final StoreQueue.Kind<Declaring, List<Header>> declarations =
+      new StoreQueue.Kind<>(
+          all -> store -> store.declare(Lists.transform(all, Declaring::worker)), this::onDeclared);
+  private final StoreQueue.Kind<Removal, List<Header>> removals =
+      new StoreQueue.Kind<>(
+          all -> store -> remove(store, all), (_, gone) -> gone.forEach(this::markStopped));
+
+  DeclaredShards(
+      Directory directory,
+      DirectorySync sync,
+      StoreQueue requests,
+      ShardAnnouncer announcer,
+      ShardEnvironment host) {
+    this.directory = directory;
+    this.sync = sync;
+    this.requests = requests;
+    this.announcer = announcer;
+    this.host = host;
+  }
+
+  /**
+   * Declares a worker, unless its name is taken. {@code done} gets the stored header.
+   *
+   * @return the new worker's header; empty if too much work waits for the store
+   */
+  public Optional<Header> declare(
+      ProcessName name, String type, ByteString args, Consumer<Header> done) {
+    if (requests.size() >= BATCHES_MAX) {
+      return Optional.empty();
+    }
+    long generation = directory.nextTerm(host.nowMicros());
+    var header = new Header(ShardId.declared(name), type, generation, generation, Optional.empty());
+    requests.add(
+        declarations,
+        header.shard(),
+        new Declaring(new WorkerStore.Declaration(header, args), done));
+    return Optional.of(header);
+  }
+
+  private void onDeclared(List<Declaring> asked, List<Header> stored) {
+    Map<ShardId, Header> current = Maps.uniqueIndex(stored, Header::shard);
+    for (Declaring declaring : asked) {
+      Header header = current.get(declaring.worker.header().shard());
+      if (header == null) { // it has ended between two statements
+        requests.add(declarations, declaring.worker.header().shard(), declaring);
+      } else if (directory.hasTombstone(header)
+          && header.generation() != declaring.worker.header().generation()) {
+        sync.removeStopped(header); // its stop has not reached the store yet
+        requests.add(declarations, header.shard(), declaring);
+      } else {
+        sync.learn(header);
+        announcer.share(header);
+        declaring.done.accept(header);
+      }
+    }
+  }
+
+  /** Reads the headers of workers that were inserted into the store, and tells the other nodes. */
+  public void notice(Collection<ProcessName> declared) {
+    declared.forEach(name -> sync.seek(ShardId.declared(name)));
+  }
+
+  /** Ends a declared worker, and deletes its state. */
+  public void undeclare(ProcessName name) {
+    ShardId shard = ShardId.declared(name);
+    // Its owner hears of the stop before the store fences it, and so knows the reason.
+    Optional<Header> known = directory.find(shard);
+    long generation =
+        known.map(Header::generation).orElseGet(() -> directory.nextTerm(host.nowMicros()));
+    requests.add(removals, shard, new Removal(shard, generation));
+    known.ifPresent(this::markStopped);
+  }
+
+  private static List<Header> remove(WorkerStore store, List<Removal> all) throws StoreException {
+    Map<ShardId, Removal> wanted = Maps.uniqueIndex(all, Removal::shard);
+    return DirectorySync.removeExactly(
+        store,
+        store.headers(Lists.transform(all, Removal::shard)).stream()
+            .filter(it -> it.generation() <= requireNonNull(wanted.get(it.shard())).generationMax)
+            .toList());
+  }
+
+  private void markStopped(Header header) {
+    announcer.reportGone(header);
+    sync.onGone(header);
+  }
+
+  /** A declared worker has deleted itself from the store. */
+  public void onEnded(ShardId shard, long generation) {
+    directory.find(shard).filter(it -> it.generation() == generation).ifPresent(sync::onGone);
+  }
+}

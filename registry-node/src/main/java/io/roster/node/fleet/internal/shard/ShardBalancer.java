@@ -1,0 +1,170 @@
+package io.roster.node.fleet.internal.shard;
+
+import io.roster.core.identity.NodeId;
+import io.roster.node.fleet.internal.shard.Shard.Phase;
+import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.ShardId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Compares where each shard runs with where the ring puts it, and decides when this node opens,
+ * moves, stops or releases it. Confined to its node's thread.
+ */
+final class ShardBalancer {
+
+  /** Several joins cause one round of moves. */
+  private static final long MOVE_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /**
+   * How long a suspect delays the moves between other nodes. It may be the first sign of a split.
+   */
+  private static final long SUSPECT_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /**
+   * How long the placing waits for the types of a node. Without them, some shards may move twice.
+   */
+  private static final long TYPES_NANOS = Duration.ofSeconds(2).toNanos();
+
+  private static final int LARGE_WORKERS = 100;
+  private static final long TURN_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final int TURNS = 4;
+
+  private final Placement placement;
+  private final Directory directory;
+  private final LocalShards shards;
+  private final DirectorySync sync;
+  private final ShardLifecycle lifecycle;
+  private final Handovers handovers;
+  private final ShardEnvironment host;
+  private final NodeId self;
+  private long changedNanos;
+
+  /** Since when the placing has waited for the types of a node. */
+  private OptionalLong incompleteNanos = OptionalLong.empty();
+
+  ShardBalancer(
+      Placement placement,
+      Directory directory,
+      LocalShards shards,
+      DirectorySync sync,
+      ShardLifecycle lifecycle,
+      Handovers handovers,
+      ShardEnvironment host) {
+    this.placement = placement;
+    this.directory = directory;
+    this.shards = shards;
+    this.sync = sync;
+    this.lifecycle = lifecycle;
+    this.handovers = handovers;
+    this.host = host;
+    self = host.self();
+    changedNanos = host.nowNanos();
+  }
+
+  void onRings(boolean haveChanged) {
+    if (haveChanged) {
+      changedNanos = host.nowNanos();
+      handovers.slowDown();
+      reviewAll();
+    }
+  }
+
+  /** Looks at every shard again. */
+  void reviewAll() {
+    for (String alias : placement.typesOf(self)) {
+      for (int i = 0; host.type(alias).isPerId() && i < placement.shardsPerType(); i++) {
+        lifecycle.review(new ShardId(alias, i));
+      }
+    }
+    directory.all().forEach(header -> lifecycle.review(header.shard()));
+  }
+
+  void tick(long now) {
+    if (incompleteNanos.isPresent() && placement.isComplete()) {
+      incompleteNanos = OptionalLong.empty();
+    }
+    if (host.side().mayOpen() && sync.hasRead() && lifecycle.hasUnreviewed() && mayPlace(now)) {
+      lifecycle.takeUnreviewed().stream().filter(it -> !reconcile(it)).forEach(lifecycle::review);
+    }
+  }
+
+  private boolean mayPlace(long now) {
+    if (placement.isComplete()) {
+      return true;
+    }
+    incompleteNanos = OptionalLong.of(incompleteNanos.orElse(now));
+    return now - incompleteNanos.getAsLong() >= TYPES_NANOS;
+  }
+
+  /** Returns false if the shard needs another look later. */
+  private boolean reconcile(ShardId id) {
+    if (lifecycle.isBusy(id) || sync.isSeeking(id) || handovers.isMoving(id)) {
+      return true;
+    }
+    Shard shard = shards.find(id).orElse(null);
+    if (shard != null) {
+      return shard.phase() != Phase.OPEN || reconcileOpen(shard);
+    }
+    Header header = directory.find(id).orElse(id.isDeclared() ? null : Header.unopened(id));
+    if (header == null) {
+      return true;
+    }
+    if (lifecycle.awaitsExits(id)) {
+      return false;
+    }
+    boolean isFree =
+        header.owner().filter(it -> !it.equals(self) && host.side().contains(it)).isEmpty();
+    if (isFree && placement.place(header.type(), id).equals(Optional.of(self))) {
+      if (header.owner().filter(it -> !it.equals(self) && host.side().awaits(it)).isPresent()) {
+        return false;
+      }
+      lifecycle.open(header);
+    } else if (header.isOwnedBy(self)) {
+      lifecycle.release(header);
+    }
+    return true;
+  }
+
+  private boolean reconcileOpen(Shard shard) {
+    Header ownership = shard.ownership();
+    Optional<NodeId> target = placement.place(ownership.type(), ownership.shard());
+    boolean isLeaving = placement.isLeaving(self);
+    boolean isMovable = host.type(ownership.type()).isMovable();
+    if (isLeaving && host.isNeeded(ownership.shard())) {
+      return false;
+    }
+    if (isLeaving && (target.isEmpty() || !isMovable)) {
+      lifecycle.shutDown(shard);
+      return true;
+    }
+    boolean runs = !ownership.shard().isDeclared() || shard.startDeclared();
+    if (target.isEmpty() || target.get().equals(self) || !isMovable) {
+      return runs;
+    }
+    boolean isCalm =
+        isLeaving
+            || (host.nowNanos() - changedNanos >= moveDelayNanos(shard, target.get())
+                && !placement.isSuspect(target.get())
+                && !host.isRebalancing());
+    return isCalm
+        && !host.side().isStoreAway()
+        && handovers.hasRoom()
+        && host.peers().contains(target.get())
+        && handovers.begin(shard, target.get());
+  }
+
+  /** A new node's code is still slow, so the sources of large shards begin one after another. */
+  private long moveDelayNanos(Shard shard, NodeId target) {
+    long delay = placement.hasSuspect() ? SUSPECT_NANOS : MOVE_DELAY_NANOS;
+    if (shard.size() < LARGE_WORKERS) {
+      return delay;
+    }
+    long earlier =
+        host.side().nodes().stream()
+            .filter(it -> !it.equals(target) && it.compareTo(self) < 0)
+            .count();
+    return delay + TURN_NANOS * (1 + earlier % TURNS);
+  }
+}
