@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 class ArrowsTest {
 
   private static final String NODE = "io.roster.node";
-  private static final int FILES_MAX = 27;
+  private static final int FILES_MAX = 25;
 
   @ArchTest
   static final ArchRule the_core_needs_nothing_but_the_jdk_and_a_logging_api =
