@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 /** A set of items that can be emptied after a delay. */
 final class Basket implements Worker<Basket.State, Basket.Message> {
 
-  // @start region=merge
   static final WorkerType<State, Message, String> TYPE =
       WorkerType.perId("basket", Basket.class, _ -> new Basket()).withMerge(State::union);
 
@@ -25,8 +24,6 @@ final class Basket implements Worker<Basket.State, Basket.Message> {
       return new State(all);
     }
   }
-
-  // @end
 
   sealed interface Message {}
 

@@ -61,7 +61,6 @@ class BeanMessagesTest {
     }
   }
 
-  // @start region=codec
   record OrderForm(int count, ReplyTo<Total> reply) {
     static OrderForm of(Order order) {
       return new OrderForm(order.getCount(), order.getReply());
@@ -83,8 +82,6 @@ class BeanMessagesTest {
       context.worker(Sales.TYPE);
     }
   }
-
-  // @end
 
   @Test
   void a_bean_with_a_codec_is_a_request_on_its_workers_node_and_from_another() {

@@ -70,7 +70,6 @@ class ExactlyOnceGuideTest {
   @Test
   void a_key_a_timer_and_a_tag() {
     try (var cluster = TestCluster.start(3, Account.TYPE)) {
-      // @start region=use
       var ada = cluster.worker(Account.TYPE, "ada");
       long first = ada.withKey("order-17").call(reply -> new Account.Transfer("bob", 30, reply));
       long again = ada.withKey("order-17").call(reply -> new Account.Transfer("bob", 30, reply));
@@ -83,7 +82,6 @@ class ExactlyOnceGuideTest {
       assertThat(balance).isEqualTo(-431);
       assertThat(cluster.node().idsTagged(Account.TYPE, "overdrawn", "", 100))
           .containsExactly("ada");
-      // @end
     }
   }
 }
