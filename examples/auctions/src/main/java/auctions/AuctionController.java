@@ -31,13 +31,10 @@ import org.springframework.web.servlet.mvc.method.annotation.SseEmitter;
 @RestController
 record AuctionController(Workers workers) {
 
-  // @start region=controller
   @GetMapping("/wallets/{id}")
   long balance(@PathVariable String id) {
     return workers.worker(Wallet.TYPE, checkId(id)).call(Wallet.Balance::new);
   }
-
-  // @end
 
   @PostMapping("/wallets/{id}/deposits")
   Wallet.Receipt deposit(

@@ -45,12 +45,10 @@ class RosterAutoConfigurationIT {
 
   @Configuration(proxyBeanMethods = false)
   static class Injected {
-    // @start region=injected
     @Bean
     WorkerType<Integer, Count, String> tally(Signature signature) {
       return WorkerType.perId("tally", Tally.class, worker -> new Tally(signature));
     }
-    // @end
   }
 
   @Test

@@ -29,7 +29,6 @@ class EmbeddingDocsIT {
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  // @start region=worker
   static final class Counter implements Worker<Integer, Counter.Add> {
     static final WorkerType<Integer, Add, String> TYPE =
         WorkerType.perId("counter", Counter.class, _ -> new Counter());
@@ -47,8 +46,6 @@ class EmbeddingDocsIT {
       return Next.proceed(total + add.amount());
     }
   }
-
-  // @end
 
   @Test
   void a_state_in_a_database_outlives_its_node(@TempDir Path folder) throws Exception {

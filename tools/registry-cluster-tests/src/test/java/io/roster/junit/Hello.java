@@ -12,7 +12,6 @@ import java.time.Duration;
 
 /** A module that starts a greeter on each node, and a client for it. */
 public class Hello implements NodeModule {
-  // @start region=module
   public record Greet(String who, ReplyTo<String> reply) {}
 
   @Override
@@ -34,8 +33,6 @@ public class Hello implements NodeModule {
     system.names().register(new ProcessName("greeter"), greeter); // local: one on each node
     node.names().register("greeter", greeter); // global: the first node gets it
   }
-
-  // @end
 
   static String greet(RosterClient client, String node) {
     var anywhere = ClientTarget.global("greeter");
