@@ -19,7 +19,6 @@ class ResolverOptionIT {
   private static final ProcessName ROOM = new ProcessName("room-7");
   private static final ProcessName ORDERS = new ProcessName("orders");
 
-  // @start region=resolver
   /** The room with more users wins. For other names, the older owner wins. */
   static NodeOptions keepTheFullerRoom(NodeOptions options) {
     Resolver byUsers = Resolver.priority("users");
@@ -30,8 +29,6 @@ class ResolverOptionIT {
                 : Resolver.KEEP_OLDER.winner(claims);
     return options.withNames(NamesOptions.DEFAULT.withResolver(resolver));
   }
-
-  // @end
 
   @Test
   void a_resolver_may_decide_by_name_and_metadata() {

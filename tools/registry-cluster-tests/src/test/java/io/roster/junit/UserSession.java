@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The recipe of sessions with presence. */
-// @start region=session
 record UserSession(GlobalNames names, String name, Consumer<String> socket)
     implements GenServer<UserSession.State, UserSession.Message> {
 
@@ -74,4 +73,3 @@ record UserSession(GlobalNames names, String name, Consumer<String> socket)
     state.watch.close();
   }
 }
-// @end
