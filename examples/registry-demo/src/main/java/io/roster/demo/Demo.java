@@ -26,7 +26,7 @@ final class Demo {
   private static final List<String> SURVIVORS = List.of("a", "c", "d");
 
   /** Only ends a demo that is stuck. No check depends on how fast the cluster recovers. */
-  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
+  static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
 
   /** The time to look at each state on the page. The load continues meanwhile. */
   private static final Duration SHOW = Duration.ofSeconds(3);
@@ -34,11 +34,16 @@ final class Demo {
   private final DemoCluster cluster;
   private final Progress progress;
   private final Traffic traffic;
+  private final RegistryChecks registry;
+  private boolean lockKept;
+  private boolean nameResolved;
+  private String refusal = "";
 
-  private Demo(DemoCluster cluster, Progress progress, Traffic traffic) {
+  private Demo(DemoCluster cluster, Progress progress, Traffic traffic, RegistryChecks registry) {
     this.cluster = cluster;
     this.progress = progress;
     this.traffic = traffic;
+    this.registry = registry;
   }
 
   /** All nodes must be running. */
@@ -47,9 +52,12 @@ final class Demo {
     int faults = cluster.canSplit() ? 4 : 2;
     try (var left = cluster.client("a");
         var right = cluster.client("c");
-        var traffic = new Traffic(List.of(Rooms.of(left), Rooms.of(right)), input, faults)) {
-      progress.follow(traffic::acknowledged);
-      return new Demo(cluster, progress, traffic).run(input);
+        var leader = cluster.client("b", "a")) {
+      var registry = new RegistryChecks(leader, Map.of("a", left, "c", right));
+      try (var traffic = new Traffic(List.of(Rooms.of(left), Rooms.of(right)), input, faults)) {
+        progress.follow(traffic::acknowledged);
+        return new Demo(cluster, progress, traffic, registry).run(input);
+      }
     }
   }
 
@@ -74,7 +82,13 @@ final class Demo {
     return new DemoResult(
         input,
         new DemoResult.Run(
-            cluster.started(), cluster.running(), cluster.canSplit(), seconds, failure),
+            cluster.started(),
+            cluster.running(),
+            cluster.canSplit(),
+            seconds,
+            failure,
+            lockKept,
+            nameResolved),
         traffic.accountOfInput(),
         traffic.accountOfLoad());
   }
@@ -95,6 +109,10 @@ final class Demo {
     traffic.releaseInput();
     var took = await("the rooms of b on other nodes", () -> roomsOn("b") == 0);
     progress.detail("after %s they reply from other nodes: %s".formatted(took, placement()));
+    await("the leader to keep its lock", registry::leaderHasLock);
+    lockKept = true;
+    progress.detail(
+        "a leader outside the cluster had its lease on b; it keeps its lock and its token");
     Thread.sleep(SHOW);
   }
 
@@ -125,6 +143,10 @@ final class Demo {
               SHOW.toSeconds(),
               Traffic.sum(working) - workingBefore,
               Traffic.sum(cutOff) - cutOffBefore));
+      await("each side to grant the same name", registry::registerOnEachNode);
+      progress.detail(
+          "without a quorum, each side grants the name \"%s\" to a client"
+              .formatted(RegistryChecks.NAME));
     } finally {
       cluster.heal();
     }
@@ -136,6 +158,11 @@ final class Demo {
     var hasPosted = postsAgain(traffic.load());
     var took = await("posts and rooms on c", () -> hasPosted.getAsBoolean() && roomsOn("c") > 0);
     progress.detail("after %s c accepts posts and runs rooms again".formatted(took));
+    await("one owner of the name", registry::nameHasOneOwner);
+    nameResolved = true;
+    progress.detail(
+        "\"%s\" has one owner again, the client of %s; the other's lease has ended"
+            .formatted(RegistryChecks.NAME, registry.nodeOfOwner()));
     Thread.sleep(SHOW);
   }
 
@@ -168,12 +195,23 @@ final class Demo {
   /** Returns how long it took. */
   private String await(String what, BooleanSupplier condition) throws InterruptedException {
     double began = progress.seconds();
-    if (!Poll.everyMillis(50).until(RECOVERY_TIMEOUT, condition::getAsBoolean)) {
+    refusal = "";
+    if (!Poll.everyMillis(50).until(RECOVERY_TIMEOUT, () -> holds(condition))) {
       throw new IllegalStateException(
           "expected %s within %d s, got: %s"
-              .formatted(what, RECOVERY_TIMEOUT.toSeconds(), placement()));
+              .formatted(what, RECOVERY_TIMEOUT.toSeconds(), placement() + refusal));
     }
     return String.format(Locale.ROOT, "%.1f s", progress.seconds() - began);
+  }
+
+  /** The registry may give up on a request before a slow cluster has recovered. */
+  private boolean holds(BooleanSupplier condition) {
+    try {
+      return condition.getAsBoolean();
+    } catch (IllegalStateException e) {
+      refusal = "; " + e.getMessage();
+      return false;
+    }
   }
 
   /** Each room with each node from which a sender got its latest reply. */

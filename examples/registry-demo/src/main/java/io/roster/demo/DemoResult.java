@@ -30,9 +30,17 @@ record DemoResult(ChatInput chat, Run run, Account input, Account load) {
    *
    * @param seconds the duration of the traffic
    * @param failure the fault from which the cluster did not recover in time
+   * @param lockKept whether the leader was seen with its lock after the kill of its node
+   * @param nameResolved whether a name of both sides was seen with one owner after the heal
    */
   record Run(
-      int nodesStarted, int nodesAtEnd, boolean split, double seconds, Optional<String> failure) {}
+      int nodesStarted,
+      int nodesAtEnd,
+      boolean split,
+      double seconds,
+      Optional<String> failure,
+      boolean lockKept,
+      boolean nameResolved) {}
 
   /** Empty if the demo has passed. */
   List<String> problems() {
@@ -86,6 +94,8 @@ record DemoResult(ChatInput chat, Run run, Account input, Account load) {
             .put("nodesStarted", run.nodesStarted())
             .put("nodesAtEnd", run.nodesAtEnd())
             .put("split", run.split())
+            .put("lockKept", run.lockKept())
+            .put("nameResolved", run.nameResolved())
             .put("rooms", chat.rooms().size())
             .put("posts", chat.posts());
     return put(json, input)

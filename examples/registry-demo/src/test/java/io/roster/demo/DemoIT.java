@@ -43,6 +43,8 @@ class DemoIT {
 
     assertThat(members).contains("\"node\":\"a\"");
     assertThat(result.get("split").getAsBoolean()).isTrue();
+    assertThat(result.get("lockKept").getAsBoolean()).isTrue();
+    assertThat(result.get("nameResolved").getAsBoolean()).isTrue();
     assertThat(result.get("stored").getAsInt()).isEqualTo(304);
     assertThat(result.getAsJsonObject("load").get("merged").getAsLong()).isZero();
     assertThat(err.toString()).contains("c refuses posts");

@@ -16,7 +16,8 @@ class DemoResultTest {
 
   private static final ChatInput CHAT = ChatInput.sample();
   private static final Account ALL = account(CHAT.posts());
-  private static final DemoResult.Run RUN = new DemoResult.Run(4, 3, false, 1, Optional.empty());
+  private static final DemoResult.Run RUN =
+      new DemoResult.Run(4, 3, false, 1, Optional.empty(), true, false);
 
   @Test
   void a_skipped_split_is_not_claimed() {
@@ -26,12 +27,13 @@ class DemoResultTest {
         .containsPattern("sent +304 +12,000 +12,304")
         .contains("Every post is stored", "all nodes killed", "the split was skipped");
     assertThat(result.toJson()).contains("\"split\":false", "\"merged\":0", "\"ok\":true");
+    assertThat(result.toJson()).contains("\"lockKept\":true", "\"nameResolved\":false");
   }
 
   @Test
   void every_problem_fails_the_demo() {
-    var stuck = new DemoResult.Run(4, 3, true, 1, Optional.of("no recovery"));
-    var crashed = new DemoResult.Run(4, 2, true, 1, Optional.empty());
+    var stuck = new DemoResult.Run(4, 3, true, 1, Optional.of("no recovery"), false, false);
+    var crashed = new DemoResult.Run(4, 2, true, 1, Optional.empty(), true, true);
 
     assertThat(
             List.of(

@@ -110,6 +110,7 @@ public final class DemoCluster implements AutoCloseable {
     var arguments = new ArrayList<>(List.of("--cluster=" + CLUSTER, "--unencrypted"));
     arguments.add("--secret-file=" + secret.path());
     arguments.add("--client-secret-file=" + clientSecret.path());
+    arguments.add("--client-owns=*");
     arguments.add("--token-file=" + temporary.resolve("token"));
     arguments.add("--ready-within=" + READY_TIMEOUT.toSeconds());
     arguments.add("--store=jdbc:sqlite:" + temporary.resolve("chat.db"));
@@ -132,29 +133,31 @@ public final class DemoCluster implements AutoCloseable {
 
   /** The admin port of a node, as {@code HOST:PORT}. */
   public String admin(String name) {
-    return reach(name, ReadyLine::admin);
+    return reach(ReadyLine::admin, name);
   }
 
   public String token() {
     return token;
   }
 
-  /** Connects a client to one node. */
-  public RosterClient client(String name) {
+  /** Connects a client to the first of these nodes that runs. */
+  public RosterClient client(String... names) {
     return RosterClient.builder(CLUSTER, clientSecret.text())
         .label("demo")
-        .addresses(reach(name, ReadyLine::link))
+        .addresses(reach(ReadyLine::link, names))
         .withoutDiscovery() // outside the namespaces, the nodes' addresses may belong to other
         // hosts
         .module(ChatRoom.TYPE)
         .connect();
   }
 
-  private String reach(String name, Function<ReadyLine, HostPort> port) {
+  private String reach(Function<ReadyLine, HostPort> port, String... names) {
+    Function<String, Stream<SocketAddress>> ifServing =
+        name -> Stream.ofNullable(serving.get(name)).map(port).map(it -> socket(name, it));
     var forward =
         PortForward.open(
             new InetSocketAddress(LOOPBACK, 0),
-            () -> Optional.ofNullable(serving.get(name)).map(port).map(it -> socket(name, it)));
+            () -> Stream.of(names).flatMap(ifServing).findFirst());
     resources.register(forward::close);
     return LOOPBACK.getHostAddress() + ":" + forward.port();
   }
