@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -178,14 +177,7 @@ final class RegistryCalls {
   }
 
   static RegistryReply await(CompletableFuture<RegistryReply> reply) {
-    try {
-      return reply.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return new Failed(Problem.ENDED, "interrupted");
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("invariant: every request has a reply", e);
-    }
+    return Waits.await(reply, new Failed(Problem.ENDED, "interrupted"));
   }
 
   static RuntimeException failure(String action, RegistryReply reply) {

@@ -21,6 +21,7 @@ import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.Library;
 import io.roster.net.internal.Unloading;
+import io.roster.net.internal.Waits;
 import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.call.InNodeLink;
 import io.roster.net.internal.call.OnceCalls;
@@ -58,7 +59,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -427,14 +427,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
 
   /** An interrupt ends the wait but does not cancel the request. */
   static <R> CallResult<R> await(CompletableFuture<CallResult<R>> future) {
-    try {
-      return future.get();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return CallResult.failed(new CallFailure.Unknown("interrupted"));
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("invariant: every request has a result", e);
-    }
+    return Waits.await(future, CallResult.failed(new CallFailure.Unknown("interrupted")));
   }
 
   /**

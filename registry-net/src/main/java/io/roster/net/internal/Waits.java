@@ -14,6 +14,18 @@ import java.util.function.BooleanSupplier;
 public final class Waits {
   private Waits() {}
 
+  /** Returns {@code fallback} after an interrupt. */
+  public static <T> T await(CompletableFuture<T> result, T fallback) {
+    try {
+      return result.get();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return fallback;
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("invariant: every request has a result", e);
+    }
+  }
+
   /** Returns {@code fallback} after the timeout or an interrupt. */
   public static <T> T await(CompletableFuture<T> result, Duration timeout, T fallback) {
     try {

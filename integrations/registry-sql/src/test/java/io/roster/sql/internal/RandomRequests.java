@@ -167,7 +167,16 @@ final class RandomRequests {
     }
     List<String> merged = isPlain ? List.of() : some(List.of("k0", "k1"));
     var before = row.state().filter(_ -> random.nextBoolean());
-    return new Change(ownership, name, Change.Kind.PUT, base, state(row), merged, before, false);
+    return new Change(
+        ownership,
+        name,
+        Change.Kind.PUT,
+        base,
+        state(row),
+        merged,
+        before,
+        false,
+        Optional.empty());
   }
 
   /** Only ids, because each store gives a declared worker another generation. */

@@ -318,7 +318,8 @@ public abstract class SqlStoreContract extends StoreContract {
             viewed(2, 9),
             List.of(),
             Optional.of(viewed(2, 0)),
-            false);
+            false,
+            Optional.empty());
     commit(
         onlyMail.with(Optional.of(StateChange.between(viewed(2, 0), viewed(2, 9)))),
         patch("y", 2, viewed(20, 0), viewed(30, 0)));

@@ -1,5 +1,6 @@
 package io.roster.bench.scale;
 
+import io.roster.bench.Harness;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Polling;
 import io.roster.core.server.CallResult;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -165,16 +165,8 @@ final class ManyNodes {
   }
 
   private void touchAll(boolean setsTimers) throws Exception {
-    List<Callable<Double>> calls =
-        IntStream.range(0, IDS)
-            .<Callable<Double>>mapToObj(
-                id -> () -> Polling.await("a reply of id " + id, () -> touch(id, setsTimers)))
-            .toList();
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (var call : threads.invokeAll(calls)) {
-        var _ = call.get();
-      }
-    }
+    Harness.runThreads(
+        IDS, id -> Polling.await("a reply of id " + id, () -> touch(id, setsTimers)));
   }
 
   private boolean touch(int id, boolean setsTimer) {

@@ -14,6 +14,7 @@ import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
+import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
@@ -192,7 +193,12 @@ class LeaseFailoverTest {
   }
 
   private void open(int node, String id) {
-    assertThat(await(send(node, ticket -> new ClientLeaseInput.Open(ticket, id, TTL.toNanos()))))
+    assertThat(
+            await(
+                send(
+                    node,
+                    ticket ->
+                        new ClientLeaseInput.Open(ticket, id, TTL.toNanos(), LeaseOrigin.UNKNOWN))))
         .isInstanceOf(Opened.class);
   }
 

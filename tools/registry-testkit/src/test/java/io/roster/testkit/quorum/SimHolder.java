@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeId;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest;
+import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import java.time.Duration;
 import java.util.HashMap;
@@ -69,7 +70,7 @@ final class SimHolder {
     node = cluster.random.nextInt(cluster.nodes.size());
     long sentNanos = now();
     send(
-        ticket -> new ClientLeaseInput.Open(ticket, id, TTL.toNanos()),
+        ticket -> new ClientLeaseInput.Open(ticket, id, TTL.toNanos(), LeaseOrigin.UNKNOWN),
         RENEWAL_TIMEOUT_MILLIS,
         reply -> {
           state = reply instanceof RegistryReply.Opened ? State.ALIVE : State.DONE;

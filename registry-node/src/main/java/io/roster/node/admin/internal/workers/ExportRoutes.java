@@ -6,6 +6,7 @@ import static com.google.common.base.Preconditions.checkState;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.internal.Waits;
 import io.roster.net.membership.MemberState;
 import io.roster.node.admin.AdminRoutes;
 import io.roster.node.admin.AdminRoutes.Answer;
@@ -38,7 +39,8 @@ public final class ExportRoutes {
 
   private static final int HOLDS_MAX = 16;
 
-  private static final long START_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final Duration START_WAIT = Duration.ofSeconds(5);
+  private static final Duration START_POLL = Duration.ofMillis(20);
 
   /** Nodes ask each other to obey a hold. */
   public static final String APPLY_PATH = "/stored-workers/holds/{name}/{passivate}";
@@ -171,10 +173,7 @@ public final class ExportRoutes {
 
   /** A node that has just started may still be finding out whether there is an upgrade. */
   private ExportAccess access() throws InterruptedException {
-    long start = System.nanoTime();
-    while (parts.fleet().exportAccess().isEmpty() && System.nanoTime() - start < START_NANOS) {
-      Thread.sleep(Duration.ofMillis(20));
-    }
+    var _ = Waits.poll(() -> parts.fleet().exportAccess().isPresent(), START_POLL, START_WAIT);
     return parts
         .fleet()
         .exportAccess()

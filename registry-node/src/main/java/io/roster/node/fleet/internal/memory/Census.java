@@ -312,7 +312,7 @@ public final class Census {
     return outcomes;
   }
 
-  static boolean hasFailed(MemoryOutcome outcome) {
+  public static boolean hasFailed(MemoryOutcome outcome) {
     return outcome.getResult() == Result.UNAVAILABLE || outcome.getResult() == Result.UNKNOWN;
   }
 

@@ -34,20 +34,8 @@ public record Change(
       Kind kind,
       long base,
       ByteString state,
-      List<String> merged,
-      Optional<ByteString> before,
-      boolean isRepeat) {
-    this(ownership, name, kind, base, state, merged, before, isRepeat, Optional.empty());
-  }
-
-  public Change(
-      Header ownership,
-      ProcessName name,
-      Kind kind,
-      long base,
-      ByteString state,
       List<String> merged) {
-    this(ownership, name, kind, base, state, merged, Optional.empty(), false);
+    this(ownership, name, kind, base, state, merged, Optional.empty(), false, Optional.empty());
   }
 
   public Change repeated() {

@@ -13,6 +13,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
+import io.roster.node.fleet.internal.memory.Census;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
@@ -205,7 +206,7 @@ public final class HazelcastPartitions implements MemoryPartitions {
     while (true) {
       List<Integer> failed =
           IntStream.range(0, requests.size())
-              .filter(i -> hasFailed(outcomes.get(i)))
+              .filter(i -> Census.hasFailed(outcomes.get(i)))
               .boxed()
               .toList();
       if (failed.isEmpty()
@@ -228,10 +229,6 @@ public final class HazelcastPartitions implements MemoryPartitions {
         }
       }
     }
-  }
-
-  private static boolean hasFailed(MemoryOutcome outcome) {
-    return outcome.getResult() == Result.UNAVAILABLE || outcome.getResult() == Result.UNKNOWN;
   }
 
   private List<MemoryOutcome> attempt(List<Request> requests) {

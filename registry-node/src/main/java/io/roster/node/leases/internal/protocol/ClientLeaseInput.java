@@ -17,11 +17,7 @@ import java.util.Set;
 /** An input of {@link ClientLeases}. Each ticket gets one {@link ClientLeaseEffect.Reply}. */
 public sealed interface ClientLeaseInput {
   record Open(long ticket, String id, long ttlNanos, LeaseOrigin origin)
-      implements ClientLeaseInput {
-    public Open(long ticket, String id, long ttlNanos) {
-      this(ticket, id, ttlNanos, LeaseOrigin.UNKNOWN);
-    }
-  }
+      implements ClientLeaseInput {}
 
   /** An operator ends a lease. */
   record Evict(long ticket, LeaseKey key) implements ClientLeaseInput {}

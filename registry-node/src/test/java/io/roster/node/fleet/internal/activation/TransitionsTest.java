@@ -54,7 +54,16 @@ class TransitionsTest {
     var name = new ProcessName("job");
     var header = Header.unopened(ShardId.declared(name));
     var change =
-        new Change(header, name, kind, 0, ByteString.EMPTY, List.of(), Optional.empty(), false);
+        new Change(
+            header,
+            name,
+            kind,
+            0,
+            ByteString.EMPTY,
+            List.of(),
+            Optional.empty(),
+            false,
+            Optional.empty());
     var attempt = new Write.Attempt(change, RowWriter.NOTHING, 1, kind == Change.Kind.DELETE);
     var write = new Write(from, attempt);
     Map<String, Supplier<Write>> events =

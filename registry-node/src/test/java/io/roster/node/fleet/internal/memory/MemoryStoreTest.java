@@ -179,7 +179,15 @@ class MemoryStoreTest {
     Change next = user.change(worker, Kind.PUT, "");
     var put =
         new Change(
-            next.ownership(), worker, Kind.PUT, next.base(), row, List.of(), next.before(), false);
+            next.ownership(),
+            worker,
+            Kind.PUT,
+            next.base(),
+            row,
+            List.of(),
+            next.before(),
+            false,
+            Optional.empty());
     assertThat(user.commit(put)).isEqualTo(Result.COMMITTED);
   }
 

@@ -173,7 +173,8 @@ public final class StoreUser {
         ByteString.copyFromUtf8(state),
         row.kept().stream().map(Kept::id).toList(),
         row.state(),
-        false);
+        false,
+        Optional.empty());
   }
 
   public Change.Result commit(Change change) {

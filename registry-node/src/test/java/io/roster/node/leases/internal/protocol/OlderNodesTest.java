@@ -19,6 +19,7 @@ import io.roster.net.wire.RegistryWire.Forwarded;
 import io.roster.net.wire.RegistryWire.Returned;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
@@ -123,7 +124,7 @@ class OlderNodesTest {
 
   @Test
   void an_update_that_older_members_prevent_fails_for_good() {
-    handle(new ClientLeaseInput.Open(1, "id", TTL_NANOS));
+    handle(new ClientLeaseInput.Open(1, "id", TTL_NANOS, LeaseOrigin.UNKNOWN));
     handle(new ClientLeaseInput.Request(2, new Acquire("id", "svc", false, Map.of(), 0, 0)));
     var first = all(ClientLeaseEffect.Register.class).getLast();
     var claim =
@@ -143,7 +144,7 @@ class OlderNodesTest {
   }
 
   private void leave() {
-    handle(new ClientLeaseInput.Open(1, "id", TTL_NANOS));
+    handle(new ClientLeaseInput.Open(1, "id", TTL_NANOS, LeaseOrigin.UNKNOWN));
     handle(new ClientLeaseInput.Leave(Set.of()));
   }
 
