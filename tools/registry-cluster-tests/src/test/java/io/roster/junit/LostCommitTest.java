@@ -11,7 +11,7 @@ import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.worker.WorkerType;
 import java.lang.reflect.InvocationTargetException;
@@ -32,7 +32,7 @@ class LostCommitTest {
   private final Scripted words = new Scripted();
   private final WorkerType<List<String>, Message, String> type = words.perId.withExactlyOnce();
   private final InMemoryDatabase database = new InMemoryDatabase("test", TestStore.SHARDS);
-  private final CompletableFuture<Header> stored = new CompletableFuture<>();
+  private final CompletableFuture<Ownership> stored = new CompletableFuture<>();
   private volatile String victim = "";
 
   private TestCluster start() {

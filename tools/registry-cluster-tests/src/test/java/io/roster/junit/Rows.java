@@ -3,7 +3,7 @@ package io.roster.junit;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.mail.Mail;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -23,7 +23,8 @@ final class Rows {
         slash < 0
             ? ShardId.declared(name)
             : ShardId.of(name.value().substring(0, slash), name, store.shardsPerType());
-    Header header = store.headers(List.of(shard)).stream().findAny().orElse(Header.unopened(shard));
+    Ownership header =
+        store.headers(List.of(shard)).stream().findAny().orElse(Ownership.unopened(shard));
     return store
         .load(List.of(new WorkerStore.Load(header, name, false)))
         .getFirst()

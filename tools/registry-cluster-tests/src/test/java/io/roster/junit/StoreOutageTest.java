@@ -13,7 +13,7 @@ import io.roster.core.server.CallResult;
 import io.roster.junit.Scripted.Message;
 import io.roster.junit.internal.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -142,7 +142,7 @@ class StoreOutageTest {
       ids.forEach(id -> cluster.node().fleet().stop(words.perId.nameOf(id)));
 
       await().atMost(Scripted.TIMEOUT).until(() -> database.counts().isEmpty());
-      Header ownership = database.headers(List.of(shard)).getFirst();
+      Ownership ownership = database.headers(List.of(shard)).getFirst();
       assertThat(
               database.load(
                   Lists.transform(
@@ -159,7 +159,7 @@ class StoreOutageTest {
       var _ = add(worker, "one", Scripted.TIMEOUT).join();
       var _ = add(worker, "two", Scripted.TIMEOUT).join();
       ProcessName name = words.perId.nameOf("x");
-      Header ownership =
+      Ownership ownership =
           database.headers(List.of(ShardId.of("words", name, TestStore.SHARDS))).getFirst();
       var _ =
           database.commit(

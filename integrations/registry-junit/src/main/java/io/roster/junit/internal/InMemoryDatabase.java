@@ -5,10 +5,10 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.RowIndex;
@@ -39,7 +39,7 @@ public final class InMemoryDatabase implements Database, NodeTable {
 
   private final String id;
   private final int shardsPerType;
-  private final Map<ShardId, Header> headers = new LinkedHashMap<>();
+  private final Map<ShardId, Ownership> headers = new LinkedHashMap<>();
   private final Map<ShardId, ByteString> args = new HashMap<>();
   private final Map<String, NavigableMap<String, Stored>> rows = new HashMap<>();
   private final RowIndex index = new RowIndex();
@@ -79,17 +79,17 @@ public final class InMemoryDatabase implements Database, NodeTable {
   }
 
   @Override
-  public synchronized List<Header> headers() {
+  public synchronized List<Ownership> headers() {
     return List.copyOf(headers.values());
   }
 
   @Override
-  public synchronized List<Header> headers(List<ShardId> shards) {
+  public synchronized List<Ownership> headers(List<ShardId> shards) {
     return shards.stream().distinct().map(headers::get).filter(Objects::nonNull).toList();
   }
 
   @Override
-  public synchronized List<Header> declare(List<Declaration> workers) {
+  public synchronized List<Ownership> declare(List<Declaration> workers) {
     for (Declaration worker : workers) {
       if (headers.putIfAbsent(worker.header().shard(), worker.header()) == null) {
         args.put(worker.header().shard(), worker.args());
@@ -100,9 +100,9 @@ public final class InMemoryDatabase implements Database, NodeTable {
   }
 
   @Override
-  public synchronized void remove(List<Header> workers) {
-    for (Header worker : workers) {
-      Header stored = headers.get(worker.shard());
+  public synchronized void remove(List<Ownership> workers) {
+    for (Ownership worker : workers) {
+      Ownership stored = headers.get(worker.shard());
       if (stored != null && stored.generation() == worker.generation()) {
         delete(stored, worker.shard().key());
       }
@@ -110,10 +110,10 @@ public final class InMemoryDatabase implements Database, NodeTable {
   }
 
   @Override
-  public synchronized List<Header> open(List<Opening> openings) {
+  public synchronized List<Ownership> open(List<Opening> openings) {
     for (Opening opening : openings) {
-      Header next = opening.next();
-      Header stored = headers.get(next.shard());
+      Ownership next = opening.next();
+      Ownership stored = headers.get(next.shard());
       boolean isExpected =
           stored == null
               ? opening.over() == 0 && !next.shard().isDeclared()
@@ -126,7 +126,7 @@ public final class InMemoryDatabase implements Database, NodeTable {
   }
 
   @Override
-  public synchronized void release(List<Header> ownerships) {
+  public synchronized void release(List<Ownership> ownerships) {
     ownerships.forEach(
         ownership -> headers.replace(ownership.shard(), ownership, ownership.released()));
   }
@@ -196,8 +196,8 @@ public final class InMemoryDatabase implements Database, NodeTable {
 
   private Imported.Result insert(Imported worker) {
     ShardId shard = worker.shard(shardsPerType);
-    Header header =
-        shard.isDeclared() ? worker.newHeader(lastDeclared + 1) : Header.unopened(shard);
+    Ownership header =
+        shard.isDeclared() ? worker.newHeader(lastDeclared + 1) : Ownership.unopened(shard);
     var declared = Optional.ofNullable(headers.get(shard)).filter(_ -> shard.isDeclared());
     Row row = load(new Load(header, worker.name(), false));
     if (declared.isPresent() || row.state().isPresent()) {
@@ -212,7 +212,7 @@ public final class InMemoryDatabase implements Database, NodeTable {
     return Imported.Result.CREATED;
   }
 
-  private void delete(Header header, ProcessName name) {
+  private void delete(Ownership header, ProcessName name) {
     replace(header, name, null);
     kept.removeIf(it -> isOf(it, header, name));
     if (header.shard().isDeclared()) {
@@ -221,12 +221,12 @@ public final class InMemoryDatabase implements Database, NodeTable {
     }
   }
 
-  private static boolean isOf(Kept state, Header header, ProcessName name) {
+  private static boolean isOf(Kept state, Ownership header, ProcessName name) {
     return state.name().equals(name) && state.type().equals(header.type());
   }
 
   /** Null deletes the row. */
-  private void replace(Header header, ProcessName name, @Nullable Stored row) {
+  private void replace(Ownership header, ProcessName name, @Nullable Stored row) {
     var table = rowsOf(header.type());
     Stored old = row == null ? table.remove(name.value()) : table.put(name.value(), row);
     ByteString before = old == null ? null : old.state.orElse(null);
@@ -236,7 +236,7 @@ public final class InMemoryDatabase implements Database, NodeTable {
     var _ = index.update(key, before, after);
   }
 
-  private void count(Header header, long change) {
+  private void count(Ownership header, long change) {
     if (change != 0 && !header.shard().isDeclared()) {
       counts.merge(header.type(), change, Long::sum);
       counts.remove(header.type(), 0L);

@@ -15,10 +15,10 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.query.StoreCall;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -158,22 +158,22 @@ final class SqlDatabase implements Database {
   }
 
   @Override
-  public List<Header> headers() throws StoreException {
+  public List<Ownership> headers() throws StoreException {
     // Checked, because a node stops a declared worker for good if its header is missing.
     return marks.readChecked(
         session -> session.query(SqlRequest.ALL_HEADERS, Columns::header, cluster.id()));
   }
 
   @Override
-  public List<Header> headers(List<ShardId> shards) throws StoreException {
+  public List<Ownership> headers(List<ShardId> shards) throws StoreException {
     return marks.readChecked(session -> headers(session, shards.stream()));
   }
 
-  private List<Header> headers(Session session, Stream<ShardId> shards) throws SQLException {
+  private List<Ownership> headers(Session session, Stream<ShardId> shards) throws SQLException {
     return headers(session, SqlRequest.HEADERS, shards);
   }
 
-  private List<Header> headers(Session session, SqlRequest request, Stream<ShardId> shards)
+  private List<Ownership> headers(Session session, SqlRequest request, Stream<ShardId> shards)
       throws SQLException {
     var keys =
         shards.distinct().map(shard -> List.<Object>of(shard.name(), shard.index())).toList();
@@ -181,7 +181,7 @@ final class SqlDatabase implements Database {
   }
 
   @Override
-  public List<Header> declare(List<Declaration> workers) throws StoreException {
+  public List<Ownership> declare(List<Declaration> workers) throws StoreException {
     return marks.write(
         session -> {
           for (var part : Commits.split(workers, worker -> worker.args().size())) {
@@ -198,7 +198,7 @@ final class SqlDatabase implements Database {
   }
 
   @Override
-  public void remove(List<Header> workers) throws StoreException {
+  public void remove(List<Ownership> workers) throws StoreException {
     marks.write(
         session ->
             write(
@@ -210,7 +210,7 @@ final class SqlDatabase implements Database {
   }
 
   @Override
-  public List<Header> open(List<Opening> openings) throws StoreException {
+  public List<Ownership> open(List<Opening> openings) throws StoreException {
     return marks.write(
         session -> {
           List<ShardId> shards = Lists.transform(openings, it -> it.next().shard());
@@ -226,8 +226,8 @@ final class SqlDatabase implements Database {
   }
 
   @Override
-  public void release(List<Header> ownerships) throws StoreException {
-    Function<Header, List<Object>> columns =
+  public void release(List<Ownership> ownerships) throws StoreException {
+    Function<Ownership, List<Object>> columns =
         it ->
             List.of(
                 it.shard().name(),
@@ -243,14 +243,14 @@ final class SqlDatabase implements Database {
       Session session,
       SqlRequest request,
       List<T> items,
-      Function<T, Header> header,
+      Function<T, Ownership> header,
       Function<T, List<Object>> columns)
       throws SQLException {
-    var sorted = items.stream().sorted(Comparator.comparing(header.andThen(Header::shard)));
+    var sorted = items.stream().sorted(Comparator.comparing(header.andThen(Ownership::shard)));
     return session.batch(request, Columns::ignore, cluster.id(), sorted.map(columns).toList());
   }
 
-  private List<Object> columns(Header header, Object... more) {
+  private List<Object> columns(Ownership header, Object... more) {
     return ImmutableList.builder()
         .add(header.shard().name(), header.shard().index())
         .add(header.type(), cluster.typeKey(header.type()), header.generation(), header.term())
@@ -381,14 +381,16 @@ final class SqlDatabase implements Database {
     for (int i = 0; i < workers.size(); i++) {
       if (results.get(i) != Imported.Result.CREATED) {
         Imported worker = workers.get(i);
-        var header = new Header(worker.shard(shardsPerType), worker.type(), 0, 0, Optional.empty());
+        var header =
+            new Ownership(worker.shard(shardsPerType), worker.type(), 0, 0, Optional.empty());
         existing.add(i);
         loads.add(new Load(header, worker.name(), false));
       }
     }
     if (!existing.isEmpty()) {
       var shards = loads.stream().map(it -> it.ownership().shard()).filter(ShardId::isDeclared);
-      Map<ShardId, Header> declared = Maps.uniqueIndex(headers(shards.toList()), Header::shard);
+      Map<ShardId, Ownership> declared =
+          Maps.uniqueIndex(headers(shards.toList()), Ownership::shard);
       List<Row> rows = load(loads);
       for (int i = 0; i < rows.size(); i++) {
         var header = Optional.ofNullable(declared.get(loads.get(i).ownership().shard()));

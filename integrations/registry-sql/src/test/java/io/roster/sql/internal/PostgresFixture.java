@@ -13,8 +13,8 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.NodeTable.Side;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore.Load;
@@ -47,7 +47,7 @@ public abstract class PostgresFixture {
   public LocalPostgres server;
   NodeOptions options;
   public Database store;
-  public Header ownership;
+  public Ownership ownership;
 
   @BeforeAll
   void startServer() {
@@ -68,7 +68,7 @@ public abstract class PostgresFixture {
             .withStoreTimeout(PATIENCE);
     store = connect(options);
     store.nodes().choose(new Side(1, Set.of(A, B)));
-    ownership = store.open(List.of(opening(Header.unopened(SHARD), A))).getFirst();
+    ownership = store.open(List.of(opening(Ownership.unopened(SHARD), A))).getFirst();
     write(store, 0, "one");
   }
 

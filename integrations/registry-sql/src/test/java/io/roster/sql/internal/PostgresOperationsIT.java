@@ -18,9 +18,9 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.NodeTable.Presence;
 import io.roster.node.fleet.internal.store.NodeTable.Side;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.sql.internal.backend.Columns;
@@ -222,7 +222,7 @@ class PostgresOperationsIT extends PostgresFixture {
     closeLater(program.createStatement()).execute("SELECT * FROM roster_shards FOR UPDATE");
     Database node = connectImpatiently(options);
     server.await("SELECT query_start < now() - interval '2 s'" + HOLDING);
-    var free = opening(Header.unopened(new ShardId("cart", 8)), B);
+    var free = opening(Ownership.unopened(new ShardId("cart", 8)), B);
 
     var headers =
         eventually().until(() -> node.open(List.of(opening(ownership, B), free)), _ -> true);

@@ -4,7 +4,7 @@ import static io.roster.node.fleet.internal.store.Change.Result.COMMITTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore.Load;
@@ -82,7 +82,7 @@ class PostgresStoreIT extends SqlStoreContract {
 
   private boolean opensDuringCommit() throws Exception {
     String name = uniqueName();
-    Header old = open(Header.unopened(new ShardId(name, 0)), A);
+    Ownership old = open(Ownership.unopened(new ShardId(name, 0)), A);
     commit(put(old, name, 0, "one"));
     try (var threads = Executors.newCachedThreadPool();
         Connection blocker =

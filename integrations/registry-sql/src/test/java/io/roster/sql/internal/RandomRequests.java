@@ -9,11 +9,11 @@ import io.roster.core.identity.ProcessName;
 import io.roster.junit.internal.InMemoryDatabase;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable.Presence;
 import io.roster.node.fleet.internal.store.NodeTable.Side;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -53,7 +53,7 @@ final class RandomRequests {
   private final Random random;
 
   /** For each shard, all its headers so far. */
-  private final Map<ShardId, List<Header>> history = new HashMap<>();
+  private final Map<ShardId, List<Ownership>> history = new HashMap<>();
 
   private interface Request {
     Object send(Database to) throws StoreException;
@@ -102,7 +102,7 @@ final class RandomRequests {
     var workers =
         some(SHARDS).stream()
             .filter(ShardId::isDeclared)
-            .map(it -> new Declaration(new Header(it, "v", step, 0, Optional.empty()), bytes()))
+            .map(it -> new Declaration(new Ownership(it, "v", step, 0, Optional.empty()), bytes()))
             .toList();
     same(it -> Set.copyOf(it.declare(workers)));
   }
@@ -148,7 +148,7 @@ final class RandomRequests {
     boolean isPlain = random.nextBoolean();
     for (ShardId shard : some(SHARDS)) {
       for (ProcessName name : some(workers(shard))) {
-        Header ownership = header(shard);
+        Ownership ownership = header(shard);
         if (ownership.owner().isPresent()) {
           changes.add(change(ownership, name, isPlain));
         }
@@ -157,7 +157,8 @@ final class RandomRequests {
     same(it -> it.commit(changes));
   }
 
-  private Change change(Header ownership, ProcessName name, boolean isPlain) throws StoreException {
+  private Change change(Ownership ownership, ProcessName name, boolean isPlain)
+      throws StoreException {
     Row row = model.load(List.of(new Load(ownership, name, false))).getFirst();
     long version = row.version();
     long base = random.nextInt(6) > 0 ? version : Math.max(0, version + random.nextInt(-2, 2));
@@ -216,7 +217,7 @@ final class RandomRequests {
     same(it -> it.kept(5));
     var loads = new ArrayList<Load>();
     for (ShardId shard : SHARDS) {
-      Header header = header(shard);
+      Ownership header = header(shard);
       workers(shard).forEach(name -> loads.add(new Load(header, name, random.nextBoolean())));
       ProcessName name = any(workers(shard));
       same(it -> it.exists(header.type(), name));
@@ -240,8 +241,8 @@ final class RandomRequests {
   }
 
   /** Usually the latest header, sometimes an old one. */
-  private Header header(ShardId shard) {
-    var known = history.getOrDefault(shard, List.of(Header.unopened(shard)));
+  private Ownership header(ShardId shard) {
+    var known = history.getOrDefault(shard, List.of(Ownership.unopened(shard)));
     return random.nextInt(10) > 0 ? known.getLast() : any(known);
   }
 

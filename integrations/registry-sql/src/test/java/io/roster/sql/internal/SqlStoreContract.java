@@ -16,8 +16,8 @@ import io.roster.node.cli.Main;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StateChange;
@@ -238,7 +238,7 @@ public abstract class SqlStoreContract extends StoreContract {
     assertPatchesAfter(change(ownership, "erased", Change.Kind.ERASE, 2), 0);
     assertPatchesAfter(change(ownership, "deleted", Change.Kind.DELETE, 2), 0);
 
-    var declared = new Header(ShardId.declared(name("stopped")), "job", 1, 1, Optional.empty());
+    var declared = new Ownership(ShardId.declared(name("stopped")), "job", 1, 1, Optional.empty());
     store.declare(List.of(new WorkerStore.Declaration(declared, ByteString.EMPTY)));
     ownership = open(declared, A);
     assertPatchesAfter(patch("stopped", 2, version(2), version(3)), 3);

@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore.Declaration;
@@ -57,7 +57,7 @@ class StandbyIT extends PostgresFixture {
   void nothing_is_acknowledged_before_it_is_replicated() throws Exception {
     Database other =
         connect(options.withStore(server.url() + "&options=-c%20client_min_messages=error"));
-    var declared = new Header(ShardId.declared(name("d")), "cart", 1, 1, Optional.empty());
+    var declared = new Ownership(ShardId.declared(name("d")), "cart", 1, 1, Optional.empty());
     List<ThrowingCallable> calls =
         List.of(
             () -> write(store, 1, "two"),

@@ -15,12 +15,12 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable.Presence;
 import io.roster.node.fleet.internal.store.NodeTable.Roll;
 import io.roster.node.fleet.internal.store.NodeTable.Side;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -64,7 +64,7 @@ public abstract class StoreContract {
   final String cluster = UUID.randomUUID().toString();
   private final List<Database> opened = Collections.synchronizedList(new ArrayList<>());
   Database store;
-  Header ownership;
+  Ownership ownership;
 
   /** Opens the store as one more node of a cluster does. */
   abstract Database connect(String clusterName) throws StoreException;
@@ -78,7 +78,7 @@ public abstract class StoreContract {
   void openShard() throws StoreException {
     store = closeLater(connect(cluster));
     store.nodes().choose(new Side(1, Set.of(A, B)));
-    ownership = open(Header.unopened(SHARD), A);
+    ownership = open(Ownership.unopened(SHARD), A);
   }
 
   @AfterEach
@@ -122,7 +122,7 @@ public abstract class StoreContract {
   void an_opening_fences_the_previous_owner() throws StoreException {
     commit(put(ownership, "x", 0, "one"));
 
-    Header next = open(ownership, B);
+    Ownership next = open(ownership, B);
 
     assertThat(commit(put(ownership, "x", 1, "stale"), put(ownership, "y", 0, "stale")))
         .containsOnly(FENCED);
@@ -200,7 +200,7 @@ public abstract class StoreContract {
 
   @Test
   void due_ids_are_listed_by_time_and_name_up_to_the_first_later_one() throws StoreException {
-    Header orders = open(Header.unopened(new ShardId("order", 0)), A);
+    Ownership orders = open(Ownership.unopened(new ShardId("order", 0)), A);
     commit(
         put(ownership, "😀", 0, indexed(20)),
         put(orders, "～", 0, indexed(20)),
@@ -245,7 +245,7 @@ public abstract class StoreContract {
   @Test
   void a_change_that_does_not_apply_leaves_the_index() throws StoreException {
     commit(put(ownership, "x", 0, indexed(1, "old")));
-    Header next = open(ownership, B);
+    Ownership next = open(ownership, B);
 
     assertThat(commit(put(ownership, "x", 1, indexed(2, "new")))).containsExactly(FENCED);
     assertThat(commit(put(next, "x", 0, indexed(2, "new")))).containsExactly(COMMITTED);
@@ -400,11 +400,11 @@ public abstract class StoreContract {
       Database store, NodeId node, List<ShardId> shards, AtomicInteger acknowledged)
       throws StoreException {
     for (int round = 0; round < 50; round++) {
-      var known = new HashMap<ShardId, Header>();
+      var known = new HashMap<ShardId, Ownership>();
       store.headers(shards).forEach(header -> known.put(header.shard(), header));
       var openings =
           shards.stream()
-              .map(it -> opening(known.getOrDefault(it, Header.unopened(it)), node))
+              .map(it -> opening(known.getOrDefault(it, Ownership.unopened(it)), node))
               .toList();
       var ownerships = store.open(openings).stream().filter(it -> it.isOwnedBy(node)).toList();
       var rows =
@@ -464,7 +464,7 @@ public abstract class StoreContract {
     var others =
         List.of(declared("d", "other", Optional.of("one")), declared("e", "", Optional.of("one")));
     assertThat(store.insert(others)).containsExactly(DIFFERENT, DIFFERENT);
-    Header header = open(store.headers(List.of(ShardId.declared(name("d")))).getFirst(), A);
+    Ownership header = open(store.headers(List.of(ShardId.declared(name("d")))).getFirst(), A);
     Row row = store.load(List.of(new Load(header, name("d"), false))).getFirst();
     assertThat(header.owner()).contains(A);
     assertThat(row.args().toStringUtf8()).isEqualTo("args");
@@ -497,7 +497,7 @@ public abstract class StoreContract {
     new RandomRequests(seed, closeLater(connect(cluster + "2"))).compare(600);
   }
 
-  Header open(Header over, NodeId node) throws StoreException {
+  Ownership open(Ownership over, NodeId node) throws StoreException {
     return store.open(List.of(opening(over, node))).getFirst();
   }
 
@@ -509,19 +509,19 @@ public abstract class StoreContract {
     return store.load(List.of(new Load(ownership, name(name), true))).getFirst();
   }
 
-  public static Opening opening(Header over, NodeId node) {
+  public static Opening opening(Ownership over, NodeId node) {
     return new Opening(over.term(), over.openedBy(node, over.term() + 1));
   }
 
-  public static Change put(Header ownership, String name, long base, String state) {
+  public static Change put(Ownership ownership, String name, long base, String state) {
     return put(ownership, name, base, ByteString.copyFromUtf8(state));
   }
 
-  public static Change put(Header ownership, String name, long base, ByteString state) {
+  public static Change put(Ownership ownership, String name, long base, ByteString state) {
     return new Change(ownership, name(name), Change.Kind.PUT, base, state, List.of());
   }
 
-  static Change change(Header ownership, String name, Change.Kind kind, long base) {
+  static Change change(Ownership ownership, String name, Change.Kind kind, long base) {
     return new Change(ownership, name(name), kind, base, ByteString.EMPTY, List.of());
   }
 

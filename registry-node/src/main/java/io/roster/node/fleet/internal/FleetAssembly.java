@@ -108,8 +108,8 @@ import io.roster.node.fleet.internal.side.SideAdmission;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.standin.StandIn;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -655,7 +655,7 @@ final class FleetAssembly implements ShardFleet.Engine {
     }
 
     @Override
-    public List<Header> readHeaders(WorkerStore from) throws StoreException {
+    public List<Ownership> readHeaders(WorkerStore from) throws StoreException {
       return holds.readHeaders(from);
     }
 
@@ -727,7 +727,7 @@ final class FleetAssembly implements ShardFleet.Engine {
     }
 
     @Override
-    public void keep(Header ownership, Kept state) {
+    public void keep(Ownership ownership, Kept state) {
       loop.execute(() -> node.keep(ownership, state, () -> links.announceKept(state.name())));
     }
 
@@ -737,12 +737,12 @@ final class FleetAssembly implements ShardFleet.Engine {
     }
 
     @Override
-    public boolean offer(Header ownership, ShardEnvelope envelope) {
+    public boolean offer(Ownership ownership, ShardEnvelope envelope) {
       return shards.offer(ownership.shard(), ownership.term(), envelope);
     }
 
     @Override
-    public boolean sendMarker(Header ownership) {
+    public boolean sendMarker(Ownership ownership) {
       return send(ownership.owner().orElseThrow(), new ShardTraffic.Marker(ownership, false))
           instanceof Sent.Queued;
     }

@@ -15,7 +15,7 @@ import io.roster.node.fleet.internal.host.routing.RoutedRef;
 import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.host.routing.WorkerLocator;
 import io.roster.node.fleet.internal.shard.Directory;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.GlobalNames;
 import io.roster.worker.WorkerRef;
@@ -71,7 +71,7 @@ record WorkerRefs(
         .flatMap(
             shard ->
                 shard.isDeclared()
-                    ? directory.find(shard).map(Header::type)
+                    ? directory.find(shard).map(Ownership::type)
                     : Optional.of(shard.name()))
         .map(types::get);
   }

@@ -6,8 +6,8 @@ import com.google.common.math.Quantiles;
 import io.roster.core.identity.NodeId;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -74,7 +74,7 @@ final class StoreClients {
         IntStream.range(0, DatabaseMeter.SHARDS)
             .mapToObj(
                 i ->
-                    Header.unopened(new ShardId("cart", i))
+                    Ownership.unopened(new ShardId("cart", i))
                         .openedBy(nodes.get(i % nodes.size()), term))
             .map(header -> new WorkerStore.Opening(0, header))
             .toList();

@@ -10,8 +10,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -38,7 +38,7 @@ final class DirectWriter implements AutoCloseable {
 
   private final Database database;
   private final WorkerType<?, ?, ?> type;
-  private final Map<ShardId, Header> ownerships = new HashMap<>();
+  private final Map<ShardId, Ownership> ownerships = new HashMap<>();
 
   private DirectWriter(Database database, WorkerType<?, ?, ?> type) {
     this.type = type;
@@ -69,12 +69,12 @@ final class DirectWriter implements AutoCloseable {
     var side = database.nodes().beat(new NodeTable.Presence(OWNER, address, Set.of(), 1)).side();
     var _ = database.nodes().choose(new NodeTable.Side(side.version() + 1, Set.of(OWNER)));
     database.nodes().leave(OWNER);
-    var stored = new HashMap<ShardId, Header>();
+    var stored = new HashMap<ShardId, Ownership>();
     database.headers().forEach(header -> stored.put(header.shard(), header));
     var openings =
         IntStream.range(0, database.shardsPerType())
             .mapToObj(index -> new ShardId(type.alias(), index))
-            .map(shard -> stored.getOrDefault(shard, Header.unopened(shard)))
+            .map(shard -> stored.getOrDefault(shard, Ownership.unopened(shard)))
             .map(old -> new WorkerStore.Opening(old.term(), old.openedBy(OWNER, old.term() + 1)))
             .toList();
     database.open(openings).forEach(header -> ownerships.put(header.shard(), header));
@@ -113,9 +113,9 @@ final class DirectWriter implements AutoCloseable {
     }
   }
 
-  private Header ownership(ProcessName name) {
+  private Ownership ownership(ProcessName name) {
     var shard = ShardId.of(type.alias(), name, database.shardsPerType());
-    return ownerships.getOrDefault(shard, Header.unopened(shard));
+    return ownerships.getOrDefault(shard, Ownership.unopened(shard));
   }
 
   @Override

@@ -18,7 +18,7 @@ import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.mail.DeadLetter;
 import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.mail.Mail;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.testkit.shards.SimAccount.Order;
@@ -278,7 +278,7 @@ final class MailSim {
   }
 
   private Optional<RowBytes> rowOf(ProcessName account) {
-    var load = new WorkerStore.Load(Header.unopened(ShardsSim.shardOf(account)), account, false);
+    var load = new WorkerStore.Load(Ownership.unopened(ShardsSim.shardOf(account)), account, false);
     return cluster.database.load(List.of(load)).getFirst().state().map(RowBytes::decode);
   }
 

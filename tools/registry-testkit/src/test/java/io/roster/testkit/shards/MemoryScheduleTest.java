@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.testkit.shards.ShardsSim.Kind;
@@ -107,7 +107,7 @@ class MemoryScheduleTest {
   }
 
   private static void checkStored(ShardsSim world, ProcessName worker) {
-    var load = new WorkerStore.Load(Header.unopened(ShardsSim.shardOf(worker)), worker, true);
+    var load = new WorkerStore.Load(Ownership.unopened(ShardsSim.shardOf(worker)), worker, true);
     Row row = world.nodes().getFirst().query(store -> store.load(List.of(load)).getFirst());
     String stored =
         row.kept().stream()

@@ -4,7 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +79,7 @@ abstract class RoutedEnvelope implements ShardEnvelope {
   }
 
   @Override
-  public boolean transmit(Header ownership) {
+  public boolean transmit(Ownership ownership) {
     return travel(
         ownership.owner().orElseThrow(),
         ownership,
@@ -101,7 +101,7 @@ abstract class RoutedEnvelope implements ShardEnvelope {
   }
 
   @Override
-  public void giveBack(Header ownership) {
+  public void giveBack(Ownership ownership) {
     Runnable back = () -> at.router.onReturned(ownership.shard(), ownership.term(), this);
     if (at.equals(router)) {
       back.run();
@@ -110,7 +110,7 @@ abstract class RoutedEnvelope implements ShardEnvelope {
     }
   }
 
-  void forward(Header ownership, Pid successor) {
+  void forward(Ownership ownership, Pid successor) {
     Runnable arrival =
         () -> {
           router = at;
@@ -119,7 +119,7 @@ abstract class RoutedEnvelope implements ShardEnvelope {
     isDropped |= !travel(successor.node(), ownership, arrival);
   }
 
-  private boolean travel(NodeId to, Header ownership, Runnable arrival) {
+  private boolean travel(NodeId to, Ownership ownership, Runnable arrival) {
     Optional.ofNullable(at.links.get(to)).ifPresent(crossed::add);
     return at.send(
         to,

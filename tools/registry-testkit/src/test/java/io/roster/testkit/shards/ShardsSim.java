@@ -13,7 +13,7 @@ import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.side.Standing;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -490,13 +490,13 @@ final class ShardsSim {
     }
   }
 
-  private static List<Header> headers(List<SimShardNode> side) {
+  private static List<Ownership> headers(List<SimShardNode> side) {
     return side.getFirst().query(WorkerStore::headers);
   }
 
   private boolean isCalm(List<SimShardNode> side) {
     Set<NodeId> ids = side.stream().map(node -> node.id).collect(toSet());
-    List<Header> headers = headers(side);
+    List<Ownership> headers = headers(side);
     return headers.size() == plan.shards() + 1
         && side.stream().flatMap(node -> node.links.values().stream()).noneMatch(it -> it.isBroken)
         && side.stream()
@@ -508,7 +508,7 @@ final class ShardsSim {
             .anyMatch(it -> it.hasLoaded() && it.activation.ownership().shard().isDeclared());
   }
 
-  private boolean knows(SimShardNode node, Header header) {
+  private boolean knows(SimShardNode node, Ownership header) {
     return node.side().standing() == Standing.WORKING
         && header.owner().isPresent()
         && node.placement.place(header.type(), header.shard()).equals(header.owner())

@@ -25,9 +25,9 @@ import io.roster.node.fleet.internal.side.DatabaseSide;
 import io.roster.node.fleet.internal.side.MemorySide;
 import io.roster.node.fleet.internal.side.QuorumSide;
 import io.roster.node.fleet.internal.side.WorkingSide;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -242,14 +242,16 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
     }
     world.simulation.note(() -> "%s -> %s: %s".formatted(id, to, message));
     Object lane =
-        message instanceof ShardMessage.Forwarded(Header ownership) ? ownership.shard() : CONTROL;
+        message instanceof ShardMessage.Forwarded(Ownership ownership)
+            ? ownership.shard()
+            : CONTROL;
     return send(to, lane, peer -> peer.execute(() -> peer.node.onMessage(id, message)))
         ? new Sent.Queued()
         : new Sent.NotConnected();
   }
 
   @Override
-  public boolean offer(Header ownership, ShardEnvelope envelope) {
+  public boolean offer(Ownership ownership, ShardEnvelope envelope) {
     return shards
         .find(ownership.shard())
         .filter(it -> it.offer(ownership.term(), envelope))
@@ -257,7 +259,7 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
   }
 
   @Override
-  public boolean sendMarker(Header ownership) {
+  public boolean sendMarker(Ownership ownership) {
     ShardId shard = ownership.shard();
     return send(
         ownership.owner().orElseThrow(),
@@ -362,7 +364,7 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
   }
 
   @Override
-  public void keep(Header ownership, Kept state) {
+  public void keep(Ownership ownership, Kept state) {
     execute(() -> node.keep(ownership, state, () -> {}));
   }
 

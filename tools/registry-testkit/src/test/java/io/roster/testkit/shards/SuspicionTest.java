@@ -3,7 +3,7 @@ package io.roster.testkit.shards;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.fleet.internal.shard.Placement;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.testkit.sim.FaultSchedule;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
@@ -18,7 +18,7 @@ class SuspicionTest {
 
   @Test
   void a_suspicion_delays_the_moves_to_a_new_node_for_five_seconds() {
-    List<Header> before = world.database.headers();
+    List<Ownership> before = world.database.headers();
     suspectEachOther(true);
 
     var _ = world.inject(new FaultSchedule.Fault<>(ShardsSim.Kind.JOIN, 0, 0, 0, 0));

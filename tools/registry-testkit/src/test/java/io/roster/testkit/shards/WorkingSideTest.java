@@ -8,8 +8,8 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.server.CallFailure;
 import io.roster.junit.internal.InMemoryDatabase;
 import io.roster.node.fleet.internal.side.Standing;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
@@ -87,7 +87,7 @@ class WorkingSideTest {
     List<SimShardNode> larger = world.nodes().subList(1, 3);
     var _ = world.split(world.nodes().subList(0, 1));
     world.awaitCalm(larger);
-    List<Header> before = world.database.headers();
+    List<Ownership> before = world.database.headers();
 
     Runnable back = world.storeDown();
     world.simulation.runFor(Duration.ofSeconds(10));
@@ -101,7 +101,7 @@ class WorkingSideTest {
   @MethodSource("seeds")
   void an_outage_moves_nothing(long seed) {
     ShardsSim world = cluster(3, seed);
-    List<Header> before = world.database.headers();
+    List<Ownership> before = world.database.headers();
 
     Runnable back = world.storeDown();
     world.simulation.runFor(Duration.ofSeconds(10));
@@ -152,7 +152,7 @@ class WorkingSideTest {
     world.nodes().forEach(node -> backup.beat(node.presence(node.up, 1)));
     var _ = backup.choose(new NodeTable.Side(1, world.nodes().getFirst().side().nodes()));
     world.simulation.runFor(Duration.ofSeconds(10));
-    List<Header> before = world.database.headers();
+    List<Ownership> before = world.database.headers();
 
     var _ = world.join();
     SimShardNode added = world.nodes().getLast();
@@ -200,7 +200,7 @@ class WorkingSideTest {
   private static void assertOnlySide(ShardsSim world, List<SimShardNode> side) {
     world.simulation.runFor(Duration.ofSeconds(5));
     world.awaitCalm(side);
-    List<Header> settled = world.database.headers();
+    List<Ownership> settled = world.database.headers();
     world.simulation.runFor(Duration.ofSeconds(20));
 
     assertThat(world.database.headers()).isEqualTo(settled);

@@ -6,8 +6,8 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -29,7 +29,7 @@ public final class Columns {
   }
 
   /** Without an owner, a text that no row has. */
-  public static String owner(Header header) {
+  public static String owner(Ownership header) {
     return header.owner().map(Columns::text).orElse("");
   }
 
@@ -47,8 +47,8 @@ public final class Columns {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  public static Header header(ResultSet row) throws SQLException {
-    return new Header(
+  public static Ownership header(ResultSet row) throws SQLException {
+    return new Ownership(
         new ShardId(row.getString(1), row.getInt(2)),
         row.getString(3),
         row.getLong(4),

@@ -7,7 +7,7 @@ import static io.roster.node.fleet.internal.store.Change.Result.FENCED;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.sql.internal.backend.ClusterKey;
 import io.roster.sql.internal.backend.Columns;
@@ -47,10 +47,10 @@ final class PostgresCommit {
   private final int[] kind;
 
   /** In the lock order. */
-  private final List<Header> ownerships;
+  private final List<Ownership> ownerships;
 
   /** The position of each ownership. In SQL, the first is 1. */
-  private final Map<Header, Integer> numbers = new HashMap<>();
+  private final Map<Ownership, Integer> numbers = new HashMap<>();
 
   PostgresCommit(List<Change> changes) {
     this.changes = changes;
@@ -64,7 +64,7 @@ final class PostgresCommit {
     }
     changes.forEach(change -> numbers.put(change.ownership(), 0));
     ownerships = new ArrayList<>(numbers.keySet());
-    ownerships.sort(Comparator.comparing(Header::shard));
+    ownerships.sort(Comparator.comparing(Ownership::shard));
     for (int i = 0; i < ownerships.size(); i++) {
       numbers.put(ownerships.get(i), i + 1);
     }
@@ -92,7 +92,7 @@ final class PostgresCommit {
     var owner = new String[shard.length];
     var inserts = new int[shard.length];
     for (int i = 0; i < shard.length; i++) {
-      Header header = ownerships.get(i);
+      Ownership header = ownerships.get(i);
       boolean isSameType = i > 0 && ownerships.get(i - 1).type().equals(header.type());
       shard[i] = header.shard().name();
       part[i] = header.shard().index();
@@ -184,7 +184,7 @@ final class PostgresCommit {
     if (problems.length == 0) {
       return Collections.nCopies(changes.size(), COMMITTED);
     }
-    var fenced = new HashSet<Header>();
+    var fenced = new HashSet<Ownership>();
     Set<Change> conflicts = Sets.newIdentityHashSet();
     for (int problem : problems) {
       if (problem < 0) {

@@ -1,7 +1,7 @@
 package io.roster.sql.internal.postgres;
 
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.sql.internal.backend.ClusterKey;
 import io.roster.sql.internal.backend.Columns;
 import io.roster.sql.internal.backend.IndexColumns;
@@ -61,7 +61,7 @@ final class PostgresUpdates {
 
   /** For {@link #ONE}. A null has no type, and the driver prepares again when a type changes. */
   static Object[] parameters(ClusterKey cluster, Change update) {
-    Header header = update.ownership();
+    Ownership header = update.ownership();
     var index = IndexColumns.of(update);
     return new Object[] {
       header.shard().name(),

@@ -6,9 +6,9 @@ import static io.roster.node.fleet.internal.store.Change.Result.FENCED;
 
 import com.google.protobuf.ByteString;
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.sql.internal.backend.ClusterKey;
@@ -82,7 +82,7 @@ final class SqliteCommit {
   }
 
   List<Change.Result> apply(List<Change> changes) throws SQLException {
-    var held = new HashSet<Header>();
+    var held = new HashSet<Ownership>();
     for (ShardId shard : changes.stream().map(it -> it.ownership().shard()).distinct().toList()) {
       held.addAll(
           session.query(
@@ -129,7 +129,7 @@ final class SqliteCommit {
   }
 
   private boolean declare(long type, Imported worker) throws SQLException {
-    Header header = worker.newHeader(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
+    Ownership header = worker.newHeader(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
     int rows =
         session.update(
             SqlRequest.DECLARE.sqliteStatements().getFirst(),
@@ -278,7 +278,7 @@ final class SqliteCommit {
     session.update("DELETE FROM roster_workers" + ROW, type, name);
     deleteLabels(before);
     session.update(DELETE_KEPT, type, name, cluster.id());
-    Header ownership = change.ownership();
+    Ownership ownership = change.ownership();
     if (ownership.shard().isDeclared()) {
       session.query(
           SqlRequest.REMOVE,

@@ -12,7 +12,7 @@ import static io.roster.sql.internal.StoreContract.row;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.sql.internal.PostgresFixture;
@@ -37,11 +37,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @SuppressWarnings("NullAway.Init") // set before each test
 class PostgresUpdatesIT extends PostgresFixture {
 
-  private Header other;
+  private Ownership other;
 
   @BeforeEach
   void storeWorkerOfOtherType() throws StoreException {
-    other = store.open(List.of(opening(Header.unopened(new ShardId("order", 1)), A))).getFirst();
+    other = store.open(List.of(opening(Ownership.unopened(new ShardId("order", 1)), A))).getFirst();
     store.commit(List.of(put(other, "y", 0, "one")));
   }
 

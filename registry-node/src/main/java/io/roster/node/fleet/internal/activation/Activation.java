@@ -8,7 +8,7 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.mail.StoredWork;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -87,7 +87,7 @@ public final class Activation {
     return name;
   }
 
-  public Header ownership() {
+  public Ownership ownership() {
     return shard.ownership();
   }
 

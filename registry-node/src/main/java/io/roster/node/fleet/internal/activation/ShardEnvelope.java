@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal.activation;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 
 /**
  * A message on its way to a worker that is addressed by name. Its methods do not block. They may
@@ -47,7 +47,7 @@ public interface ShardEnvelope {
   /**
    * Sends it to the owner of {@code ownership}, another node. Returns false if there is no link.
    */
-  boolean transmit(Header ownership);
+  boolean transmit(Ownership ownership);
 
   /**
    * Puts a message into the mailbox of a process, or answers a wake or a stop. Only during an
@@ -56,7 +56,7 @@ public interface ShardEnvelope {
   void deliver(Pid process);
 
   /** Returns it to the router of its sender, because {@code ownership} takes no more messages. */
-  void giveBack(Header ownership);
+  void giveBack(Ownership ownership);
 
   /** Tells the sender that it has not run. */
   void fail(CallFailure failure);

@@ -1,14 +1,14 @@
 package io.roster.node.fleet.internal.activation;
 
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.StoreClient;
 import java.util.List;
 
 /** What an activation needs of its shard. This object's lock guards all its activations. */
 public interface ShardPort {
-  Header ownership();
+  Ownership ownership();
 
   StoreClient store();
 

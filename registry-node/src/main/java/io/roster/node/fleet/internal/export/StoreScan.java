@@ -8,8 +8,8 @@ import io.roster.node.fleet.internal.export.wire.ExportWriter;
 import io.roster.node.fleet.internal.host.limit.ImportHolds;
 import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.query.StoreCall;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -35,7 +35,7 @@ final class StoreScan {
 
   private final ExportAccess access;
   private final WorkerStore store;
-  private final Map<ShardId, Header> headers = new HashMap<>();
+  private final Map<ShardId, Ownership> headers = new HashMap<>();
   private final Map<String, Long> counts;
 
   /** How many rows the next call loads. It follows the size of the last ones. */
@@ -59,7 +59,7 @@ final class StoreScan {
     write(
         headers.values().stream()
             .filter(header -> header.shard().isDeclared())
-            .sorted(Comparator.comparing(Header::shard))
+            .sorted(Comparator.comparing(Ownership::shard))
             .map(header -> new Load(header, header.shard().key(), true))
             .toList(),
         out);
@@ -88,9 +88,9 @@ final class StoreScan {
         });
   }
 
-  private Header headerOf(String type, ProcessName id) {
+  private Ownership headerOf(String type, ProcessName id) {
     ShardId shard = ShardId.of(type, id, store.shardsPerType());
-    return headers.getOrDefault(shard, Header.unopened(shard));
+    return headers.getOrDefault(shard, Ownership.unopened(shard));
   }
 
   private void write(List<Load> all, ExportWriter out)
@@ -102,7 +102,7 @@ final class StoreScan {
       var current = currentOf(loads);
       int largest = 1;
       for (int i = 0; i < loads.size(); i++) {
-        Header header = loads.get(i).ownership();
+        Ownership header = loads.get(i).ownership();
         Row row = rows.get(i);
         checkState(!row.isLost(), "the state of worker %s is lost", loads.get(i).name());
         boolean isDeclared = header.shard().isDeclared();
@@ -120,7 +120,7 @@ final class StoreScan {
   }
 
   private record Declared(ShardId shard, long generation) {
-    static Declared of(Header header) {
+    static Declared of(Ownership header) {
       return new Declared(header.shard(), header.generation());
     }
   }

@@ -15,7 +15,7 @@ import io.roster.net.transport.Transport;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.wire.FleetWire;
 import io.roster.node.fleet.internal.wire.ShardWire;
@@ -113,7 +113,7 @@ public final class ShardLinks {
         switch (traffic) {
           case ShardTraffic.Returned(var letter, _) -> laneOf(letter.shard());
           case ShardTraffic.Marker marker -> laneOf(marker.ownership().shard());
-          case ShardMessage.Forwarded(Header ownership) -> laneOf(ownership.shard());
+          case ShardMessage.Forwarded(Ownership ownership) -> laneOf(ownership.shard());
           default -> Lane.control();
         };
     return transport.isLinked(to)

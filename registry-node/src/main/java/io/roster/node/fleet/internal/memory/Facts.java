@@ -5,8 +5,8 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.net.wire.WireException;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StateChange;
@@ -134,7 +134,7 @@ final class Facts {
         value.getState());
   }
 
-  static Header read(ShardHeader header) {
+  static Ownership read(ShardHeader header) {
     try {
       return ShardWire.read(header);
     } catch (WireException e) {

@@ -5,10 +5,10 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.memory.MemoryPartitions.Request;
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StateChange;
@@ -57,10 +57,10 @@ public final class MemoryStore implements WorkerStore {
   public final Census census;
 
   private final MemoryPartitions partitions;
-  private final Supplier<Collection<Header>> known;
+  private final Supplier<Collection<Ownership>> known;
 
   /** {@code known} returns this node's cached headers. They replace those of a lost partition. */
-  public MemoryStore(MemoryPartitions partitions, Supplier<Collection<Header>> known) {
+  public MemoryStore(MemoryPartitions partitions, Supplier<Collection<Ownership>> known) {
     this.partitions = partitions;
     this.known = known;
     census = new Census(partitions, () -> known.get().stream().anyMatch(it -> it.term() != 0));
@@ -84,19 +84,19 @@ public final class MemoryStore implements WorkerStore {
   // Headers
 
   @Override
-  public List<Header> headers() throws StoreException {
+  public List<Ownership> headers() throws StoreException {
     return headersOf(Census.toAll(command(Kind.HEADERS)), _ -> true);
   }
 
   @Override
-  public List<Header> headers(List<ShardId> shards) throws StoreException {
-    var headers = shards.stream().distinct().map(Header::unopened);
+  public List<Ownership> headers(List<ShardId> shards) throws StoreException {
+    var headers = shards.stream().distinct().map(Ownership::unopened);
     return headersOf(headers.map(header -> on(header, command(Kind.HEADER))).toList());
   }
 
   @Override
-  public List<Header> declare(List<Declaration> workers) throws StoreException {
-    Set<ShardId> taken = known.get().stream().map(Header::shard).collect(Collectors.toSet());
+  public List<Ownership> declare(List<Declaration> workers) throws StoreException {
+    Set<ShardId> taken = known.get().stream().map(Ownership::shard).collect(Collectors.toSet());
     var requests = new ArrayList<Request>();
     for (Declaration worker : workers) {
       var command = command(Kind.DECLARE).addFacts(declaration(worker.header(), worker.args()));
@@ -105,18 +105,18 @@ public final class MemoryStore implements WorkerStore {
     return headersOf(requests);
   }
 
-  private static MemoryFact declaration(Header header, ByteString args) {
+  private static MemoryFact declaration(Ownership header, ByteString args) {
     var worker = MemoryDeclaration.newBuilder().setName(header.shard().name()).setArgs(args);
     return Facts.of(worker.setType(header.type()).setGeneration(header.generation()).build());
   }
 
   @Override
-  public void remove(List<Header> workers) throws StoreException {
+  public void remove(List<Ownership> workers) throws StoreException {
     var _ = census.call(Lists.transform(workers, worker -> on(worker, command(Kind.REMOVE))));
   }
 
   @Override
-  public List<Header> open(List<Opening> openings) throws StoreException {
+  public List<Ownership> open(List<Opening> openings) throws StoreException {
     return headersOf(
         openings.stream()
             .map(it -> on(it.next(), command(Kind.OPEN).setNumber(it.over())))
@@ -124,12 +124,12 @@ public final class MemoryStore implements WorkerStore {
   }
 
   @Override
-  public void release(List<Header> ownerships) throws StoreException {
+  public void release(List<Ownership> ownerships) throws StoreException {
     var _ =
         census.call(Lists.transform(ownerships, ownership -> on(ownership, command(Kind.RELEASE))));
   }
 
-  private List<Header> headersOf(List<Request> requests) throws StoreException {
+  private List<Ownership> headersOf(List<Request> requests) throws StoreException {
     Set<ShardId> asked =
         requests.stream()
             .map(it -> Keys.shard(it.command().getHeader()))
@@ -138,10 +138,10 @@ public final class MemoryStore implements WorkerStore {
   }
 
   /** A header that a lost partition lacks stays as this node knows it. */
-  private List<Header> headersOf(List<Request> requests, Predicate<ShardId> isAsked)
+  private List<Ownership> headersOf(List<Request> requests, Predicate<ShardId> isAsked)
       throws StoreException {
     List<MemoryOutcome> outcomes = census.call(requests);
-    var headers = new LinkedHashMap<ShardId, Header>();
+    var headers = new LinkedHashMap<ShardId, Ownership>();
     var stopped = new HashMap<ShardId, Long>();
     var lost = new BitSet();
     for (int i = 0; i < requests.size(); i++) {
@@ -166,7 +166,7 @@ public final class MemoryStore implements WorkerStore {
     return List.copyOf(headers.values());
   }
 
-  private static Header later(Header stored, Header known) {
+  private static Ownership later(Ownership stored, Ownership known) {
     return known.generation() == stored.generation() && known.term() > stored.term()
         ? known
         : stored;
@@ -232,7 +232,7 @@ public final class MemoryStore implements WorkerStore {
 
   /** If it {@code restores}, it includes what the partition has lost. */
   private Request request(Change change, boolean restores) {
-    Header ownership = change.ownership();
+    Ownership ownership = change.ownership();
     String key = Keys.of(ownership.shard(), change.name());
     var command =
         command(
@@ -422,7 +422,7 @@ public final class MemoryStore implements WorkerStore {
     return census.command(kind);
   }
 
-  private static Request on(Header header, MemoryCommand.Builder command) {
+  private static Request on(Ownership header, MemoryCommand.Builder command) {
     command.setHeader(ShardWire.write(header));
     return new Request(Keys.partition(header.shard()), command.build());
   }

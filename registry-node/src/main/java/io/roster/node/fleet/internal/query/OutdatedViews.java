@@ -6,7 +6,7 @@ import io.roster.net.codec.CodecException;
 import io.roster.node.common.internal.json.JsonView;
 import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -91,7 +91,7 @@ final class OutdatedViews {
     var all = new ArrayList<Load>();
     for (Listed row : Iterables.filter(page, it -> !it.isDeleted())) {
       var shard = ShardId.of(alias, row.name(), store.shardsPerType());
-      all.add(new Load(Header.unopened(shard), row.name(), false));
+      all.add(new Load(Ownership.unopened(shard), row.name(), false));
     }
     List<Long> sizes = all.isEmpty() ? List.of() : store.sizes(all);
     var chosen = new ArrayList<Load>();

@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal.query;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.mail.Mail;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public record StoredWorker(
     ProcessName name,
-    Header header,
+    Ownership header,
     boolean isDeleted,
     RowBytes row,
     Mail mail,
@@ -27,7 +27,7 @@ public record StoredWorker(
       new RowBytes(0, List.of(), 0, ByteString.EMPTY, ByteString.EMPTY, Optional.empty());
 
   /** Empty if there is no such worker. */
-  static Optional<StoredWorker> of(ProcessName name, Header header, Row loaded) {
+  static Optional<StoredWorker> of(ProcessName name, Ownership header, Row loaded) {
     ByteString bytes = loaded.state().orElse(null);
     String problem;
     if (loaded.isLost() || Row.LOST_STATE.equals(bytes)) {
@@ -45,7 +45,7 @@ public record StoredWorker(
     return Optional.of(new StoredWorker(name, header, false, NO_ROW, Mail.NONE, List.of(problem)));
   }
 
-  private static StoredWorker decode(ProcessName name, Header header, ByteString bytes) {
+  private static StoredWorker decode(ProcessName name, Ownership header, ByteString bytes) {
     var problems = new ArrayList<String>();
     boolean isDeleted = RowBytes.isDeleted(bytes);
     if (isDeleted) {

@@ -11,7 +11,7 @@ import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.standin.StandIn;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.names.internal.table.WorkerNames;
@@ -72,7 +72,7 @@ public final class StoredWorkers {
 
   private Optional<NodeName> placeOf(ShardId shard) {
     return (shard.isDeclared()
-            ? directory.find(shard).map(Header::type)
+            ? directory.find(shard).map(Ownership::type)
             : Optional.of(shard.name()))
         .flatMap(type -> placement.place(type, shard))
         .map(NodeId::name);
@@ -150,18 +150,18 @@ public final class StoredWorkers {
       return listing.get().all().stream();
     }
     return directory.all().stream()
-        .filter(header -> header.shard().isDeclared())
+        .filter(ownership -> ownership.shard().isDeclared())
         .map(
-            header -> {
-              ProcessName name = header.shard().key();
+            ownership -> {
+              ProcessName name = ownership.shard().key();
               boolean isLost = names.isUnreachable(name);
               Optional<Pid> pid = names.whereis(name).filter(_ -> !isLost);
               return new WorkerView(
                   name,
-                  header.type(),
-                  header.generation(),
+                  ownership.type(),
+                  ownership.generation(),
                   pid,
-                  placeOf(header.shard()),
+                  placeOf(ownership.shard()),
                   isLost,
                   false);
             });

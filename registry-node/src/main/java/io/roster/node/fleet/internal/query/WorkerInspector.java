@@ -16,7 +16,7 @@ import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.shard.Placement;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -79,12 +79,12 @@ public final class WorkerInspector {
   }
 
   private Optional<StoredWorker> load(WorkerStore store, ProcessName name) throws StoreException {
-    Header header = headerOf(name).orElse(null);
-    if (header == null) {
+    Ownership ownership = headerOf(name).orElse(null);
+    if (ownership == null) {
       return Optional.empty();
     }
-    Row row = store.load(List.of(new WorkerStore.Load(header, name, false))).getFirst();
-    return StoredWorker.of(name, header, row);
+    Row row = store.load(List.of(new WorkerStore.Load(ownership, name, false))).getFirst();
+    return StoredWorker.of(name, ownership, row);
   }
 
   /** Whether this node has registered the type, or any node has run it. */
@@ -93,15 +93,16 @@ public final class WorkerInspector {
         || directory.all().stream().anyMatch(it -> it.type().equals(alias));
   }
 
-  Optional<Header> headerOf(ProcessName name) {
+  Optional<Ownership> headerOf(ProcessName name) {
     return directory.find(ShardId.declared(name)).or(() -> headerOfId(name));
   }
 
-  private Optional<Header> headerOfId(ProcessName name) {
+  private Optional<Ownership> headerOfId(ProcessName name) {
     int slash = name.value().indexOf('/');
     return slash < 1
         ? Optional.empty()
-        : Optional.of(Header.unopened(placement.shardOf(name.value().substring(0, slash), name)));
+        : Optional.of(
+            Ownership.unopened(placement.shardOf(name.value().substring(0, slash), name)));
   }
 
   /**
@@ -133,8 +134,10 @@ public final class WorkerInspector {
 
   /** Asks the worker to retry or discard a dead letter, and waits until it has stored that. */
   public Answer.Kind decide(StoredWorker worker, UUID letter, boolean isRetry) {
-    Header header = worker.header();
-    var to = new Addressee(worker.name().value(), header.shard().isDeclared() ? header.type() : "");
+    Ownership ownership = worker.header();
+    var to =
+        new Addressee(
+            worker.name().value(), ownership.shard().isDeclared() ? ownership.type() : "");
     var answer = new CompletableFuture<Answer>();
     mailTransport.call(
         to, replyTo -> new MailMessage.Decision(replyTo, letter, isRetry), answer::complete);

@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.mail.Labels;
 import io.roster.node.fleet.internal.shard.Directory;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.worker.Workers;
@@ -30,7 +30,7 @@ public record WorkerSearch(StoreReader reader, Directory directory) {
           ByteString::copyFromUtf8, ByteString.unsignedLexicographicalComparator());
 
   public boolean exists(String type, ProcessName name) {
-    Optional<Header> declared = directory.find(ShardId.declared(name));
+    Optional<Ownership> declared = directory.find(ShardId.declared(name));
     if (declared.isPresent()) {
       return declared.get().type().equals(type);
     }

@@ -6,7 +6,7 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -27,17 +27,17 @@ public final class DeclaredShards {
   /** It may reach the store late, and must then spare a worker that was declared since. */
   private record Removal(ShardId shard, long generationMax) {}
 
-  private record Declaring(WorkerStore.Declaration worker, Consumer<Header> done) {}
+  private record Declaring(WorkerStore.Declaration worker, Consumer<Ownership> done) {}
 
   private final Directory directory;
   private final DirectorySync sync;
   private final StoreQueue requests;
   private final ShardAnnouncer announcer;
   private final ShardEnvironment host;
-  private final StoreQueue.Kind<Declaring, List<Header>> declarations =
+  private final StoreQueue.Kind<Declaring, List<Ownership>> declarations =
       new StoreQueue.Kind<>(
           all -> store -> store.declare(Lists.transform(all, Declaring::worker)), this::onDeclared);
-  private final StoreQueue.Kind<Removal, List<Header>> removals =
+  private final StoreQueue.Kind<Removal, List<Ownership>> removals =
       new StoreQueue.Kind<>(
           all -> store -> remove(store, all), (_, gone) -> gone.forEach(this::markStopped));
 
@@ -55,43 +55,46 @@ public final class DeclaredShards {
   }
 
   /**
-   * Declares a worker, unless its name is taken. {@code done} gets the stored header.
+   * Declares a worker, unless its name is taken. {@code done} gets the stored ownership.
    *
-   * @return the new worker's header; empty if too much work waits for the store
+   * @return the new worker's ownership; empty if too much work waits for the store
    */
-  public Optional<Header> declare(
-      ProcessName name, String type, ByteString args, Consumer<Header> done) {
+  public Optional<Ownership> declare(
+      ProcessName name, String type, ByteString args, Consumer<Ownership> done) {
     if (requests.size() >= BATCHES_MAX) {
       return Optional.empty();
     }
     long generation = directory.nextTerm(host.nowMicros());
-    var header = new Header(ShardId.declared(name), type, generation, generation, Optional.empty());
+    var ownership =
+        new Ownership(ShardId.declared(name), type, generation, generation, Optional.empty());
     requests.add(
         declarations,
-        header.shard(),
-        new Declaring(new WorkerStore.Declaration(header, args), done));
-    return Optional.of(header);
+        ownership.shard(),
+        new Declaring(new WorkerStore.Declaration(ownership, args), done));
+    return Optional.of(ownership);
   }
 
-  private void onDeclared(List<Declaring> asked, List<Header> stored) {
-    Map<ShardId, Header> current = Maps.uniqueIndex(stored, Header::shard);
+  private void onDeclared(List<Declaring> asked, List<Ownership> stored) {
+    Map<ShardId, Ownership> current = Maps.uniqueIndex(stored, Ownership::shard);
     for (Declaring declaring : asked) {
-      Header header = current.get(declaring.worker.header().shard());
-      if (header == null) { // it has ended between two statements
+      Ownership ownership = current.get(declaring.worker.header().shard());
+      if (ownership == null) { // it has ended between two statements
         requests.add(declarations, declaring.worker.header().shard(), declaring);
-      } else if (directory.hasTombstone(header)
-          && header.generation() != declaring.worker.header().generation()) {
-        sync.removeStopped(header); // its stop has not reached the store yet
-        requests.add(declarations, header.shard(), declaring);
+      } else if (directory.hasTombstone(ownership)
+          && ownership.generation() != declaring.worker.header().generation()) {
+        sync.removeStopped(ownership); // its stop has not reached the store yet
+        requests.add(declarations, ownership.shard(), declaring);
       } else {
-        sync.learn(header);
-        announcer.share(header);
-        declaring.done.accept(header);
+        sync.learn(ownership);
+        announcer.share(ownership);
+        declaring.done.accept(ownership);
       }
     }
   }
 
-  /** Reads the headers of workers that were inserted into the store, and tells the other nodes. */
+  /**
+   * Reads the ownerships of workers that were inserted into the store, and tells the other nodes.
+   */
   public void notice(Collection<ProcessName> declared) {
     declared.forEach(name -> sync.seek(ShardId.declared(name)));
   }
@@ -100,14 +103,15 @@ public final class DeclaredShards {
   public void undeclare(ProcessName name) {
     ShardId shard = ShardId.declared(name);
     // Its owner hears of the stop before the store fences it, and so knows the reason.
-    Optional<Header> known = directory.find(shard);
+    Optional<Ownership> known = directory.find(shard);
     long generation =
-        known.map(Header::generation).orElseGet(() -> directory.nextTerm(host.nowMicros()));
+        known.map(Ownership::generation).orElseGet(() -> directory.nextTerm(host.nowMicros()));
     requests.add(removals, shard, new Removal(shard, generation));
     known.ifPresent(this::markStopped);
   }
 
-  private static List<Header> remove(WorkerStore store, List<Removal> all) throws StoreException {
+  private static List<Ownership> remove(WorkerStore store, List<Removal> all)
+      throws StoreException {
     Map<ShardId, Removal> wanted = Maps.uniqueIndex(all, Removal::shard);
     return DirectorySync.removeExactly(
         store,
@@ -116,9 +120,9 @@ public final class DeclaredShards {
             .toList());
   }
 
-  private void markStopped(Header header) {
-    announcer.reportGone(header);
-    sync.onGone(header);
+  private void markStopped(Ownership ownership) {
+    announcer.reportGone(ownership);
+    sync.onGone(ownership);
   }
 
   /** A declared worker has deleted itself from the store. */

@@ -2,7 +2,7 @@ package io.roster.node.fleet.internal.shard;
 
 import static java.util.Objects.requireNonNull;
 
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The headers as this node last heard of them. An outdated one costs a failed opening, which
+ * The ownerships as this node last heard of them. An outdated one costs a failed opening, which
  * returns the current one. Confined to its node's thread, except for {@link #find} and {@link
  * #all}.
  */
@@ -27,23 +27,25 @@ public final class Directory {
 
   private static final int TOMBSTONES_MAX = 10_000;
 
-  private final Map<ShardId, Header> headers = new ConcurrentHashMap<>();
+  private final Map<ShardId, Ownership> ownerships = new ConcurrentHashMap<>();
 
-  /** What has changed while a reading of all headers is under way, and is therefore newer. */
+  /** What has changed while a reading of all ownerships is under way, and is therefore newer. */
   private @Nullable Set<ShardId> touched;
 
-  /** The generations of stopped workers, whose headers may still be in the store or in a frame. */
+  /**
+   * The generations of stopped workers, whose ownerships may still be in the store or in a frame.
+   */
   private final SequencedMap<ShardId, Long> tombstones = new LinkedHashMap<>();
 
   private long lastTerm;
   private long declarations;
 
-  public Optional<Header> find(ShardId shard) {
-    return Optional.ofNullable(headers.get(shard));
+  public Optional<Ownership> find(ShardId shard) {
+    return Optional.ofNullable(ownerships.get(shard));
   }
 
-  public Collection<Header> all() {
-    return Collections.unmodifiableCollection(headers.values());
+  public Collection<Ownership> all() {
+    return Collections.unmodifiableCollection(ownerships.values());
   }
 
   /** Grows when a worker is declared or stopped. */
@@ -57,42 +59,42 @@ public final class Directory {
     return lastTerm;
   }
 
-  /** Takes a header that the store has just returned. */
-  void put(Header header) {
-    if (hasTombstone(header)) {
+  /** Takes an ownership that the store has just returned. */
+  void put(Ownership ownership) {
+    if (hasTombstone(ownership)) {
       return;
     }
-    Header before = headers.put(header.shard(), header);
-    if (header.shard().isDeclared()
-        && (before == null || before.generation() != header.generation())) {
+    Ownership before = ownerships.put(ownership.shard(), ownership);
+    if (ownership.shard().isDeclared()
+        && (before == null || before.generation() != ownership.generation())) {
       declarations++;
     }
-    lastTerm = Math.max(lastTerm, header.term());
-    touch(header.shard());
+    lastTerm = Math.max(lastTerm, ownership.term());
+    touch(ownership.shard());
   }
 
-  /** Takes a header from another node. Returns whether it is newer. */
-  boolean merge(Header header) {
-    Header known = headers.get(header.shard());
+  /** Takes an ownership from another node. Returns whether it is newer. */
+  boolean merge(Ownership ownership) {
+    Ownership known = ownerships.get(ownership.shard());
     boolean isNewer =
         known == null
-            || header.term() > known.term()
-            || (header.term() == known.term() && header.owner().isEmpty());
+            || ownership.term() > known.term()
+            || (ownership.term() == known.term() && ownership.owner().isEmpty());
     if (isNewer) {
-      put(header);
+      put(ownership);
     }
     return isNewer;
   }
 
   /** Ignores this generation of a declared worker from now on. Returns whether it was known. */
-  boolean markStopped(Header header) {
-    tombstones.putLast(header.shard(), header.generation());
+  boolean markStopped(Ownership ownership) {
+    tombstones.putLast(ownership.shard(), ownership.generation());
     if (tombstones.size() > TOMBSTONES_MAX) {
       tombstones.pollFirstEntry();
     }
-    boolean isKnown = find(header.shard()).filter(this::hasTombstone).isPresent();
+    boolean isKnown = find(ownership.shard()).filter(this::hasTombstone).isPresent();
     if (isKnown) {
-      remove(header.shard());
+      remove(ownership.shard());
     }
     return isKnown;
   }
@@ -102,13 +104,13 @@ public final class Directory {
     tombstones.clear();
   }
 
-  boolean hasTombstone(Header header) {
-    return header.shard().isDeclared()
-        && Objects.equals(tombstones.get(header.shard()), header.generation());
+  boolean hasTombstone(Ownership ownership) {
+    return ownership.shard().isDeclared()
+        && Objects.equals(tombstones.get(ownership.shard()), ownership.generation());
   }
 
   void remove(ShardId shard) {
-    declarations += headers.remove(shard) != null && shard.isDeclared() ? 1 : 0;
+    declarations += ownerships.remove(shard) != null && shard.isDeclared() ? 1 : 0;
     touch(shard);
   }
 
@@ -126,21 +128,22 @@ public final class Directory {
     touched = new HashSet<>();
   }
 
-  /** Takes all stored headers. Returns the shards whose header has changed or is gone. */
-  List<ShardId> endReading(List<Header> stored) {
+  /** Takes all stored ownerships. Returns the shards whose ownership has changed or is gone. */
+  List<ShardId> endReading(List<Ownership> stored) {
     Set<ShardId> newer = requireNonNull(touched);
     touched = null;
     var changed = new ArrayList<ShardId>();
-    var missing = new HashSet<>(headers.keySet());
-    for (Header header : stored) {
-      missing.remove(header.shard());
-      if (!newer.contains(header.shard()) && !header.equals(headers.get(header.shard()))) {
-        put(header);
-        changed.add(header.shard());
+    var missing = new HashSet<>(ownerships.keySet());
+    for (Ownership ownership : stored) {
+      missing.remove(ownership.shard());
+      if (!newer.contains(ownership.shard())
+          && !ownership.equals(ownerships.get(ownership.shard()))) {
+        put(ownership);
+        changed.add(ownership.shard());
       }
     }
     missing.removeAll(newer);
-    missing.forEach(headers::remove);
+    missing.forEach(ownerships::remove);
     changed.addAll(missing);
     return changed;
   }

@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal.shard;
 import static java.util.Objects.requireNonNull;
 
 import com.google.common.collect.Maps;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the {@link Directory} current, from the store's replies, other nodes' reports and a regular
- * reading of all headers. Confined to its node's thread.
+ * reading of all ownerships. Confined to its node's thread.
  */
 final class DirectorySync {
 
-  /** How often all headers are read: while envelopes wait, and otherwise. */
+  /** How often all ownerships are read: while envelopes wait, and otherwise. */
   private static final long READ_SOON_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final long READ_NANOS = Duration.ofSeconds(30).toNanos();
@@ -31,8 +31,8 @@ final class DirectorySync {
   /** Acts on the changes of the directory. */
   interface Listener {
 
-    /** The header of this shard is new, or gone. */
-    void onHeader(ShardId id);
+    /** The ownership of this shard is new, or gone. */
+    void onOwnership(ShardId id);
 
     /** This declared worker was stopped. */
     void onStopped(ShardId id);
@@ -45,15 +45,15 @@ final class DirectorySync {
   private final ShardEnvironment host;
   private final Supplier<Listener> listener;
 
-  /** Shards whose header is being read, with the generation that was known before. */
+  /** Shards whose ownership is being read, with the generation that was known before. */
   private final Map<ShardId, Long> sought = new HashMap<>();
 
-  private final StoreQueue.Kind<Header, List<Header>> lateRemovals =
+  private final StoreQueue.Kind<Ownership, List<Ownership>> lateRemovals =
       new StoreQueue.Kind<>(
           all -> store -> removeExactly(store, all), (_, gone) -> onRemoved(gone));
-  private final StoreQueue.Kind<ShardId, List<Header>> lookups =
+  private final StoreQueue.Kind<ShardId, List<Ownership>> lookups =
       new StoreQueue.Kind<>(all -> store -> store.headers(all), this::onFound);
-  private final StoreQueue.Kind<Boolean, List<Header>> readings =
+  private final StoreQueue.Kind<Boolean, List<Ownership>> readings =
       new StoreQueue.Kind<>(_ -> this::readHeaders, (_, all) -> onRead(all));
 
   private boolean hasRead;
@@ -87,7 +87,7 @@ final class DirectorySync {
     isReadDue = true;
   }
 
-  /** Clears {@link #hasRead}, so that nothing is opened until all headers are read again. */
+  /** Clears {@link #hasRead}, so that nothing is opened until all ownerships are read again. */
   void readAgain() {
     hasRead = false;
     isReadDue = true;
@@ -97,11 +97,11 @@ final class DirectorySync {
   void onGoneBack() {
     directory.clearTombstones();
     readAgain();
-    // A node of any version then reads all headers.
+    // A node of any version then reads all ownerships.
     announcer.broadcast(new ShardMessage.Resend());
   }
 
-  /** Reads all headers if that is due. Envelopes are {@code waiting} for these shards. */
+  /** Reads all ownerships if that is due. Envelopes are {@code waiting} for these shards. */
   void tick(List<ShardId> waiting, long now) {
     waiting.forEach(this::onHolding);
     long readAfter =
@@ -117,11 +117,11 @@ final class DirectorySync {
     }
   }
 
-  private List<Header> readHeaders(WorkerStore store) throws StoreException {
+  private List<Ownership> readHeaders(WorkerStore store) throws StoreException {
     return host.readHeaders(store);
   }
 
-  private void onRead(List<Header> stored) {
+  private void onRead(List<Ownership> stored) {
     hasRead = true;
     readNanos = host.nowNanos();
     directory.endReading(stored).forEach(this::onChanged);
@@ -138,14 +138,14 @@ final class DirectorySync {
   }
 
   void seek(ShardId shard) {
-    long known = directory.find(shard).map(Header::generation).orElse(0L);
+    long known = directory.find(shard).map(Ownership::generation).orElse(0L);
     if (sought.putIfAbsent(shard, known) == null) {
       requests.add(lookups, shard, shard);
     }
   }
 
-  private void onFound(List<ShardId> asked, List<Header> stored) {
-    Map<ShardId, Header> current = Maps.uniqueIndex(stored, Header::shard);
+  private void onFound(List<ShardId> asked, List<Ownership> stored) {
+    Map<ShardId, Ownership> current = Maps.uniqueIndex(stored, Ownership::shard);
     for (ShardId id : asked) {
       onStored(id, current.get(id), requireNonNull(sought.remove(id)));
     }
@@ -156,8 +156,8 @@ final class DirectorySync {
    *
    * @param generation the one that this node knew when it asked
    */
-  void onStored(ShardId id, @Nullable Header header, long generation) {
-    long answered = header == null ? generation : header.generation();
+  void onStored(ShardId id, @Nullable Ownership ownership, long generation) {
+    long answered = ownership == null ? generation : ownership.generation();
     if (directory
         .find(id)
         .filter(it -> it.generation() != generation && it.generation() != answered)
@@ -165,11 +165,11 @@ final class DirectorySync {
       seek(id); // it was declared again while the answer was on its way
       return;
     }
-    if (header != null && directory.hasTombstone(header)) {
-      removeStopped(header); // the node that has stopped it may have failed
-    } else if (header != null) {
-      directory.put(header);
-      announcer.share(header);
+    if (ownership != null && directory.hasTombstone(ownership)) {
+      removeStopped(ownership); // the node that has stopped it may have failed
+    } else if (ownership != null) {
+      directory.put(ownership);
+      announcer.share(ownership);
     } else if (id.isDeclared()) {
       directory
           .find(id)
@@ -182,43 +182,44 @@ final class DirectorySync {
     onChanged(id);
   }
 
-  void learn(Header header) {
-    if (directory.merge(header)) {
-      onChanged(header.shard());
+  void learn(Ownership ownership) {
+    if (directory.merge(ownership)) {
+      onChanged(ownership.shard());
     }
   }
 
   /** Another node takes envelopes for these shards. */
-  void onAnnounced(List<Header> ownerships) {
+  void onAnnounced(List<Ownership> ownerships) {
     ownerships.forEach(this::learn);
     ownerships.stream().filter(it -> !directory.hasTombstone(it)).forEach(router::onOwner);
   }
 
-  void onGone(Header header) {
-    if (directory.markStopped(header)) {
-      router.suspend(header.shard());
-      listener.get().onStopped(header.shard());
+  void onGone(Ownership ownership) {
+    if (directory.markStopped(ownership)) {
+      router.suspend(ownership.shard());
+      listener.get().onStopped(ownership.shard());
     }
   }
 
   private void onChanged(ShardId id) {
-    listener.get().onHeader(id);
+    listener.get().onOwnership(id);
     if (id.isDeclared() && directory.find(id).isEmpty()) {
       router.remove(id);
     }
   }
 
   /** Deletes a declared worker that is known as stopped, but is still in the store. */
-  void removeStopped(Header header) {
-    requests.add(lateRemovals, header.shard(), header);
+  void removeStopped(Ownership ownership) {
+    requests.add(lateRemovals, ownership.shard(), ownership);
   }
 
-  static List<Header> removeExactly(WorkerStore store, List<Header> workers) throws StoreException {
+  static List<Ownership> removeExactly(WorkerStore store, List<Ownership> workers)
+      throws StoreException {
     store.remove(workers);
     return workers;
   }
 
-  private void onRemoved(List<Header> gone) {
+  private void onRemoved(List<Ownership> gone) {
     gone.forEach(announcer::reportGone);
   }
 }

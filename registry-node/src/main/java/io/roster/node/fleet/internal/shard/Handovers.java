@@ -7,7 +7,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.side.Standing;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ final class Handovers implements ShardLifecycle.Moves {
   }
 
   private static final class Move {
-    final Header ownership;
+    final Ownership ownership;
     final NodeId peer;
     final long startNanos;
     Stage stage;
@@ -88,7 +88,7 @@ final class Handovers implements ShardLifecycle.Moves {
 
     final Stragglers stragglers;
 
-    Move(Header ownership, NodeId peer, Stage stage, long nowNanos) {
+    Move(Ownership ownership, NodeId peer, Stage stage, long nowNanos) {
       this.ownership = ownership;
       this.peer = peer;
       this.stage = stage;
@@ -317,7 +317,7 @@ final class Handovers implements ShardLifecycle.Moves {
     lifecycle.open(offer.ownership());
   }
 
-  private boolean mayTake(Header ownership, int workers) {
+  private boolean mayTake(Ownership ownership, int workers) {
     return host.side().standing() == Standing.WORKING
         && !isDraining()
         && placement.typesOf(host.self()).contains(ownership.type())

@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal.shard;
 import io.roster.core.identity.NodeId;
 import io.roster.core.server.CallFailure;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,12 +37,12 @@ public final class Router {
   public interface Host {
 
     /** Offers an envelope to a shard of this node. Returns false if that term is not open. */
-    boolean offer(Header ownership, ShardEnvelope envelope);
+    boolean offer(Ownership ownership, ShardEnvelope envelope);
 
     /**
      * Sends a marker behind the envelopes for {@code ownership}. Returns false if there is no link.
      */
-    boolean sendMarker(Header ownership);
+    boolean sendMarker(Ownership ownership);
 
     /** The first envelope for this shard has to wait. */
     void onHolding(ShardId shard);
@@ -70,12 +70,12 @@ public final class Router {
   }
 
   /** The ownership that gets the envelopes for a shard now. */
-  public Optional<Header> target(ShardId shard) {
+  public Optional<Ownership> target(ShardId shard) {
     return Optional.ofNullable(routes.get(shard)).map(route -> route.target);
   }
 
   /** The owner of {@code ownership} takes envelopes. */
-  public void onOwner(Header ownership) {
+  public void onOwner(Ownership ownership) {
     withRoute(ownership.shard(), route -> route.turnTo(ownership));
   }
 
@@ -94,7 +94,7 @@ public final class Router {
     routes.values().forEach(route -> endFlush(route, ownership -> ownership.isOwnedBy(node)));
   }
 
-  private static void endFlush(@Nullable Route route, Predicate<Header> hasEnded) {
+  private static void endFlush(@Nullable Route route, Predicate<Ownership> hasEnded) {
     if (route != null) {
       synchronized (route) {
         route.endFlush(hasEnded);
@@ -106,14 +106,14 @@ public final class Router {
    * Leaves an owner whose term the store does not have, as after a split or a restore. Returns
    * whether there was one.
    */
-  boolean rewind(Header stored) {
+  boolean rewind(Ownership stored) {
     Route route = routes.get(stored.shard());
     if (route == null) {
       return false;
     }
     synchronized (route) {
       // Two sides of a split can use the same term.
-      Header target = route.target;
+      Ownership target = route.target;
       boolean isRival =
           target != null
               && target.term() == stored.term()
@@ -194,13 +194,13 @@ public final class Router {
     private final ShardId shard;
     private final Deque<ShardEnvelope> returned = new ArrayDeque<>(0);
     private final Deque<ShardEnvelope> waiting = new ArrayDeque<>(0);
-    private volatile @Nullable Header target;
+    private volatile @Nullable Ownership target;
 
     /** The other node that has got envelopes since the last marker. */
-    private @Nullable Header used;
+    private @Nullable Ownership used;
 
     /** The ownership whose marker is on its way. */
-    private @Nullable Header flushing;
+    private @Nullable Ownership flushing;
 
     private long term;
     private boolean isRemoved;
@@ -221,7 +221,7 @@ public final class Router {
     }
 
     private boolean trySend(ShardEnvelope envelope) {
-      Header to = target;
+      Ownership to = target;
       if (to == null || flushing != null) {
         return false;
       }
@@ -240,7 +240,7 @@ public final class Router {
       }
     }
 
-    void turnTo(Header ownership) {
+    void turnTo(Ownership ownership) {
       if (ownership.term() >= term) {
         if (ownership.term() > term) {
           beginFlush();
@@ -271,7 +271,7 @@ public final class Router {
       used = null;
     }
 
-    void endFlush(Predicate<Header> hasEnded) {
+    void endFlush(Predicate<Ownership> hasEnded) {
       if (flushing != null && hasEnded.test(flushing)) {
         flushing = null;
         drain();

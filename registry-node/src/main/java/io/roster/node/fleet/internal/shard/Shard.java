@@ -10,8 +10,8 @@ import io.roster.node.fleet.internal.activation.LoopPort;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.activation.ShardPort;
 import io.roster.node.fleet.internal.side.WorkingSide;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.StoreClient;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -50,7 +50,7 @@ public final class Shard implements ShardPort {
     WorkingSide side();
 
     /** Stores the unsaved state of a worker that has lost its ownership. */
-    void keep(Header ownership, Kept state);
+    void keep(Ownership ownership, Kept state);
 
     /** Calls {@link ShardNode#onChanged} on that node's thread. */
     void onChanged(Shard shard);
@@ -82,21 +82,21 @@ public final class Shard implements ShardPort {
 
   private Predicate<Activation> heldBack = _ -> false;
 
-  private volatile Header ownership;
+  private volatile Ownership ownership;
   private volatile Phase phase = Phase.ARRIVING;
 
   /** The workers with a write of unknown result under this ownership. If it is full, all count. */
   private final Set<ProcessName> uncertain = new HashSet<>();
 
   /** {@code holdsAnswers} is that of its type's durability. */
-  public Shard(Header ownership, boolean holdsAnswers, Host host) {
+  public Shard(Ownership ownership, boolean holdsAnswers, Host host) {
     this.ownership = ownership;
     this.holdsAnswers = holdsAnswers;
     this.host = host;
   }
 
   @Override
-  public Header ownership() {
+  public Ownership ownership() {
     return ownership;
   }
 
@@ -201,12 +201,12 @@ public final class Shard implements ShardPort {
   }
 
   /** Opens or continues, perhaps under a new ownership that has followed the last one directly. */
-  void open(Header current) {
+  void open(Ownership current) {
     open(current, _ -> false);
   }
 
   /** Workers that {@code isHeldBack} matches begin nothing new. It is called under the lock. */
-  synchronized void open(Header current, Predicate<Activation> isHeldBack) {
+  synchronized void open(Ownership current, Predicate<Activation> isHeldBack) {
     if (phase != Phase.LOST && phase != Phase.ENDING) {
       if (current.term() != ownership.term()) {
         uncertain.clear();

@@ -2,7 +2,7 @@ package io.roster.node.fleet.internal.shard;
 
 import com.google.common.collect.Lists;
 import io.roster.core.identity.NodeId;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,9 +16,9 @@ final class ShardAnnouncer {
   private final LocalShards shards;
   private final Router router;
   private final ShardEnvironment host;
-  private final List<Header> toAnnounce = new ArrayList<>();
-  private final List<Header> toShare = new ArrayList<>();
-  private final List<Header> toReportGone = new ArrayList<>();
+  private final List<Ownership> toAnnounce = new ArrayList<>();
+  private final List<Ownership> toShare = new ArrayList<>();
+  private final List<Ownership> toReportGone = new ArrayList<>();
 
   ShardAnnouncer(LocalShards shards, Router router, ShardEnvironment host) {
     this.shards = shards;
@@ -28,12 +28,12 @@ final class ShardAnnouncer {
 
   /** Tells a peer that may have missed anything. */
   void announceAllTo(NodeId peer) {
-    List<Header> open =
+    List<Ownership> open =
         shards.all().stream().filter(Shard::takesEnvelopes).map(Shard::ownership).toList();
     inParts(open).forEach(part -> host.send(peer, new ShardMessage.Owns(part)));
   }
 
-  void announceIfOpen(Header ownership) {
+  void announceIfOpen(Ownership ownership) {
     if (shards
         .find(ownership.shard())
         .filter(it -> it.ownership().equals(ownership) && it.takesEnvelopes())
@@ -43,17 +43,17 @@ final class ShardAnnouncer {
     }
   }
 
-  void share(Header stored) {
+  void share(Ownership stored) {
     toShare.add(stored);
   }
 
   /** The owners answer with an announcement, as this node does for its own shards. */
-  void askOwners(List<Header> known) {
+  void askOwners(List<Ownership> known) {
     toShare.addAll(known);
     toShare.forEach(this::announceIfOpen);
   }
 
-  void reportGone(Header declared) {
+  void reportGone(Ownership declared) {
     toReportGone.add(declared);
   }
 
@@ -66,8 +66,8 @@ final class ShardAnnouncer {
     toAnnounce.clear();
   }
 
-  private static List<List<Header>> inParts(List<Header> headers) {
-    return Lists.partition(List.copyOf(headers), WorkerStore.BATCH_MAX);
+  private static List<List<Ownership>> inParts(List<Ownership> ownerships) {
+    return Lists.partition(List.copyOf(ownerships), WorkerStore.BATCH_MAX);
   }
 
   void broadcast(ShardMessage message) {

@@ -2,7 +2,7 @@ package io.roster.node.fleet.internal.shard;
 
 import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.shard.Shard.Phase;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.time.Duration;
 import java.util.Optional;
@@ -78,7 +78,7 @@ final class ShardBalancer {
         lifecycle.review(new ShardId(alias, i));
       }
     }
-    directory.all().forEach(header -> lifecycle.review(header.shard()));
+    directory.all().forEach(ownership -> lifecycle.review(ownership.shard()));
   }
 
   void tick(long now) {
@@ -107,28 +107,29 @@ final class ShardBalancer {
     if (shard != null) {
       return shard.phase() != Phase.OPEN || reconcileOpen(shard);
     }
-    Header header = directory.find(id).orElse(id.isDeclared() ? null : Header.unopened(id));
-    if (header == null) {
+    Ownership ownership =
+        directory.find(id).orElse(id.isDeclared() ? null : Ownership.unopened(id));
+    if (ownership == null) {
       return true;
     }
     if (lifecycle.awaitsExits(id)) {
       return false;
     }
     boolean isFree =
-        header.owner().filter(it -> !it.equals(self) && host.side().contains(it)).isEmpty();
-    if (isFree && placement.place(header.type(), id).equals(Optional.of(self))) {
-      if (header.owner().filter(it -> !it.equals(self) && host.side().awaits(it)).isPresent()) {
+        ownership.owner().filter(it -> !it.equals(self) && host.side().contains(it)).isEmpty();
+    if (isFree && placement.place(ownership.type(), id).equals(Optional.of(self))) {
+      if (ownership.owner().filter(it -> !it.equals(self) && host.side().awaits(it)).isPresent()) {
         return false;
       }
-      lifecycle.open(header);
-    } else if (header.isOwnedBy(self)) {
-      lifecycle.release(header);
+      lifecycle.open(ownership);
+    } else if (ownership.isOwnedBy(self)) {
+      lifecycle.release(ownership);
     }
     return true;
   }
 
   private boolean reconcileOpen(Shard shard) {
-    Header ownership = shard.ownership();
+    Ownership ownership = shard.ownership();
     Optional<NodeId> target = placement.place(ownership.type(), ownership.shard());
     boolean isLeaving = placement.isLeaving(self);
     boolean isMovable = host.type(ownership.type()).isMovable();

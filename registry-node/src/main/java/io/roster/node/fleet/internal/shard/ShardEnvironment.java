@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal.shard;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.transport.Sent;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -39,7 +39,7 @@ public interface ShardEnvironment extends Shard.Host {
   }
 
   /** The exception: this blocks, on a thread of the store. */
-  default List<Header> readHeaders(WorkerStore store) throws StoreException {
+  default List<Ownership> readHeaders(WorkerStore store) throws StoreException {
     return store.headers();
   }
 

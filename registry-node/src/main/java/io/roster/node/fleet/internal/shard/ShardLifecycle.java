@@ -6,7 +6,7 @@ import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.shard.Shard.Phase;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -65,9 +65,9 @@ final class ShardLifecycle implements DirectorySync.Listener {
   /** Lost shards whose workers have not all exited, and since when. */
   private final Map<Shard, Long> lingering = new LinkedHashMap<>();
 
-  private final StoreQueue.Kind<WorkerStore.Opening, List<Header>> openings =
+  private final StoreQueue.Kind<WorkerStore.Opening, List<Ownership>> openings =
       new StoreQueue.Kind<>(all -> store -> store.open(all), this::onOpened);
-  private final StoreQueue.Kind<Header, List<Header>> releases =
+  private final StoreQueue.Kind<Ownership, List<Ownership>> releases =
       new StoreQueue.Kind<>(all -> store -> release(store, all), this::onReleased);
 
   ShardLifecycle(
@@ -140,32 +140,32 @@ final class ShardLifecycle implements DirectorySync.Listener {
 
   // Opening
 
-  void open(Header over) {
+  void open(Ownership over) {
     var _ = directory.merge(over);
-    Header next = over.openedBy(host.self(), directory.nextTerm(host.nowMicros()));
+    Ownership next = over.openedBy(host.self(), directory.nextTerm(host.nowMicros()));
     busy.add(over.shard());
     requests.add(openings, over.shard(), new WorkerStore.Opening(over.term(), next));
   }
 
-  private void onOpened(List<WorkerStore.Opening> tried, List<Header> stored) {
-    Map<ShardId, Header> current = Maps.uniqueIndex(stored, Header::shard);
+  private void onOpened(List<WorkerStore.Opening> tried, List<Ownership> stored) {
+    Map<ShardId, Ownership> current = Maps.uniqueIndex(stored, Ownership::shard);
     for (WorkerStore.Opening opening : tried) {
       ShardId id = opening.next().shard();
-      Header header = current.get(id);
+      Ownership ownership = current.get(id);
       busy.remove(id);
-      if (opening.next().equals(header)) {
+      if (opening.next().equals(ownership)) {
         onOwned(opening.next());
         continue;
       }
-      if (opening.over() == (header == null ? 0 : header.term())) {
+      if (opening.over() == (ownership == null ? 0 : ownership.term())) {
         host.side().onRefused();
       }
       onNotOpened(id);
-      sync.onStored(id, header, opening.next().generation());
+      sync.onStored(id, ownership, opening.next().generation());
     }
   }
 
-  private void onOwned(Header ownership) {
+  private void onOwned(Ownership ownership) {
     ShardId id = ownership.shard();
     boolean isOutdated =
         directory
@@ -191,7 +191,7 @@ final class ShardLifecycle implements DirectorySync.Listener {
     var _ = moves.get().onOpened(id, Optional.empty());
   }
 
-  void serve(Shard shard, Header ownership) {
+  void serve(Shard shard, Ownership ownership) {
     shard.open(ownership);
     announcer.announceIfOpen(ownership);
     review(ownership.shard());
@@ -212,12 +212,12 @@ final class ShardLifecycle implements DirectorySync.Listener {
   }
 
   @Override
-  public void onHeader(ShardId id) {
-    Optional<Header> header = directory.find(id);
+  public void onOwnership(ShardId id) {
+    Optional<Ownership> ownership = directory.find(id);
     Shard shard = shards.find(id).orElse(null);
-    if (shard != null && !header.equals(Optional.of(shard.ownership()))) {
+    if (shard != null && !ownership.equals(Optional.of(shard.ownership()))) {
       boolean isSame =
-          header.filter(it -> it.generation() == shard.ownership().generation()).isPresent();
+          ownership.filter(it -> it.generation() == shard.ownership().generation()).isPresent();
       if (!isSame && id.isDeclared()) {
         lose(shard, Ending.STOPPED);
       } else if (!moves.get().isOffered(id) && !busy.contains(id)) {
@@ -265,20 +265,20 @@ final class ShardLifecycle implements DirectorySync.Listener {
     }
   }
 
-  void release(Header ownership) {
+  void release(Ownership ownership) {
     busy.add(ownership.shard());
     requests.add(releases, ownership.shard(), ownership);
   }
 
-  private static List<Header> release(WorkerStore store, List<Header> ownerships)
+  private static List<Ownership> release(WorkerStore store, List<Ownership> ownerships)
       throws StoreException {
     store.release(ownerships);
-    return store.headers(Lists.transform(ownerships, Header::shard));
+    return store.headers(Lists.transform(ownerships, Ownership::shard));
   }
 
-  private void onReleased(List<Header> ownerships, List<Header> stored) {
-    Map<ShardId, Header> current = Maps.uniqueIndex(stored, Header::shard);
-    for (Header ownership : ownerships) {
+  private void onReleased(List<Ownership> ownerships, List<Ownership> stored) {
+    Map<ShardId, Ownership> current = Maps.uniqueIndex(stored, Ownership::shard);
+    for (Ownership ownership : ownerships) {
       busy.remove(ownership.shard());
       sync.onStored(ownership.shard(), current.get(ownership.shard()), ownership.generation());
     }

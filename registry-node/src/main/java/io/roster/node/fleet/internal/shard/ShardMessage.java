@@ -2,7 +2,7 @@ package io.roster.node.fleet.internal.shard;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.side.SideMessage;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import java.util.List;
 import java.util.Set;
 
@@ -15,34 +15,34 @@ public sealed interface ShardMessage extends ShardTraffic {
   record Types(Set<String> aliases) implements ShardMessage {}
 
   /** The sender takes envelopes under these ownerships. */
-  record Owns(List<Header> ownerships) implements ShardMessage {}
+  record Owns(List<Ownership> ownerships) implements ShardMessage {}
 
-  /** The sender has seen these headers in the store. */
-  record Learned(List<Header> headers) implements ShardMessage {}
+  /** The sender has seen these ownerships in the store. */
+  record Learned(List<Ownership> ownerships) implements ShardMessage {}
 
   /** These declared workers have ended. */
-  record Gone(List<Header> headers) implements ShardMessage {}
+  record Gone(List<Ownership> ownerships) implements ShardMessage {}
 
   /** The sender has dropped some of the receiver's messages, or has changed the store. */
   record Resend() implements ShardMessage {}
 
   /** A step of the hand-over of the shard that its source has opened under {@code ownership}. */
   sealed interface Handover extends ShardMessage {
-    Header ownership();
+    Ownership ownership();
   }
 
   /** The source has stored these workers and sealed the shard. */
-  record Offer(Header ownership, List<ProcessName> workers) implements Handover {}
+  record Offer(Ownership ownership, List<ProcessName> workers) implements Handover {}
 
   /** The target has opened the shard, with one process for each worker of the offer. */
-  record Taken(Header ownership, long term, List<Long> serials) implements Handover {}
+  record Taken(Ownership ownership, long term, List<Long> serials) implements Handover {}
 
   /** The target has not opened the shard. */
-  record Declined(Header ownership) implements Handover {}
+  record Declined(Ownership ownership) implements Handover {}
 
   /** Follows the last message that the source has forwarded, on the same lane. */
-  record Forwarded(Header ownership) implements Handover {}
+  record Forwarded(Ownership ownership) implements Handover {}
 
   /** The workers run on the target, which is ready for more. */
-  record Settled(Header ownership) implements Handover {}
+  record Settled(Ownership ownership) implements Handover {}
 }

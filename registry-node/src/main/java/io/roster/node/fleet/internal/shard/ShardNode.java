@@ -4,8 +4,8 @@ import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.side.SideMessage;
 import io.roster.node.fleet.internal.side.WorkingSide;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -23,7 +23,7 @@ import java.util.Set;
  */
 public final class ShardNode implements WorkingSide.Host {
 
-  private record Keeping(Header ownership, Kept state, Runnable done) {}
+  private record Keeping(Ownership ownership, Kept state, Runnable done) {}
 
   private final Placement placement;
   private final Router router;
@@ -135,11 +135,11 @@ public final class ShardNode implements WorkingSide.Host {
       case ShardMessage.OfSide(SideMessage ofSide) -> host.side().onMessage(from, ofSide);
       case ShardMessage.Resend() -> onLinkUp(from);
       case ShardMessage.Owns(var ownerships) -> sync.onAnnounced(ownerships);
-      case ShardMessage.Learned(var headers) -> {
-        headers.forEach(sync::learn);
-        headers.forEach(announcer::announceIfOpen);
+      case ShardMessage.Learned(var ownerships) -> {
+        ownerships.forEach(sync::learn);
+        ownerships.forEach(announcer::announceIfOpen);
       }
-      case ShardMessage.Gone(var headers) -> headers.forEach(sync::onGone);
+      case ShardMessage.Gone(var ownerships) -> ownerships.forEach(sync::onGone);
       case ShardMessage.Handover step -> handovers.onMessage(from, step);
     }
   }
@@ -161,7 +161,7 @@ public final class ShardNode implements WorkingSide.Host {
   }
 
   /** Stores a state for the next owner of its shard. */
-  public void keep(Header ownership, Kept state, Runnable done) {
+  public void keep(Ownership ownership, Kept state, Runnable done) {
     unsaved.add(keepings, state.name(), new Keeping(ownership, state, done));
   }
 
@@ -170,7 +170,7 @@ public final class ShardNode implements WorkingSide.Host {
     var generations = new HashMap<ShardId, Long>();
     store
         .headers(all.stream().map(it -> it.ownership.shard()).distinct().toList())
-        .forEach(header -> generations.put(header.shard(), header.generation()));
+        .forEach(ownership -> generations.put(ownership.shard(), ownership.generation()));
     var kept = new ArrayList<Keeping>();
     for (Keeping next : all) {
       if (Objects.equals(generations.get(next.ownership.shard()), next.ownership.generation())) {

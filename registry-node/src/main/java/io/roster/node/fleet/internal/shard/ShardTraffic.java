@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import io.roster.node.names.internal.table.WorkerNames;
@@ -57,7 +57,7 @@ public sealed interface ShardTraffic
   record Refusal(ProcessName worker, long call, CallFailure failure) implements ShardTraffic {}
 
   /** See {@link Router}. */
-  record Marker(Header ownership, boolean isBack) implements ShardTraffic {}
+  record Marker(Ownership ownership, boolean isBack) implements ShardTraffic {}
 
   /** Changes to the sender's running workers, or a part of all of them. */
   record Names(boolean isFirst, boolean isLast, List<WorkerNames.Update> updates)

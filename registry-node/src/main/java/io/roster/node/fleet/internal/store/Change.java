@@ -18,7 +18,7 @@ import java.util.Optional;
  *     later changes are likely to be small
  */
 public record Change(
-    Header ownership,
+    Ownership ownership,
     ProcessName name,
     Kind kind,
     long base,
@@ -29,7 +29,7 @@ public record Change(
     Optional<StateChange> patch) {
 
   public Change(
-      Header ownership,
+      Ownership ownership,
       ProcessName name,
       Kind kind,
       long base,

@@ -49,8 +49,8 @@ public record Imported(
   }
 
   /** The header that declares it. Like any other, it should take its generation from the clock. */
-  public Header newHeader(long generation) {
-    return new Header(ShardId.declared(name), type, generation, generation, Optional.empty());
+  public Ownership newHeader(long generation) {
+    return new Ownership(ShardId.declared(name), type, generation, generation, Optional.empty());
   }
 
   /**
@@ -59,9 +59,9 @@ public record Imported(
    *
    * @param header the stored one of a declared worker
    */
-  public boolean matches(Optional<Header> header, Row row) {
+  public boolean matches(Optional<Ownership> header, Row row) {
     boolean isSameDeclaration =
-        header.map(Header::type).equals(Optional.of(type))
+        header.map(Ownership::type).equals(Optional.of(type))
             && args.filter(it -> StoredArgs.areSame(it, row.args())).isPresent();
     return (args.isEmpty() || isSameDeclaration) && (state.isEmpty() || state.equals(row.state()));
   }

@@ -28,13 +28,13 @@ public interface WorkerStore {
   int BATCH_BYTES_MAX = 4 << 20;
 
   /** A new declared worker. Its header has no owner. */
-  record Declaration(Header header, ByteString args) {}
+  record Declaration(Ownership header, ByteString args) {}
 
   /** Replaces the header of term {@code over} by {@code next}, which has an owner. */
-  record Opening(long over, Header next) {}
+  record Opening(long over, Ownership next) {}
 
   /** The row of a worker in the shard of {@code ownership}. */
-  record Load(Header ownership, ProcessName name, boolean withKept) {}
+  record Load(Ownership ownership, ProcessName name, boolean withKept) {}
 
   /**
    * A stored worker. {@code generation} is higher each time that its row is created.
@@ -69,16 +69,16 @@ public interface WorkerStore {
   int shardsPerType();
 
   /** All headers. */
-  List<Header> headers() throws StoreException;
+  List<Ownership> headers() throws StoreException;
 
   /** The headers of those shards that have one, in any order. */
-  List<Header> headers(List<ShardId> shards) throws StoreException;
+  List<Ownership> headers(List<ShardId> shards) throws StoreException;
 
   /** Creates the headers that do not exist. Returns the current ones, in any order. */
-  List<Header> declare(List<Declaration> workers) throws StoreException;
+  List<Ownership> declare(List<Declaration> workers) throws StoreException;
 
   /** Deletes declared workers with their rows and kept states, if the generation is the same. */
-  void remove(List<Header> workers) throws StoreException;
+  void remove(List<Ownership> workers) throws StoreException;
 
   /**
    * Opens shards by compare-and-set, and returns the current headers of those that exist, in any
@@ -89,10 +89,10 @@ public interface WorkerStore {
    * <p>When it returns, no change under an earlier term of these shards can apply any more, and
    * {@link #load} sees all that did.
    */
-  List<Header> open(List<Opening> openings) throws StoreException;
+  List<Ownership> open(List<Opening> openings) throws StoreException;
 
   /** Removes the owner of each header that still equals its ownership. The term stays. */
-  void release(List<Header> ownerships) throws StoreException;
+  void release(List<Ownership> ownerships) throws StoreException;
 
   /** One row for each request, in their order. A store may ignore the ownership's term. */
   List<Row> load(List<Load> loads) throws StoreException;

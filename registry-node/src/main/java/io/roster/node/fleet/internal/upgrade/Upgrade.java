@@ -19,7 +19,7 @@ import io.roster.node.fleet.internal.record.RecordStore.Progress;
 import io.roster.node.fleet.internal.side.SeedSearch;
 import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.standin.StandIn;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -80,7 +80,7 @@ public final class Upgrade implements StandIn {
     boolean knowsShards();
 
     /** Runs on the part. */
-    void learn(List<Header> stored);
+    void learn(List<Ownership> stored);
 
     /** Runs on the part. */
     void route(ShardId shard, ShardEnvelope envelope);
@@ -294,7 +294,7 @@ public final class Upgrade implements StandIn {
     }
   }
 
-  private void switchToShards(List<Header> stored) {
+  private void switchToShards(List<Ownership> stored) {
     isStoreHeld = false;
     mayRun = true;
     host.part()

@@ -14,8 +14,8 @@ import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.shard.Router;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.standin.FleetRequest;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.upgrade.format.DesiredWorker;
@@ -76,7 +76,7 @@ public record UpgradeHost(
   }
 
   @Override
-  public void learn(List<Header> stored) {
+  public void learn(List<Ownership> stored) {
     onMessage.accept(loop.self(), new ShardMessage.Learned(stored));
     loop.execute(() -> {});
   }

@@ -17,7 +17,7 @@ import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
 import io.roster.node.fleet.internal.side.SideMessage;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import io.roster.node.names.internal.table.WorkerNames;
@@ -77,16 +77,16 @@ public final class ShardWire {
           frame.getSharesBuilder().setReady(isReady).setMayRunWorkers(mayRunWorkers);
       case ShardMessage.Resend() -> frame.setResend(true);
       case ShardMessage.OfSide(SideMessage.SideChanged()) -> frame.setSideChanged(true);
-      case ShardMessage.Offer(Header ownership, var workers) ->
+      case ShardMessage.Offer(Ownership ownership, var workers) ->
           frame
               .getOfferBuilder()
               .setLease(write(ownership))
               .addAllWorkers(Lists.transform(workers, ProcessName::value));
-      case ShardMessage.Taken(Header ownership, long term, var serials) ->
+      case ShardMessage.Taken(Ownership ownership, long term, var serials) ->
           frame.getTakenBuilder().setLease(write(ownership)).setEpoch(term).addAllSerials(serials);
-      case ShardMessage.Declined(Header ownership) -> frame.setDeclined(write(ownership));
-      case ShardMessage.Forwarded(Header ownership) -> frame.setForwarded(write(ownership));
-      case ShardMessage.Settled(Header ownership) -> frame.setSettled(write(ownership));
+      case ShardMessage.Declined(Ownership ownership) -> frame.setDeclined(write(ownership));
+      case ShardMessage.Forwarded(Ownership ownership) -> frame.setForwarded(write(ownership));
+      case ShardMessage.Settled(Ownership ownership) -> frame.setSettled(write(ownership));
     }
     return frame.build().toByteString();
   }
@@ -279,22 +279,22 @@ public final class ShardWire {
     return new ShardTraffic.Names(names.getFirst(), names.getLast(), updates);
   }
 
-  private static ShardHeaders write(List<Header> headers) {
+  private static ShardHeaders write(List<Ownership> headers) {
     return ShardHeaders.newBuilder()
         .addAllHeaders(Lists.transform(headers, ShardWire::write))
         .build();
   }
 
-  private static List<Header> read(ShardHeaders headers, boolean areOwnerships)
+  private static List<Ownership> read(ShardHeaders headers, boolean areOwnerships)
       throws WireException {
-    var all = new ArrayList<Header>();
+    var all = new ArrayList<Ownership>();
     for (ShardHeader header : headers.getHeadersList()) {
       all.add(areOwnerships ? ownership(header) : read(header));
     }
     return all;
   }
 
-  public static ShardHeader write(Header header) {
+  public static ShardHeader write(Ownership header) {
     var out =
         ShardHeader.newBuilder()
             .setName(header.shard().name())
@@ -306,17 +306,17 @@ public final class ShardWire {
     return out.build();
   }
 
-  private static Header ownership(ShardHeader header) throws WireException {
+  private static Ownership ownership(ShardHeader header) throws WireException {
     if (!header.hasOwner()) {
       throw new WireException("expected an ownership, got: a header without an owner");
     }
     return read(header);
   }
 
-  public static Header read(ShardHeader header) throws WireException {
+  public static Ownership read(ShardHeader header) throws WireException {
     ShardId shard = shard(header.getName(), header.getIndex());
     var _ = processName(shard.toString());
-    return new Header(
+    return new Ownership(
         shard,
         header.getType(),
         header.getGeneration(),

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.catchIllegalStateException;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +52,7 @@ class TransitionsTest {
   })
   void a_write_has_only_these_transitions(Write.Phase from, Change.Kind kind, String expected) {
     var name = new ProcessName("job");
-    var header = Header.unopened(ShardId.declared(name));
+    var header = Ownership.unopened(ShardId.declared(name));
     var change =
         new Change(
             header,

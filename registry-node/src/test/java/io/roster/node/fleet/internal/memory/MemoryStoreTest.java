@@ -14,9 +14,9 @@ import io.roster.junit.internal.LocalPartitions;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Change.Kind;
 import io.roster.node.fleet.internal.store.Change.Result;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -224,7 +224,7 @@ class MemoryStoreTest {
 
   @Test
   void a_declared_worker_outlasts_its_partition_and_is_not_new() throws StoreException {
-    Header declared = a.declare(JOB, "args");
+    Ownership declared = a.declare(JOB, "args");
     a.survey();
 
     partitions.lose(_ -> true);

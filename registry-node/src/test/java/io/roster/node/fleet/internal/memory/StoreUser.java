@@ -9,9 +9,9 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.junit.internal.LocalPartitions;
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -39,7 +39,7 @@ public final class StoreUser {
   public final MemoryStore store;
 
   /** The headers that it has opened or declared. */
-  final Map<ShardId, Header> ownerships = new ConcurrentHashMap<>();
+  final Map<ShardId, Ownership> ownerships = new ConcurrentHashMap<>();
 
   private final NodeId node;
 
@@ -121,11 +121,11 @@ public final class StoreUser {
   }
 
   /** Opens a shard, unless this node owns it. */
-  public Header own(ShardId shard) {
-    Header stored =
+  public Ownership own(ShardId shard) {
+    Ownership stored =
         retry(() -> store.headers(List.of(shard))).stream()
             .findAny()
-            .orElse(Header.unopened(shard));
+            .orElse(Ownership.unopened(shard));
     if (!stored.isOwnedBy(node)) {
       var opening = new WorkerStore.Opening(stored.term(), stored.openedBy(node, nextMicros()));
       stored = retry(() -> store.open(List.of(opening))).getFirst();
@@ -135,17 +135,17 @@ public final class StoreUser {
     return stored;
   }
 
-  public Header declare(ProcessName name, String args) {
+  public Ownership declare(ProcessName name, String args) {
     long generation = nextMicros();
     var header =
-        new Header(ShardId.declared(name), "job", generation, generation, Optional.empty());
+        new Ownership(ShardId.declared(name), "job", generation, generation, Optional.empty());
     var worker = new WorkerStore.Declaration(header, ByteString.copyFromUtf8(args));
-    Header stored = retry(() -> store.declare(List.of(worker))).getFirst();
+    Ownership stored = retry(() -> store.declare(List.of(worker))).getFirst();
     ownerships.put(stored.shard(), stored);
     return stored;
   }
 
-  private Header own(ProcessName worker) {
+  private Ownership own(ProcessName worker) {
     return own(worker.value().startsWith(TYPE + "/") ? shardOf(worker) : ShardId.declared(worker));
   }
 

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.junit.internal.InMemoryDatabase;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
 import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -79,7 +79,7 @@ class RecordConversionTest implements RecordConversion.Target {
     convertAll();
 
     assertThat(store.headers())
-        .extracting(Header::shard)
+        .extracting(Ownership::shard)
         .containsExactly(ShardId.declared(DECLARED));
     assertThat(load(DECLARED))
         .extracting(Row::args, Row::state)
@@ -197,7 +197,7 @@ class RecordConversionTest implements RecordConversion.Target {
 
   private Row load(ProcessName name) {
     ShardId shard = name.equals(DECLARED) ? ShardId.declared(name) : ShardId.of("cart", name, 4);
-    var ownership = new Header(shard, "cart", 0, 0, Optional.empty());
+    var ownership = new Ownership(shard, "cart", 0, 0, Optional.empty());
     return store.load(List.of(new WorkerStore.Load(ownership, name, true))).getFirst();
   }
 }

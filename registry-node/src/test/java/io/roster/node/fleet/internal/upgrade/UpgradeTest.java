@@ -25,8 +25,8 @@ import io.roster.net.transport.Transport;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.record.RecordStore.Progress;
 import io.roster.node.fleet.internal.standin.FleetRequest;
-import io.roster.node.fleet.internal.store.Header;
 import io.roster.node.fleet.internal.store.Imported;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -290,7 +290,7 @@ class UpgradeTest {
     }
 
     @Override
-    public void learn(List<Header> stored) {}
+    public void learn(List<Ownership> stored) {}
 
     @Override
     public void route(ShardId shard, ShardEnvelope envelope) {}

@@ -17,7 +17,7 @@ import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
 import io.roster.node.fleet.internal.side.SideMessage;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import io.roster.node.names.internal.table.WorkerNames;
@@ -31,10 +31,10 @@ class ShardFuzzTest {
   private static final ProcessName CART = new ProcessName("cart/a/b");
   private static final ProcessName JOB = new ProcessName("job");
   private static final ShardId SHARD = ShardId.of("cart", CART, 256);
-  private static final Header OWNERSHIP =
-      Header.unopened(SHARD).openedBy(new NodeId(new NodeName("a"), 7), 12);
-  private static final Header DECLARED =
-      new Header(ShardId.declared(JOB), "jobs", 3, 4, Optional.empty());
+  private static final Ownership OWNERSHIP =
+      Ownership.unopened(SHARD).openedBy(new NodeId(new NodeName("a"), 7), 12);
+  private static final Ownership DECLARED =
+      new Ownership(ShardId.declared(JOB), "jobs", 3, 4, Optional.empty());
   private static final Contents ADD =
       new Contents("cart", ByteString.copyFromUtf8("add"), true, 5_000, "trace");
 

@@ -17,7 +17,7 @@ import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.standin.StandIn;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -109,7 +109,7 @@ public final class Declarations {
       refuseIfNew(request, refusal.get());
       return;
     }
-    Optional<Header> proposed =
+    Optional<Ownership> proposed =
         declared.declare(
             name, request.type(), request.args(), stored -> onDeclared(request, stored));
     if (proposed.isEmpty()) {
@@ -142,7 +142,7 @@ public final class Declarations {
                 });
   }
 
-  private void onDeclared(FleetRequest.Start request, Header stored) {
+  private void onDeclared(FleetRequest.Start request, Ownership stored) {
     ProcessName name = request.worker();
     if (!waiting.containsEntry(name, new Waiting(stored.generation(), request.result()))) {
       promise(
@@ -186,9 +186,9 @@ public final class Declarations {
   }
 
   /** If this fails, the report makes the worker's node remove it. */
-  private static List<Header> remove(WorkerStore store, ProcessName name, long generation)
+  private static List<Ownership> remove(WorkerStore store, ProcessName name, long generation)
       throws StoreException {
-    List<Header> found =
+    List<Ownership> found =
         store.headers(List.of(ShardId.declared(name))).stream()
             .filter(it -> it.generation() == generation)
             .toList();

@@ -10,7 +10,7 @@ import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.mail.StoredWork;
 import io.roster.node.fleet.internal.shard.LocalShards;
 import io.roster.node.fleet.internal.shard.Placement;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import java.time.Duration;
@@ -75,7 +75,7 @@ final class DueStarts implements StartTurns.Workers {
     List<WorkerStore.Load> loads =
         ids.stream()
             .map(this::addressOf)
-            .map(id -> new WorkerStore.Load(Header.unopened(id.shard()), id.worker(), false))
+            .map(id -> new WorkerStore.Load(Ownership.unopened(id.shard()), id.worker(), false))
             .toList();
     var _ =
         lanes

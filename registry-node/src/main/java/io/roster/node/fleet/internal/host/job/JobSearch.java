@@ -4,7 +4,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.net.codec.CodecException;
 import io.roster.node.fleet.internal.codec.StateSnapshot;
 import io.roster.node.fleet.internal.mail.Labels;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.RowBytes;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -87,7 +87,7 @@ record JobSearch(JobCalls calls) {
         .map(
             key ->
                 new WorkerStore.Load(
-                    Header.unopened(calls.shardOf(key)), calls.keepers().nameOf(key), false))
+                    Ownership.unopened(calls.shardOf(key)), calls.keepers().nameOf(key), false))
         .toList();
   }
 

@@ -4,7 +4,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.shard.Directory;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
@@ -27,7 +27,7 @@ public final class ImportHolds {
 
   private final Directory directory;
 
-  /** A filter counts only while the directory has its header. */
+  /** A filter counts only while the directory has its ownership. */
   private volatile Map<ShardId, NameFilter> filters = Map.of();
 
   public ImportHolds(Directory directory) {
@@ -40,11 +40,11 @@ public final class ImportHolds {
     var hash = Hashing.farmHashFingerprint64().hashBytes(bytes.asReadOnlyByteBuffer());
     var shard = ShardId.declared(new ProcessName(TYPE + "." + hash));
     return new WorkerStore.Declaration(
-        new Header(shard, TYPE, generation, generation, Optional.empty()), bytes);
+        new Ownership(shard, TYPE, generation, generation, Optional.empty()), bytes);
   }
 
-  public static boolean isHold(Header header) {
-    return header.shard().isDeclared() && header.type().equals(TYPE);
+  public static boolean isHold(Ownership ownership) {
+    return ownership.shard().isDeclared() && ownership.type().equals(TYPE);
   }
 
   /** Tells an operator how to end a hold. */
@@ -53,21 +53,22 @@ public final class ImportHolds {
         .formatted(hold);
   }
 
-  /** Returns all headers, and loads the filters of the holds among them. Blocks. */
-  public synchronized List<Header> readHeaders(WorkerStore store) throws StoreException {
-    List<Header> headers = store.headers();
+  /** Returns all ownerships, and loads the filters of the holds among them. Blocks. */
+  public synchronized List<Ownership> readHeaders(WorkerStore store) throws StoreException {
+    List<Ownership> ownerships = store.headers();
     var found = new HashMap<ShardId, NameFilter>();
-    for (Header hold : headers.stream().filter(ImportHolds::isHold).toList()) {
+    for (Ownership hold : ownerships.stream().filter(ImportHolds::isHold).toList()) {
       NameFilter known = filters.get(hold.shard());
       (known == null ? load(store, hold) : Optional.of(known))
           .ifPresent(it -> found.put(hold.shard(), it));
     }
     filters = found;
-    return headers;
+    return ownerships;
   }
 
   /** Empty if the hold has just ended. */
-  private static Optional<NameFilter> load(WorkerStore store, Header hold) throws StoreException {
+  private static Optional<NameFilter> load(WorkerStore store, Ownership hold)
+      throws StoreException {
     var load = new WorkerStore.Load(hold, hold.shard().key(), false);
     return Optional.of(store.load(List.of(load)).getFirst().args())
         .filter(bits -> !bits.isEmpty() && bits.size() <= NameFilter.BYTES_MAX)

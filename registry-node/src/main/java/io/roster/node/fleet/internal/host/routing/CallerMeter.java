@@ -14,7 +14,7 @@ import io.roster.node.common.internal.meters.TypeMeters;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.shard.Directory;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +45,7 @@ public record CallerMeter(
     }
     return types.get(to.type()) != null
         ? to.type()
-        : directory.find(to.shard()).map(Header::type).orElse(null);
+        : directory.find(to.shard()).map(Ownership::type).orElse(null);
   }
 
   /** A type that applies calls once reports a failure as a reply. */

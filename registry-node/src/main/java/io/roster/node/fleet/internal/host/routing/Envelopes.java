@@ -41,7 +41,7 @@ import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
 import io.roster.node.fleet.internal.standin.StandIn;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.internal.table.WorkerNames;
 import java.time.Duration;
@@ -71,8 +71,8 @@ public final class Envelopes {
 
   /** A worker with its shard, and the alias that its type must have, if any. */
   public record Address(ShardId shard, ProcessName worker, String type) {
-    boolean accepts(Header header) {
-      return type.isEmpty() || type.equals(header.type());
+    boolean accepts(Ownership ownership) {
+      return type.isEmpty() || type.equals(ownership.type());
     }
   }
 
@@ -158,7 +158,7 @@ public final class Envelopes {
    * Sends a message of a worker that moves to its successor, on the lane of their shard. It blocks
    * while that is busy.
    */
-  public void forward(Header ownership, Pid to, Signal.Message message, MovePace pace) {
+  public void forward(Ownership ownership, Pid to, Signal.Message message, MovePace pace) {
     if (system.dropIfExpired(message)) {
       return;
     }
@@ -300,7 +300,7 @@ public final class Envelopes {
   }
 
   public void onMarker(NodeId from, ShardTraffic.Marker marker) {
-    Header ownership = marker.ownership();
+    Ownership ownership = marker.ownership();
     if (marker.isBack()) {
       router.onMarker(ownership.shard(), ownership.term());
     } else {
@@ -450,7 +450,7 @@ public final class Envelopes {
     }
 
     @Override
-    public boolean transmit(Header ownership) {
+    public boolean transmit(Ownership ownership) {
       if (request != null && request.isDone()) {
         release();
         return true;
@@ -535,7 +535,7 @@ public final class Envelopes {
     }
 
     @Override
-    public void giveBack(Header ownership) {
+    public void giveBack(Ownership ownership) {
       router.onReturned(to.shard, ownership.term(), this);
     }
 
@@ -587,7 +587,7 @@ public final class Envelopes {
     }
 
     @Override
-    public boolean transmit(Header ownership) {
+    public boolean transmit(Ownership ownership) {
       throw new IllegalStateException("invariant: only the sender's router holds an envelope");
     }
 
@@ -609,7 +609,7 @@ public final class Envelopes {
     }
 
     @Override
-    public void giveBack(Header ownership) {
+    public void giveBack(Ownership ownership) {
       release();
       Envelopes.this.giveBack(from, letter, ownership.term(), wasHandled);
     }

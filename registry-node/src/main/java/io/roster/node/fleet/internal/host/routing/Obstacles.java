@@ -9,7 +9,7 @@ import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.standin.StandIn;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.worker.WorkerType;
 import java.util.Optional;
@@ -34,7 +34,7 @@ public record Obstacles(
             () ->
                 directory
                     .find(shard)
-                    .flatMap(Header::owner)
+                    .flatMap(Ownership::owner)
                     .filter(owner -> !owner.equals(self) && side.awaits(owner))
                     .map(lost -> "the lease of node " + lost.name() + " has not ended yet"))
         .or(() -> unplaced(shard).map(why -> "no node can run it: " + why))
@@ -57,7 +57,7 @@ public record Obstacles(
   /** Why the ring has no node for a shard, if it has none. */
   Optional<String> unplaced(ShardId shard) {
     String type =
-        shard.isDeclared() ? directory.find(shard).map(Header::type).orElse("") : shard.name();
+        shard.isDeclared() ? directory.find(shard).map(Ownership::type).orElse("") : shard.name();
     if (!type.isEmpty() && placement.place(type, shard).isEmpty()) {
       String role =
           Optional.ofNullable(types.get(type))

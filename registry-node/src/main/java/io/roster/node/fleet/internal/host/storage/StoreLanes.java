@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal.host.storage;
 import io.roster.core.machine.Part;
 import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreClient;
@@ -147,9 +147,9 @@ public final class StoreLanes implements StoreClient {
 
   /** A shard that was lost and opened again may still write under both ownerships. */
   private static Predicate<Change> oneOwnershipPerShard() {
-    var terms = new HashMap<ShardId, Header>();
+    var terms = new HashMap<ShardId, Ownership>();
     return change -> {
-      Header first = terms.putIfAbsent(change.ownership().shard(), change.ownership());
+      Ownership first = terms.putIfAbsent(change.ownership().shard(), change.ownership());
       return first == null || first.term() == change.ownership().term();
     };
   }

@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal.host.storage;
 import com.google.protobuf.ByteString;
 import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -55,7 +55,7 @@ record StoreMeter(WorkerStore store, NodeMeters meters) {
   }
 
   /** Records the size of a state that is written or read. */
-  static void measure(NodeMeters meters, Header ownership, ByteString state) {
+  static void measure(NodeMeters meters, Ownership ownership, ByteString state) {
     if (!state.isEmpty() && !state.equals(Row.NO_STATE) && !state.equals(Row.LOST_STATE)) {
       meters.ofType(ownership.type()).states.record(state.size());
     }

@@ -11,7 +11,7 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.junit.internal.InMemoryDatabase;
 import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.internal.store.Change;
-import io.roster.node.fleet.internal.store.Header;
+import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -64,7 +64,7 @@ class StoreLanesTest {
   private void commit(String name, int bytes) {
     lanes.commit(
         new Change(
-            Header.unopened(new ShardId("type", 0)),
+            Ownership.unopened(new ShardId("type", 0)),
             new ProcessName(name),
             Change.Kind.PUT,
             0,
