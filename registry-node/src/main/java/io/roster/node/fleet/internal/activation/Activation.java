@@ -585,7 +585,7 @@ public final class Activation {
             envelopes.addAll(takeWaiting());
             waiting = envelopes;
             if (shard.isSealed()) {
-              lose(Ending.of(end.reason()));
+              lose(ending == null ? Ending.of(end.reason()) : ending.afterExit(end.reason()));
             }
             endTurn(end);
             life = life.to(Life.EXITED);

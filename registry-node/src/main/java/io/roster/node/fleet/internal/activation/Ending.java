@@ -60,6 +60,11 @@ public record Ending(
     return Ascii.truncate(text, REASON_CHARS_MAX, "...");
   }
 
+  /** A kill, or an exception in {@code terminate}, overrides the planned cause. */
+  Ending afterExit(ExitReason actual) {
+    return actual.equals(reason) ? this : of(actual);
+  }
+
   Ending deletingIf(boolean isFinal) {
     return new Ending(cause, reason, deletes || isFinal, isCutOff, successor);
   }

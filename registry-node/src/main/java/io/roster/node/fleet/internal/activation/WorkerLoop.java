@@ -419,9 +419,8 @@ public final class WorkerLoop<S> implements LoopPort {
     if (mail != null) {
       mail.onExit();
     }
-    // A kill, or an exception in terminate, overrides the planned cause.
-    starter.onExit(
-        exit != null && reason.isExpected() ? exit.ending().cause() : Ending.Cause.OTHER, reason);
+    Ending actual = exit == null ? Ending.of(reason) : exit.ending().afterExit(reason);
+    starter.onExit(actual.cause(), reason);
     if (!isMoving()) {
       activation.onExited(
           Ending.byRule(type.restart(), reason), Objects.requireNonNullElse(unhandled, List.of()));
