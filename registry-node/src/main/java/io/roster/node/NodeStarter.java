@@ -19,7 +19,6 @@ import io.roster.node.admin.RouteTable;
 import io.roster.node.cluster.internal.MemberLinks;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.fleet.internal.ShardFleet;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
@@ -109,10 +108,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             address ->
                 new ClientRegistrySession(
                     services.registry(), options.clientOwns(), system.timers(), address));
-    if (services.fleet() instanceof ShardFleet shards) {
-      arbiter.looking(shards::isLooking);
-      shards.whileOutside(side -> clients.sendAway(links.addressesOf(side)));
-    }
+    arbiter.looking(services.fleet()::isLooking);
+    services.fleet().whileOutside(side -> clients.sendAway(links.addressesOf(side)));
     links.open(clients::members);
     Optional<HttpPort> http =
         options.http().isEmpty() ? Optional.empty() : Optional.of(openHttp(services));

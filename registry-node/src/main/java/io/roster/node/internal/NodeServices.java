@@ -17,7 +17,6 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.FleetOptions;
 import io.roster.node.fleet.internal.FleetPorts;
 import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.fleet.internal.ShardFleet;
 import io.roster.node.fleet.internal.ShardSetup;
 import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.mail.JobMessage;
@@ -85,6 +84,7 @@ public record NodeServices(
             transport,
             ports.membership(),
             names,
+            toolbox.topics(),
             messages,
             meters,
             quorum,
@@ -117,16 +117,13 @@ public record NodeServices(
             !options.seeds().isEmpty() || !options.srvNames().isEmpty(),
             options.limits().processesMax(),
             ports.storage().upgrade());
-    return ShardFleet.start(fleetPorts, setup, fleetOptions(options));
-  }
-
-  private static FleetOptions fleetOptions(NodeOptions options) {
-    return options
-        .dataDirectory()
-        .map(FleetOptions.DEFAULT::withDataDirectory)
-        .orElse(FleetOptions.DEFAULT)
-        .withDrainTimeout(options.drainTimeout())
-        .withMessageBytesMax(options.messageBytesMax());
+    var settings =
+        new FleetOptions(
+            FleetOptions.START_TIMEOUT,
+            options.dataDirectory(),
+            options.messageBytesMax(),
+            options.drainTimeout());
+    return NodeFleet.start(fleetPorts, setup, settings);
   }
 
   /** The current process or thread, and the top-level processes that wait for it. */

@@ -9,8 +9,9 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.process.FailureLog;
+import io.roster.core.internal.process.ProcessRuntime;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.machine.Part;
-import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.internal.Waits;
@@ -31,7 +32,6 @@ import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.activation.LoopPort;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.codec.MessageCodec;
-import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.host.ShardLinks;
 import io.roster.node.fleet.internal.host.ShardLoop;
@@ -50,7 +50,6 @@ import io.roster.node.fleet.internal.host.delivery.MailTransport;
 import io.roster.node.fleet.internal.host.delivery.StoredTopics;
 import io.roster.node.fleet.internal.host.job.JobPorts;
 import io.roster.node.fleet.internal.host.job.Jobs;
-import io.roster.node.fleet.internal.host.limit.ChangeLimits;
 import io.roster.node.fleet.internal.host.limit.Freeze;
 import io.roster.node.fleet.internal.host.limit.HeapWatch;
 import io.roster.node.fleet.internal.host.limit.IdLimits;
@@ -118,6 +117,7 @@ import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.fleet.internal.upgrade.UpgradeHost;
 import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
 import io.roster.node.fleet.internal.upgrade.wire.DesiredWire;
+import io.roster.node.groups.Topics;
 import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.internal.table.WorkerNames;
@@ -135,7 +135,7 @@ import java.util.function.Supplier;
  * the store, the side and the stand-in chosen. A part that calls one above it gets a port or a
  * method of this class.
  */
-final class FleetAssembly implements ShardFleet.Engine {
+final class FleetAssembly implements NodeFleet.Engine {
 
   private static final ExitReason NAME_TAKEN =
       new ExitReason.Shutdown("another process has its name");
@@ -152,9 +152,7 @@ final class FleetAssembly implements ShardFleet.Engine {
   private final NameReports names;
   private final RunningWorkers running;
   private final WorkerFailures failures = new WorkerFailures();
-  private final TypeWarnings warnings;
   private final StoreLanes lanes;
-  private final IdLimits idLimits;
   private final Directory directory = new Directory();
   private final LocalShards shards = new LocalShards();
   private final Placement placement;
@@ -166,7 +164,6 @@ final class FleetAssembly implements ShardFleet.Engine {
   private final OutageWatch outage;
   private final Freeze freeze;
   private final ImportHolds holds;
-  private final ChangeLimits changes;
   private final ShardAddresses addresses;
   private final Envelopes envelopes;
   private final WorkerLocator locator;
@@ -183,7 +180,8 @@ final class FleetAssembly implements ShardFleet.Engine {
 
   private final FleetPorts ports;
   private final ShardSetup setup;
-  private final ProcessSystem system;
+  private final ProcessRuntime system;
+  private final FailureLog log;
   private final StoreIdentity identity;
   private final CallProbes probes;
   private final Optional<MemoryStore> memory;
@@ -200,18 +198,20 @@ final class FleetAssembly implements ShardFleet.Engine {
   private final NodeId self;
   private final Pid supervisor;
   private final OnceCalls once;
-  private final ShardFleet fleet;
+  private final NodeFleet fleet;
   private volatile boolean isClosed;
 
   FleetAssembly(FleetPorts ports, ShardSetup setup, FleetOptions options) {
     this.ports = ports;
     this.setup = setup;
-    system = ports.processes();
+    system = ProcessRuntime.of(ports.processes());
+    log = FailureLog.of(system);
+    var gateway = SignalGateway.of(system);
+    var budget = ByteBudget.of(system);
     self = system.node();
     Membership membership = ports.membership();
     MessageCodec codec = ports.messages();
     NodeMeters meters = ports.meters();
-    warnings = codec.warnings();
     Part part = Part.start(system, "workers");
     supervisor = Part.supervisor(system);
     loop = new ShardLoop(self, part, this::tick);
@@ -222,7 +222,7 @@ final class FleetAssembly implements ShardFleet.Engine {
     links = new ShardLinks(self, ports.transport(), this::onOwnTraffic);
     names = new NameReports(system, WorkerNames.of(system), part, links, this::onOwnStart);
     running = new RunningWorkers(self.name(), part, links, meters, failures);
-    probes = new CallProbes(system, links::send);
+    probes = new CallProbes(self.name(), gateway, log, links::send);
 
     // The store and the shards
     memory =
@@ -233,7 +233,7 @@ final class FleetAssembly implements ShardFleet.Engine {
     lanes = new StoreLanes(rows, part, setup.threads(), loop::tickSoon, meters);
     client = memory.isPresent() ? new MemoryClient(memory.get(), lanes, part, meters) : lanes;
     lanes.slowLoadsWhile(heap::isShort);
-    idLimits = new IdLimits(lanes);
+    var idLimits = new IdLimits(lanes);
     var host = new NodeHost();
     placement = new Placement(self, rows.shardsPerType(), Ring::new);
     router = new Router(self, host);
@@ -245,7 +245,7 @@ final class FleetAssembly implements ShardFleet.Engine {
     outage = new OutageWatch(store, side, shards, node::isEmpty, loop, membership);
     freeze = new Freeze(side, shards, node::hasPendingRequests, links, membership, identity.id());
     holds = new ImportHolds(directory);
-    changes = new ChangeLimits(freeze, store);
+    var limits = new NodeLimits(freeze, store, idLimits, outage, new RowLimits(heap::bytesMax));
 
     // Messages to workers
     addresses =
@@ -256,6 +256,8 @@ final class FleetAssembly implements ShardFleet.Engine {
     envelopes =
         new Envelopes(
             system,
+            gateway,
+            budget,
             names.table,
             codec.types(),
             router,
@@ -270,11 +272,19 @@ final class FleetAssembly implements ShardFleet.Engine {
     var casts = new RoutedCasts(system, envelopes, types, locator, checks);
     var services =
         new NodeWorkerContext.Services(
-            this::fleet, ports.names(), types, ports.provided(), ports.clock(), meters, warnings);
+            this::fleet,
+            ports.names(),
+            ports.topics(),
+            types,
+            ports.provided(),
+            ports.clock(),
+            meters,
+            codec.warnings());
     jobs = new Jobs(newJobPorts(services));
     audit = new StoreAudit(lanes, placement, types, setup.database());
-    mailTransport = new MailTransport(system, envelopes, addresses, loop, store, jobs::onDeleting);
-    topics = new StoredTopics(loop, lanes, mailTransport, ByteBudget.of(system));
+    mailTransport =
+        new MailTransport(system, budget, envelopes, addresses, loop, store, jobs::onDeleting);
+    topics = new StoredTopics(loop, lanes, mailTransport, budget);
     alarms =
         new Alarms(
             placement,
@@ -295,7 +305,7 @@ final class FleetAssembly implements ShardFleet.Engine {
             lanes,
             names,
             checks,
-            changes,
+            limits,
             standIn,
             options.startTimeout());
 
@@ -335,7 +345,10 @@ final class FleetAssembly implements ShardFleet.Engine {
     processes =
         new WorkerProcess.Shared(
             system,
-            newActivationPorts(),
+            gateway,
+            log,
+            PublicationTap.of(system),
+            newActivationPorts(limits),
             envelopes,
             probes,
             new HandlerWatch(loop.nowNanos()),
@@ -350,7 +363,7 @@ final class FleetAssembly implements ShardFleet.Engine {
     fleet = newFleet(refs, options.startTimeout());
   }
 
-  private ShardFleet newFleet(WorkerRefs refs, Duration startTimeout) {
+  private NodeFleet newFleet(WorkerRefs refs, Duration startTimeout) {
     var reader = new StoreReader(self.name(), store, outage, standIn);
     var requests =
         new WorkerStarts(
@@ -374,12 +387,13 @@ final class FleetAssembly implements ShardFleet.Engine {
             types,
             ports.membership(),
             name -> requests.delete(name, ShardEnvelope.Kind.PURGE));
-    return new ShardFleet(
-        this, system, types, refs, requests, stored, search, kept, inspector, exports, audit, jobs,
+    Topics pubSub = ports.topics();
+    return new NodeFleet(
+        this, pubSub, types, refs, requests, stored, search, kept, inspector, exports, audit, jobs,
         store, outage, freeze, side, standIn, drain, failures);
   }
 
-  private ActivationPorts newActivationPorts() {
+  private ActivationPorts newActivationPorts(NodeLimits limits) {
     var clocks =
         new ActivationPorts.Clocks(
             ports.clock(),
@@ -390,11 +404,11 @@ final class FleetAssembly implements ShardFleet.Engine {
             ShardLoop::nowMicros);
     return new ActivationPorts(
         ports.messages(),
-        warnings,
+        ports.messages().warnings(),
         clocks,
-        new NodeLimits(changes::refusal, idLimits, outage::reason, new RowLimits(heap::bytesMax)),
+        limits,
         mailTransport,
-        new ActivationReports(names, running, links::announce, FailureLog.of(system)));
+        new ActivationReports(names, running, links::announce, log));
   }
 
   private WorkingSide newSide(WorkingSide.Host host) {
@@ -444,7 +458,7 @@ final class FleetAssembly implements ShardFleet.Engine {
         this::wakeToMerge);
   }
 
-  ShardFleet start() {
+  NodeFleet start() {
     // Otherwise the first workers that move here would wait while its codec is built.
     loop.execute(() -> Reflection.initialize(Mail.class));
 
@@ -501,6 +515,7 @@ final class FleetAssembly implements ShardFleet.Engine {
   private JobPorts newJobPorts(NodeWorkerContext.Services services) {
     return new JobPorts(
         system,
+        log,
         placement,
         side,
         loop,
@@ -578,7 +593,7 @@ final class FleetAssembly implements ShardFleet.Engine {
 
   // Calls from a part to those above it
 
-  private ShardFleet fleet() {
+  private NodeFleet fleet() {
     return fleet;
   }
 

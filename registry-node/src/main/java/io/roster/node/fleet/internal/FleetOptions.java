@@ -1,6 +1,5 @@
 package io.roster.node.fleet.internal;
 
-import io.roster.net.options.LinkOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,22 +18,5 @@ public record FleetOptions(
     int messageBytesMax,
     Duration drainTimeout) {
 
-  public static final FleetOptions DEFAULT =
-      new FleetOptions(
-          Duration.ofSeconds(10),
-          Optional.empty(),
-          LinkOptions.Limits.DEFAULT.frameBytesMax(),
-          Duration.ZERO);
-
-  public FleetOptions withDataDirectory(Path directory) {
-    return new FleetOptions(startTimeout, Optional.of(directory), messageBytesMax, drainTimeout);
-  }
-
-  public FleetOptions withMessageBytesMax(int bytesMax) {
-    return new FleetOptions(startTimeout, dataDirectory, bytesMax, drainTimeout);
-  }
-
-  public FleetOptions withDrainTimeout(Duration timeout) {
-    return new FleetOptions(startTimeout, dataDirectory, messageBytesMax, timeout);
-  }
+  public static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 }

@@ -5,6 +5,7 @@ import io.roster.net.membership.Membership;
 import io.roster.net.transport.Transport;
 import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.internal.codec.MessageCodec;
+import io.roster.node.groups.Topics;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.quorum.internal.QuorumLease;
 import java.time.InstantSource;
@@ -16,6 +17,7 @@ public record FleetPorts(
     Transport transport,
     Membership membership,
     GlobalNames names,
+    Topics topics,
     MessageCodec messages,
     NodeMeters meters,
     QuorumLease quorum,

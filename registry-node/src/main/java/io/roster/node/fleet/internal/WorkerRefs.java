@@ -15,7 +15,6 @@ import io.roster.node.fleet.internal.host.routing.RoutedRef;
 import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.host.routing.WorkerLocator;
 import io.roster.node.fleet.internal.shard.Directory;
-import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.GlobalNames;
 import io.roster.worker.WorkerRef;
@@ -66,14 +65,7 @@ record WorkerRefs(
   }
 
   Optional<WorkerType<?, ?, ?>> typeOf(ProcessName name) {
-    return routed(name)
-        .map(worker -> worker.to().shard())
-        .flatMap(
-            shard ->
-                shard.isDeclared()
-                    ? directory.find(shard).map(Ownership::type)
-                    : Optional.of(shard.name()))
-        .map(types::get);
+    return routed(name).flatMap(worker -> directory.typeOf(worker.to().shard())).map(types::get);
   }
 
   Optional<WorkerRoute> route(ProcessName name, String workerType) {

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.ProcessRuntime;
-import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.net.codec.CodecException;
@@ -32,7 +31,7 @@ import java.util.concurrent.CompletableFuture;
  * with a message to it. Thread-safe.
  */
 record WorkerStarts(
-    ProcessSystem system,
+    ProcessRuntime system,
     WorkerTypes types,
     ShardAddresses addresses,
     WorkerNames names,
@@ -58,7 +57,7 @@ record WorkerStarts(
     }
     try {
       ByteString encoded = types.encodeArgs(type, args);
-      ProcessRuntime.of(system).onEffect();
+      system.onEffect();
       if (type.idOf(name).isPresent()) {
         startId(type, name, result);
       } else {
@@ -99,7 +98,7 @@ record WorkerStarts(
   void delete(ProcessName name, ShardEnvelope.Kind kind) {
     ShardId shard = addresses.shardOf(name).orElseGet(() -> ShardId.declared(name));
     if (shard.isDeclared()) {
-      ProcessRuntime.of(system).onEffect();
+      system.onEffect();
       declarations.submit(new FleetRequest.Stop(name));
     } else {
       locator.stop(new Envelopes.Address(shard, name, ""), kind);

@@ -1,4 +1,4 @@
-/** Runs the workers of one node; start with {@link io.roster.node.fleet.internal.ShardFleet}. */
+/** Runs the workers of one node; start with {@link io.roster.node.fleet.internal.NodeFleet}. */
 @NullMarked
 package io.roster.node.fleet.internal;
 

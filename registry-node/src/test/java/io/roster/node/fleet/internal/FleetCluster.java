@@ -23,6 +23,7 @@ import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.net.nodes.Nodes;
+import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.LoopbackNetwork;
@@ -41,6 +42,7 @@ import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.wire.ShardWire;
+import io.roster.node.groups.Topics;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NamesOptions;
 import io.roster.node.names.internal.NameStore;
@@ -52,6 +54,7 @@ import io.roster.proto.memory.wire.MemoryCommand.Kind;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -114,6 +117,11 @@ final class FleetCluster implements AutoCloseable {
     this.types = types;
     this.options = options;
     this.setUp = setUp;
+  }
+
+  static FleetOptions options(Duration startTimeout, Optional<Path> directory) {
+    return new FleetOptions(
+        startTimeout, directory, LinkOptions.Limits.DEFAULT.frameBytesMax(), Duration.ZERO);
   }
 
   Node start(String name) {
@@ -309,12 +317,13 @@ final class FleetCluster implements AutoCloseable {
           GlobalNames.start(
               processes, transport, membership, new SharedStore(this), NamesOptions.DEFAULT);
       fleet =
-          ShardFleet.start(
+          NodeFleet.start(
               new FleetPorts(
                   processes,
                   transport,
                   membership,
                   names,
+                  Topics.start(processes, transport, types),
                   codec,
                   new NodeMeters(id.name().value()),
                   QuorumLease.of(processes),

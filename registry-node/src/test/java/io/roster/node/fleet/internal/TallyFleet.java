@@ -25,7 +25,7 @@ final class TallyFleet implements AutoCloseable {
   final FleetCluster cluster;
 
   TallyFleet() {
-    this(FleetOptions.DEFAULT.startTimeout());
+    this(FleetOptions.START_TIMEOUT);
   }
 
   TallyFleet(Duration startTimeout) {
@@ -36,11 +36,7 @@ final class TallyFleet implements AutoCloseable {
     cluster =
         new FleetCluster(
             MessageTypes.builder().register("tally", Tally.Message.class).build(),
-            new FleetOptions(
-                startTimeout,
-                Optional.empty(),
-                FleetOptions.DEFAULT.messageBytesMax(),
-                Duration.ZERO),
+            FleetCluster.options(startTimeout, Optional.empty()),
             fleet -> {
               fleet.register(Tally.type());
               more.forEach(fleet::register);

@@ -96,7 +96,7 @@ final class WorkerProcessIT {
   private final FleetCluster cluster =
       new FleetCluster(
           MessageTypes.builder().register("meter", Message.class).build(),
-          FleetOptions.DEFAULT,
+          FleetCluster.options(FleetOptions.START_TIMEOUT, Optional.empty()),
           fleet ->
               fleet.register(
                   WorkerType.of(

@@ -18,6 +18,7 @@ import io.roster.worker.WorkerType;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,7 +50,7 @@ final class WorkerStartIT {
   private FleetCluster cluster(WorkerType<?, ?, ?>... types) {
     return new FleetCluster(
         MessageTypes.builder().register("tally", Tally.Message.class).build(),
-        FleetOptions.DEFAULT.withDataDirectory(folder),
+        FleetCluster.options(FleetOptions.START_TIMEOUT, Optional.of(folder)),
         fleet -> {
           for (var type : types) {
             fleet.register(type);

@@ -1,7 +1,5 @@
 package io.roster.node.fleet.internal.query;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -11,7 +9,6 @@ import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.standin.StandIn;
-import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.names.internal.table.WorkerNames;
@@ -25,31 +22,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Lists the workers in the store, on the caller's thread. Thread-safe. */
-public final class StoredWorkers {
-
-  private static final int PAGE_MAX = 10_000;
-
-  private final StoreReader reader;
-  private final Directory directory;
-  private final Placement placement;
-  private final ShardAddresses addresses;
-  private final WorkerNames names;
-  private final StandIn standIn;
-
-  public StoredWorkers(
-      StoreReader reader,
-      Directory directory,
-      Placement placement,
-      ShardAddresses addresses,
-      WorkerNames names,
-      StandIn standIn) {
-    this.reader = reader;
-    this.directory = directory;
-    this.placement = placement;
-    this.addresses = addresses;
-    this.names = names;
-    this.standIn = standIn;
-  }
+public record StoredWorkers(
+    StoreReader reader,
+    Directory directory,
+    Placement placement,
+    ShardAddresses addresses,
+    WorkerNames names,
+    StandIn standIn) {
 
   public boolean isDesired(ProcessName name) {
     Optional<StandIn.Listing> listing = standIn.listing();
@@ -71,19 +50,15 @@ public final class StoredWorkers {
   }
 
   private Optional<NodeName> placeOf(ShardId shard) {
-    return (shard.isDeclared()
-            ? directory.find(shard).map(Ownership::type)
-            : Optional.of(shard.name()))
-        .flatMap(type -> placement.place(type, shard))
-        .map(NodeId::name);
+    return directory.typeOf(shard).flatMap(type -> placement.place(type, shard)).map(NodeId::name);
   }
 
   public List<WorkerView> all() {
     var all = new ArrayList<WorkerView>();
     for (String after = ""; ; after = all.getLast().name().value()) {
-      List<WorkerView> page = page(after, PAGE_MAX);
+      List<WorkerView> page = page(after, WorkerSearch.PAGE_MAX);
       all.addAll(page);
-      if (page.size() < PAGE_MAX) {
+      if (page.size() < WorkerSearch.PAGE_MAX) {
         all.sort(Comparator.comparing(WorkerView::name));
         return all;
       }
@@ -91,8 +66,7 @@ public final class StoredWorkers {
   }
 
   public List<WorkerView> page(String after, int limit) {
-    checkArgument(
-        limit >= 1 && limit <= PAGE_MAX, "expected a limit of 1 to %s, got: %s", PAGE_MAX, limit);
+    WorkerSearch.checkLimit(limit);
     var page = new TreeMap<String, WorkerView>(WorkerSearch.BY_BYTES);
     Map<String, Long> counts =
         standIn.isActive() ? Map.of() : reader.read(WorkerStore::counts, Map.of());

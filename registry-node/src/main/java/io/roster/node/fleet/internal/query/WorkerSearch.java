@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 public record WorkerSearch(StoreReader reader, Directory directory) {
 
-  private static final int PAGE_MAX = 10_000;
+  static final int PAGE_MAX = 10_000;
   private static final int TEXT_BYTES_MAX = 255;
 
   static final Comparator<String> BY_BYTES =
@@ -38,7 +38,8 @@ public record WorkerSearch(StoreReader reader, Directory directory) {
   }
 
   public List<String> ids(String type, String prefix, String after, int limit) {
-    checkPage(after, limit);
+    checkLimit(limit);
+    checkText("an id", after);
     checkText("a prefix", prefix);
     String start = type + "/" + prefix;
     var ids = new ArrayList<String>();
@@ -65,7 +66,8 @@ public record WorkerSearch(StoreReader reader, Directory directory) {
   }
 
   public List<String> idsTagged(String type, String tag, String after, int limit) {
-    checkPage(after, limit);
+    checkLimit(limit);
+    checkText("an id", after);
     String label = Labels.tag(type, tag);
     return reader.read(store -> store.labelled(label, type + "/" + after, limit)).stream()
         .map(name -> idOf(type, name))
@@ -76,10 +78,9 @@ public record WorkerSearch(StoreReader reader, Directory directory) {
     return name.value().substring(type.length() + 1);
   }
 
-  private static void checkPage(String after, int limit) {
+  static void checkLimit(int limit) {
     checkArgument(
         limit >= 1 && limit <= PAGE_MAX, "expected a limit of 1 to %s, got: %s", PAGE_MAX, limit);
-    checkText("an id", after);
   }
 
   private static void checkText(String what, String text) {

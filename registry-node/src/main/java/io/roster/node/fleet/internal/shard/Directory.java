@@ -44,6 +44,11 @@ public final class Directory {
     return Optional.ofNullable(ownerships.get(shard));
   }
 
+  /** The alias of a shard's type; empty for an unknown declared worker. Thread-safe. */
+  public Optional<String> typeOf(ShardId shard) {
+    return shard.isDeclared() ? find(shard).map(Ownership::type) : Optional.of(shard.name());
+  }
+
   public Collection<Ownership> all() {
     return Collections.unmodifiableCollection(ownerships.values());
   }

@@ -48,13 +48,10 @@ final class DirectorySync {
   /** Shards whose ownership is being read, with the generation that was known before. */
   private final Map<ShardId, Long> sought = new HashMap<>();
 
-  private final StoreQueue.Kind<Ownership, List<Ownership>> lateRemovals =
-      new StoreQueue.Kind<>(
-          all -> store -> removeExactly(store, all), (_, gone) -> onRemoved(gone));
+  private final StoreQueue.Kind<Ownership, List<Ownership>> lateRemovals;
   private final StoreQueue.Kind<ShardId, List<Ownership>> lookups =
       new StoreQueue.Kind<>(all -> store -> store.headers(all), this::onFound);
-  private final StoreQueue.Kind<Boolean, List<Ownership>> readings =
-      new StoreQueue.Kind<>(_ -> this::readHeaders, (_, all) -> onRead(all));
+  private final StoreQueue.Kind<Boolean, List<Ownership>> readings;
 
   private boolean hasRead;
   private boolean isReadDue = true;
@@ -73,6 +70,11 @@ final class DirectorySync {
     this.announcer = announcer;
     this.host = host;
     this.listener = listener;
+    lateRemovals =
+        new StoreQueue.Kind<>(
+            all -> store -> removeExactly(store, all),
+            (_, gone) -> gone.forEach(announcer::reportGone));
+    readings = new StoreQueue.Kind<>(_ -> host::readHeaders, (_, all) -> onRead(all));
   }
 
   boolean hasRead() {
@@ -115,10 +117,6 @@ final class DirectorySync {
       directory.beginReading();
       requests.add(readings, true, true);
     }
-  }
-
-  private List<Ownership> readHeaders(WorkerStore store) throws StoreException {
-    return host.readHeaders(store);
   }
 
   private void onRead(List<Ownership> stored) {
@@ -217,9 +215,5 @@ final class DirectorySync {
       throws StoreException {
     store.remove(workers);
     return workers;
-  }
-
-  private void onRemoved(List<Ownership> gone) {
-    gone.forEach(announcer::reportGone);
   }
 }

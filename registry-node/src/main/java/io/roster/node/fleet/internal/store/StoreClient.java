@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal.store;
 
+import java.util.function.Consumer;
+
 /**
  * Uses a {@link WorkerStore} without blocking. Thread-safe. A reply never runs inside the method
  * that was given it. After a failure, the next attempt is delayed, so callers may retry at once.
@@ -11,6 +13,20 @@ public interface StoreClient {
     void onResult(T result);
 
     void onFailure(StoreException failure);
+
+    static <T> Reply<T> of(Consumer<T> done, Consumer<StoreException> failed) {
+      return new Reply<>() {
+        @Override
+        public void onResult(T result) {
+          done.accept(result);
+        }
+
+        @Override
+        public void onFailure(StoreException failure) {
+          failed.accept(failure);
+        }
+      };
+    }
   }
 
   /** Any use of the store. */

@@ -6,8 +6,8 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.internal.activation.ChangeGate;
 import io.roster.node.fleet.internal.host.ShardLoop;
-import io.roster.node.fleet.internal.host.limit.ChangeLimits;
 import io.roster.node.fleet.internal.host.report.NameReports;
 import io.roster.node.fleet.internal.host.routing.StartChecks;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
@@ -48,7 +48,7 @@ public final class Declarations {
   private final StoreLanes lanes;
   private final NameReports names;
   private final StartChecks checks;
-  private final ChangeLimits changes;
+  private final ChangeGate changes;
   private final StandIn standIn;
   private final Duration timeout;
   private final ListMultimap<ProcessName, Waiting> waiting = ArrayListMultimap.create();
@@ -62,7 +62,7 @@ public final class Declarations {
       StoreLanes lanes,
       NameReports names,
       StartChecks checks,
-      ChangeLimits changes,
+      ChangeGate changes,
       StandIn standIn,
       Duration timeout) {
     this.declared = declared;
@@ -104,7 +104,7 @@ public final class Declarations {
   private void declare(FleetRequest.Start request) {
     ProcessName name = request.worker();
     CompletableFuture<WorkerStart> result = request.result();
-    Optional<String> refusal = side.cutOff().or(() -> changes.refusal(0, 1));
+    Optional<String> refusal = side.cutOff().or(() -> changes.refuseChange(0, 1));
     if (refusal.isPresent()) {
       refuseIfNew(request, refusal.get());
       return;

@@ -8,21 +8,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps nodes with different stores from forming a cluster. Thread-safe. */
-public final class StoreIdentity {
+public record StoreIdentity(NodeId self, Optional<Database> database, Consumer<String> stopNode) {
 
   private static final Logger LOG = LoggerFactory.getLogger(StoreIdentity.class);
 
   private static final String MEMORY = "memory";
-
-  private final NodeId self;
-  private final Optional<Database> database;
-  private final Consumer<String> stopNode;
-
-  public StoreIdentity(NodeId self, Optional<Database> database, Consumer<String> stopNode) {
-    this.self = self;
-    this.database = database;
-    this.stopNode = stopNode;
-  }
 
   public String id() {
     return database.map(Database::id).orElse(MEMORY);

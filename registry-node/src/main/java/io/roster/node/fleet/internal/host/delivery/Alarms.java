@@ -34,6 +34,7 @@ public final class Alarms {
   static final Due FIRST_TIMER = new Due(Mail.AT_ONCE + 1, "");
 
   private static final Duration TURN = Duration.ofSeconds(2);
+  private static final Duration TIMER_TURN = TURN.plusMillis(Mail.AHEAD_MILLIS);
 
   /** A running worker whose timer is so late has not noticed that the clock was set. */
   private static final long LATE_MILLIS = 2_000;
@@ -80,15 +81,7 @@ public final class Alarms {
     timerInbox = new DueInbox(stored);
     secondNanos = loop.nowNanos();
     senders = new DueStarts(placement, shards, lanes, mailTransport, clock, heap, TURN);
-    sleepers =
-        new DueStarts(
-            placement,
-            shards,
-            lanes,
-            mailTransport,
-            clock,
-            heap,
-            TURN.plusMillis(Mail.AHEAD_MILLIS));
+    sleepers = new DueStarts(placement, shards, lanes, mailTransport, clock, heap, TIMER_TURN);
   }
 
   /** Whether a large row has just been loaded for its stored work, and needs time to do any. */

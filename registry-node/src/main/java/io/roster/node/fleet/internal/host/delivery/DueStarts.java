@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,12 +54,9 @@ final class DueStarts implements StartTurns.Workers {
     this.lanes = lanes;
     this.mailTransport = mailTransport;
     this.clock = clock;
-    small =
-        new StartTurns(
-            this, mailTransport.loads, () -> heap.bytesMax() / SHARES, turn, WAITING_MAX);
-    large =
-        new StartTurns(
-            this, mailTransport.loads, () -> heap.bytesMax() / SHARES, turn, WAITING_MAX);
+    LongSupplier share = () -> heap.bytesMax() / SHARES;
+    small = new StartTurns(this, mailTransport.loads, share, turn, WAITING_MAX);
+    large = new StartTurns(this, mailTransport.loads, share, turn, WAITING_MAX);
   }
 
   /** Takes the idle ids of this node. {@code done} runs when the next page may follow. */

@@ -23,7 +23,6 @@ import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.SendWindows;
 import io.roster.node.fleet.internal.mail.StoredWork;
-import io.roster.node.fleet.internal.store.ShardId;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -77,6 +76,7 @@ public final class MailTransport implements ActivationPorts.Carrier {
 
   public MailTransport(
       ProcessSystem system,
+      ByteBudget budget,
       Envelopes envelopes,
       ShardAddresses addresses,
       ShardLoop loop,
@@ -88,7 +88,6 @@ public final class MailTransport implements ActivationPorts.Carrier {
     this.addresses = addresses;
     this.loop = loop;
     this.store = store;
-    ByteBudget budget = ByteBudget.of(system);
     sends = budget.open("sends", () -> "reliable sends in flight");
     loads = budget.open("loads", () -> "rows with due work");
     windows = new SendWindows(budget.limitBytes() / 4);
@@ -108,16 +107,8 @@ public final class MailTransport implements ActivationPorts.Carrier {
     return store.goneBack().map(it -> it.plus(CLOCK_MARGIN).toEpochMilli()).orElse(Long.MIN_VALUE);
   }
 
-  private Envelopes.Address addressOf(Addressee to) {
-    var name = new ProcessName(to.worker());
-    return to.declaredType().isEmpty()
-        ? addressOfId(name)
-        : new Envelopes.Address(ShardId.declared(name), name, to.declaredType());
-  }
-
   Envelopes.Address addressOfId(ProcessName name) {
-    String type = name.value().substring(0, name.value().indexOf('/'));
-    return new Envelopes.Address(addresses.shardOf(type, name), name, "");
+    return addresses.ofId(name);
   }
 
   /** {@code done} runs once, and must not block. */
@@ -131,7 +122,7 @@ public final class MailTransport implements ActivationPorts.Carrier {
     sends.add(bytes);
     windows.onPosted(to, weight);
     call(
-        addressOf(to),
+        addresses.of(to),
         request,
         message,
         done.andThen(
@@ -161,7 +152,7 @@ public final class MailTransport implements ActivationPorts.Carrier {
 
   @Override
   public void cast(Addressee to, MailMessage message) {
-    cast(addressOf(to), message);
+    cast(addresses.of(to), message);
   }
 
   void cast(Envelopes.Address to, MailMessage message) {

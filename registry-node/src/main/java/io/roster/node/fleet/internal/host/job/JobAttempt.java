@@ -4,7 +4,6 @@ import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.scheduler.ThreadContext;
 import io.roster.core.process.ProcessContext;
-import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Tracing;
 import io.roster.net.codec.CodecException;
 import io.roster.net.internal.mail.Packed;
@@ -30,7 +29,7 @@ final class JobAttempt implements JobContext {
     record Unreadable(JobFailure cause) implements Outcome {}
   }
 
-  private final ProcessSystem system;
+  private final ProcessRuntime system;
   private final NodeWorkerContext.Services services;
   private final JobCode<?, ?> code;
   private final String key;
@@ -40,7 +39,7 @@ final class JobAttempt implements JobContext {
   private final AtomicBoolean isClaimed = new AtomicBoolean();
 
   JobAttempt(
-      ProcessSystem system,
+      ProcessRuntime system,
       NodeWorkerContext.Services services,
       JobCode<?, ?> code,
       String key,
@@ -57,14 +56,13 @@ final class JobAttempt implements JobContext {
    */
   Pid start(Consumer<Outcome> done) {
     Pid pid =
-        ProcessRuntime.of(system)
-            .spawnApart(
-                self -> {
-                  if (!isClaimed.getAndSet(true)) {
-                    Outcome outcome = runInSpan(self);
-                    ThreadContext.runOutsideProcess(() -> done.accept(outcome));
-                  }
-                });
+        system.spawnApart(
+            self -> {
+              if (!isClaimed.getAndSet(true)) {
+                Outcome outcome = runInSpan(self);
+                ThreadContext.runOutsideProcess(() -> done.accept(outcome));
+              }
+            });
     system.whenExited(
         pid,
         reason -> {

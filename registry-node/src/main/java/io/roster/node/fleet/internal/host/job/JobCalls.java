@@ -1,6 +1,5 @@
 package io.roster.node.fleet.internal.host.job;
 
-import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.Request;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
@@ -69,13 +68,9 @@ record JobCalls(JobPorts ports, WorkerType<JobState, JobMessage, String> keepers
   }
 
   void probe(Addressee owner, long life, Consumer<Owner> done) {
-    var name = new ProcessName(owner.worker());
-    ShardId shard =
-        owner.declaredType().isEmpty()
-            ? ports.addresses().shardOf(name.value().substring(0, name.value().indexOf('/')), name)
-            : ShardId.declared(name);
+    Envelopes.Address to = ports.addresses().of(owner);
     this.<Answer>call(
-        new Envelopes.Address(shard, name, owner.declaredType()),
+        to,
         reply -> new MailMessage.Probe(reply, life),
         result ->
             done.accept(
@@ -83,7 +78,7 @@ record JobCalls(JobPorts ports, WorkerType<JobState, JobMessage, String> keepers
                   case CallResult.Replied<Answer>(Answer answer) ->
                       answer.equals(Answer.DONE) ? Owner.ALIVE : Owner.DELETED;
                   case CallResult.Failed<Answer>(CallFailure.NoSuchName _)
-                      when shard.isDeclared() && ports.seesAllWorkers().getAsBoolean() ->
+                      when to.shard().isDeclared() && ports.seesAllWorkers().getAsBoolean() ->
                       Owner.DELETED;
                   case CallResult.Failed<Answer> _ -> Owner.UNKNOWN;
                 }));

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.job;
 
-import io.roster.core.process.ProcessSystem;
+import io.roster.core.internal.process.FailureLog;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.host.process.NodeWorkerContext;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
@@ -18,7 +19,8 @@ import java.util.function.BooleanSupplier;
  * @param seesAllWorkers whether a declared worker that is not in the store exists on no side
  */
 public record JobPorts(
-    ProcessSystem system,
+    ProcessRuntime system,
+    FailureLog log,
     Placement placement,
     WorkingSide side,
     ShardLoop loop,

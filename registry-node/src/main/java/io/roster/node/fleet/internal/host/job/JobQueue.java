@@ -1,7 +1,6 @@
 package io.roster.node.fleet.internal.host.job;
 
 import io.roster.core.identity.NodeId;
-import io.roster.core.internal.process.FailureLog;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.JobMessage;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -325,7 +324,7 @@ final class JobQueue {
     public void onGivenUp(String key, String reason) {
       meters.givenUp.increment();
       String text = "%s is given up: %s".formatted(calls.keepers().nameOf(key), reason);
-      FailureLog.of(ports.system()).warn(LOG, keepers().alias() + " given up", text, null);
+      ports.log().warn(LOG, keepers().alias() + " given up", text, null);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.roster.node.fleet.internal.host.job;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
-import io.roster.core.internal.process.FailureLog;
 import io.roster.core.internal.scheduler.ThreadContext;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
@@ -268,6 +267,6 @@ final class JobRun {
 
   private void warn(String what, @Nullable Throwable thrown) {
     String text = calls.keepers().nameOf(key) + ": " + what;
-    FailureLog.of(ports.system()).warn(LOG, code.type().name(), text, thrown);
+    ports.log().warn(LOG, code.type().name(), text, thrown);
   }
 }

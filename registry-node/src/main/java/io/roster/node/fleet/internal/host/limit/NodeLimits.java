@@ -2,18 +2,20 @@ package io.roster.node.fleet.internal.host.limit;
 
 import io.roster.node.fleet.internal.activation.ActivationPorts;
 import io.roster.node.fleet.internal.activation.ActivationPorts.RowRoom;
-import io.roster.node.fleet.internal.activation.ChangeGate;
+import io.roster.node.fleet.internal.host.storage.OutageWatch;
+import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.worker.WorkerType;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** What this node and its store have room for. */
 public record NodeLimits(
-    ChangeGate gate, IdLimits ids, Supplier<Optional<String>> outages, RowRoom rows)
+    Freeze freeze, StoreHost store, IdLimits ids, OutageWatch outages, RowRoom rows)
     implements ActivationPorts.Limits {
+  /** Refuses any change during a freeze, and growth in a full store. */
   @Override
   public Optional<String> refuseChange(int bytesBefore, int bytesAfter) {
-    return gate.refuseChange(bytesBefore, bytesAfter);
+    Optional<String> frozen = freeze.refusal();
+    return frozen.isEmpty() && bytesAfter > bytesBefore ? store.refuseGrowth() : frozen;
   }
 
   @Override
@@ -28,6 +30,6 @@ public record NodeLimits(
 
   @Override
   public Optional<String> outage() {
-    return outages.get();
+    return outages.reason();
   }
 }

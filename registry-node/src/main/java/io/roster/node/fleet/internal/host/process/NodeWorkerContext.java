@@ -26,7 +26,6 @@ import io.roster.node.fleet.internal.mail.TickRule;
 import io.roster.node.groups.PublishResult;
 import io.roster.node.groups.Topics;
 import io.roster.node.names.GlobalNames;
-import io.roster.node.toolbox.Toolbox;
 import io.roster.worker.JobType;
 import io.roster.worker.MissedTicks;
 import io.roster.worker.ObjectSource;
@@ -64,6 +63,7 @@ public record NodeWorkerContext(
   public record Services(
       Supplier<Workers> workers,
       GlobalNames names,
+      Topics topics,
       WorkerTypes types,
       Map<Class<?>, Object> provided,
       InstantSource clock,
@@ -324,7 +324,7 @@ public record NodeWorkerContext(
 
   @Override
   public void subscribe(String topic) {
-    var _ = topics().subscribe(topic, self.pid());
+    var _ = services.topics.subscribe(topic, self.pid());
     if (ownType.isPerId()) {
       TypeAdvice.onFleetingSubscription(services.warnings, ownType);
     }
@@ -332,18 +332,15 @@ public record NodeWorkerContext(
 
   @Override
   public void unsubscribe(String topic) {
-    var _ = topics().unsubscribe(topic, self.pid());
+    var _ = services.topics.unsubscribe(topic, self.pid());
   }
 
   @Override
   public void publish(String topic, Object message) {
-    if (topics().publish(topic, message) instanceof PublishResult.NotEncodable(String detail)) {
+    if (services.topics.publish(topic, message)
+        instanceof PublishResult.NotEncodable(String detail)) {
       throw new IllegalArgumentException("cannot publish to " + topic + ": " + detail);
     }
-  }
-
-  private Topics topics() {
-    return Toolbox.of(self.system()).topics();
   }
 
   @Override

@@ -6,7 +6,6 @@ import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.hook.Boundary;
-import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.node.fleet.internal.activation.Activation;
@@ -159,8 +158,7 @@ final class OpenCalls implements CallerPort {
   @Override
   @SuppressWarnings("NullAway") // a local caller takes null
   public void reply(Pid from, Alias call, @Nullable Object reply) {
-    var _ =
-        SignalGateway.of(process.shared.system()).deliver(from, call, new Signal.Message(reply));
+    var _ = process.shared.gateway().deliver(from, call, new Signal.Message(reply));
   }
 
   @Override

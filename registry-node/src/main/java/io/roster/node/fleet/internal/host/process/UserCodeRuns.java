@@ -1,6 +1,5 @@
 package io.roster.node.fleet.internal.host.process;
 
-import io.roster.core.internal.process.FailureLog;
 import io.roster.node.fleet.internal.activation.Handlers;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -60,7 +59,7 @@ final class UserCodeRuns implements HandlerWatch.Watched {
       String text =
           "worker %s: its code has been running for %s s, and its other messages wait"
               .formatted(process.name(), duration.toSeconds());
-      FailureLog.of(process.shared.system()).warn(LOG, "slow", text, stack);
+      process.shared.log().warn(LOG, "slow", text, stack);
     }
   }
 }

@@ -7,6 +7,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.hook.Labelled;
+import io.roster.core.internal.process.FailureLog;
 import io.roster.core.internal.process.HostedProcess;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.internal.scheduler.ThreadContext;
@@ -65,6 +66,9 @@ public final class WorkerProcess
   /** What the workers' processes of a node share. */
   public record Shared(
       ProcessSystem system,
+      SignalGateway gateway,
+      FailureLog log,
+      PublicationTap publications,
       ActivationPorts ports,
       Envelopes envelopes,
       CallProbes probes,
@@ -372,12 +376,12 @@ public final class WorkerProcess
 
   @Override
   public void send(Runnable task) {
-    SignalGateway.of(shared.system).inform(pid, new Task(task));
+    shared.gateway.inform(pid, new Task(task));
   }
 
   @Override
   public void killSoon(ExitReason reason) {
-    var _ = after(LeaseTiming.GRACE, () -> SignalGateway.of(shared.system).terminate(pid, reason));
+    var _ = after(LeaseTiming.GRACE, () -> shared.gateway.terminate(pid, reason));
   }
 
   @Override
@@ -466,7 +470,7 @@ public final class WorkerProcess
     if (!hosted.timerMessages().isEmpty()) {
       TypeAdvice.onFleetingTimer(shared.ports.warnings(), type);
     }
-    if (PublicationTap.of(shared.system).isSubscriber(pid)) {
+    if (shared.publications.isSubscriber(pid)) {
       TypeAdvice.onFleetingSubscription(shared.ports.warnings(), type);
     }
   }

@@ -15,24 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Passes what happens to the activations of this node on to names, counters and other nodes. */
-public final class ActivationReports implements ActivationPorts.Listener {
+public record ActivationReports(
+    NameReports names, RunningWorkers running, Consumer<ShardTraffic> toAllNodes, FailureLog log)
+    implements ActivationPorts.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(ActivationReports.class);
-
-  private final NameReports names;
-  private final RunningWorkers running;
-  private final FailureLog log;
-  private final Consumer<ShardTraffic> toAllNodes;
-
-  public ActivationReports(
-      NameReports names,
-      RunningWorkers running,
-      Consumer<ShardTraffic> toAllNodes,
-      FailureLog log) {
-    this.log = log;
-    this.names = names;
-    this.running = running;
-    this.toAllNodes = toAllNodes;
-  }
 
   @Override
   public void onNamed(Activation worker, Pid process, long term, long startMicros) {

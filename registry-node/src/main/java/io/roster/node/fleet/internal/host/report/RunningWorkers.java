@@ -92,7 +92,7 @@ public final class RunningWorkers {
 
   /** An id that has never run is not kept, so there is nothing to delay. */
   void onFailedStart(Activation activation, String reason, boolean hasNeverRun) {
-    if (hasNeverRun && activation.ownership().shard().isDeclared()) {
+    if (hasNeverRun && activation.isDeclared()) {
       delays.addFirstStart(activation.name(), reason, part.nowNanos());
     }
     boolean isDelayed = hasNeverRun || delays.add(activation.name(), reason, part.nowNanos());
@@ -107,7 +107,7 @@ public final class RunningWorkers {
       return;
     }
     String text = Ending.describe(reason);
-    boolean mayLoop = activation.ownership().shard().isDeclared() || !hasServed;
+    boolean mayLoop = activation.isDeclared() || !hasServed;
     if (mayLoop && cause != Cause.REPLACED) {
       var _ = delays.add(activation.name(), text, part.nowNanos());
     }

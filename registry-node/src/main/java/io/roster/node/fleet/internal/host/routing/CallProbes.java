@@ -9,7 +9,6 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.FailureLog;
 import io.roster.core.internal.process.SignalGateway;
-import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.protocol.CallCycle;
@@ -66,11 +65,15 @@ public final class CallProbes {
           .expireAfterWrite(Duration.ofNanos(REPEAT_NANOS).plus(FIRST_PROBE))
           .build();
 
-  public CallProbes(ProcessSystem system, BiConsumer<NodeName, FleetMessage> send) {
+  public CallProbes(
+      NodeName self,
+      SignalGateway gateway,
+      FailureLog log,
+      BiConsumer<NodeName, FleetMessage> send) {
+    this.self = self;
+    this.gateway = gateway;
+    this.log = log;
     this.send = send;
-    self = system.node().name();
-    gateway = SignalGateway.of(system);
-    log = FailureLog.of(system);
   }
 
   /** A caller's monitor has the id of its reply address. */

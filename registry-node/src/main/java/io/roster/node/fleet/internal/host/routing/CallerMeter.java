@@ -14,7 +14,6 @@ import io.roster.node.common.internal.meters.TypeMeters;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.shard.Directory;
-import io.roster.node.fleet.internal.store.Ownership;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -43,9 +42,7 @@ public record CallerMeter(
     if (!to.shard().isDeclared()) {
       return to.shard().name();
     }
-    return types.get(to.type()) != null
-        ? to.type()
-        : directory.find(to.shard()).map(Ownership::type).orElse(null);
+    return types.get(to.type()) != null ? to.type() : directory.typeOf(to.shard()).orElse(null);
   }
 
   /** A type that applies calls once reports a failure as a reply. */

@@ -93,6 +93,8 @@ public final class Envelopes {
 
   public Envelopes(
       ProcessSystem system,
+      SignalGateway gateway,
+      ByteBudget memory,
       WorkerNames names,
       MessageTypes types,
       Router router,
@@ -109,8 +111,8 @@ public final class Envelopes {
     this.standIn = standIn;
     this.system = system;
     this.names = names;
-    memory = ByteBudget.of(system);
-    gateway = SignalGateway.of(system);
+    this.memory = memory;
+    this.gateway = gateway;
     this.types = types;
     replies = alias -> ReplyTo.of(system, alias);
   }

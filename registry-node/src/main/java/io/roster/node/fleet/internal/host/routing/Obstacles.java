@@ -56,8 +56,7 @@ public record Obstacles(
 
   /** Why the ring has no node for a shard, if it has none. */
   Optional<String> unplaced(ShardId shard) {
-    String type =
-        shard.isDeclared() ? directory.find(shard).map(Ownership::type).orElse("") : shard.name();
+    String type = directory.typeOf(shard).orElse("");
     if (!type.isEmpty() && placement.place(type, shard).isEmpty()) {
       String role =
           Optional.ofNullable(types.get(type))

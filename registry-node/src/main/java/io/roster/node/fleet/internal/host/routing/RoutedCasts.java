@@ -2,7 +2,6 @@ package io.roster.node.fleet.internal.host.routing;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.process.ProcessRuntime;
-import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
@@ -27,14 +26,14 @@ public final class RoutedCasts {
 
   private static final long POLL_MILLIS = 50;
 
-  private final ProcessSystem system;
+  private final ProcessRuntime system;
   private final Envelopes envelopes;
   private final WorkerTypes types;
   private final WorkerLocator locator;
   private final StartChecks checks;
 
   public RoutedCasts(
-      ProcessSystem system,
+      ProcessRuntime system,
       Envelopes envelopes,
       WorkerTypes types,
       WorkerLocator locator,
@@ -67,9 +66,8 @@ public final class RoutedCasts {
               ? Optional.empty()
               : codec.refusalOf(message, types.messageBytesMax(), _ -> true).map(CallFailure::of);
       if (failure.isEmpty()) {
-        ProcessRuntime.of(system)
-            .sendOrHold(
-                taken, () -> send(to, taken).ifPresent(it -> envelopes.warn(to.worker(), it)));
+        system.sendOrHold(
+            taken, () -> send(to, taken).ifPresent(it -> envelopes.warn(to.worker(), it)));
       }
     }
     return failure.isPresent()
@@ -83,13 +81,13 @@ public final class RoutedCasts {
 
   /** Without a node or a declaration there is no start to wait for, and a wake finds the reason. */
   private boolean mayCastUnstarted(Envelopes.Address to) {
-    return ProcessRuntime.of(system).isInWorker() && checks.isPlaced(to);
+    return system.isInWorker() && checks.isPlaced(to);
   }
 
   /** A worker stops waiting when the receiver gets its node or its declaration. */
   private Optional<CallFailure> awaitStart(Envelopes.Address to, Duration timeout) {
     CompletableFuture<CallResult<Pid>> woken = locator.wake(to, timeout);
-    long millis = ProcessRuntime.of(system).isInWorker() ? POLL_MILLIS : Long.MAX_VALUE;
+    long millis = system.isInWorker() ? POLL_MILLIS : Long.MAX_VALUE;
     while (true) {
       try {
         return woken.get(millis, TimeUnit.MILLISECONDS)

@@ -4,6 +4,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
+import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.shard.LocalShards;
 import io.roster.node.fleet.internal.shard.Placement;
@@ -49,6 +50,19 @@ public record ShardAddresses(
     return (type != null && type.isPerId()) || directory.find(shard).isPresent()
         ? Optional.of(shard)
         : Optional.empty();
+  }
+
+  public Envelopes.Address of(Addressee to) {
+    var name = new ProcessName(to.worker());
+    return to.declaredType().isEmpty()
+        ? ofId(name)
+        : new Envelopes.Address(ShardId.declared(name), name, to.declaredType());
+  }
+
+  /** The name begins with the alias of its type and a slash. */
+  public Envelopes.Address ofId(ProcessName name) {
+    String type = name.value().substring(0, name.value().indexOf('/'));
+    return new Envelopes.Address(shardOf(type, name), name, "");
   }
 
   /** False for a declared worker that this node does not know with that type. */

@@ -15,21 +15,10 @@ import java.time.Duration;
  * Sends loads and commits straight to their partitions, so that a slow partition delays no other.
  * Thread-safe.
  */
-public final class MemoryClient implements StoreClient {
+public record MemoryClient(MemoryStore store, StoreLanes lanes, Part part, NodeMeters meters)
+    implements StoreClient {
 
   static final Duration RETRY_DELAY = Duration.ofMillis(30);
-
-  private final MemoryStore store;
-  private final StoreLanes lanes;
-  private final Part part;
-  private final NodeMeters meters;
-
-  public MemoryClient(MemoryStore store, StoreLanes lanes, Part part, NodeMeters meters) {
-    this.store = store;
-    this.lanes = lanes;
-    this.part = part;
-    this.meters = meters;
-  }
 
   @Override
   public void load(WorkerStore.Load load, Reply<Row> reply) {

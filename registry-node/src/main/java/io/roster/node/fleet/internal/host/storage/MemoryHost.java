@@ -228,29 +228,26 @@ public final class MemoryHost implements StoreHost {
     isOutdated = false;
     surveyNanos = loop.nowNanos();
     lanes.submitUrgent(
-        _ -> surveyAndSave(),
-        new StoreClient.Reply<Boolean>() {
-          @Override
-          public void onResult(Boolean hasRestored) {
-            isSurveying = false;
-            failingSince = OptionalLong.empty();
-            problem = Optional.empty();
-            if (hasRestored) {
-              declared.notice(file.orElseThrow().names());
-            }
-            onReport(store.census.report().orElseThrow());
-          }
+        _ -> surveyAndSave(), StoreClient.Reply.of(this::onSurveyed, this::onSurveyFailed));
+  }
 
-          @Override
-          public void onFailure(StoreException failure) {
-            isSurveying = false;
-            isOutdated = true;
-            failingSince = OptionalLong.of(failingSince.orElse(surveyNanos));
-            boolean isOutage = loop.nowNanos() - failingSince.getAsLong() >= OUTAGE_NANOS;
-            boolean hasWorked = store.census.report().isPresent();
-            problem = Optional.ofNullable(failure.getMessage()).filter(_ -> isOutage && hasWorked);
-          }
-        });
+  private void onSurveyed(boolean hasRestored) {
+    isSurveying = false;
+    failingSince = OptionalLong.empty();
+    problem = Optional.empty();
+    if (hasRestored) {
+      declared.notice(file.orElseThrow().names());
+    }
+    onReport(store.census.report().orElseThrow());
+  }
+
+  private void onSurveyFailed(StoreException failure) {
+    isSurveying = false;
+    isOutdated = true;
+    failingSince = OptionalLong.of(failingSince.orElse(surveyNanos));
+    boolean isOutage = loop.nowNanos() - failingSince.getAsLong() >= OUTAGE_NANOS;
+    boolean hasWorked = store.census.report().isPresent();
+    problem = Optional.ofNullable(failure.getMessage()).filter(_ -> isOutage && hasWorked);
   }
 
   /** Returns whether the store has just got the workers of the file. */

@@ -169,19 +169,9 @@ public final class StoreLanes implements StoreClient {
 
   @Override
   public void load(WorkerStore.Load load, Reply<Row> reply) {
-    loads.add(
-        load,
-        new Reply<>() {
-          @Override
-          public void onResult(Optional<Row> row) {
-            row.ifPresentOrElse(reply::onResult, () -> largeLoads.add(load, reply));
-          }
-
-          @Override
-          public void onFailure(StoreException failure) {
-            reply.onFailure(failure);
-          }
-        });
+    Consumer<Optional<Row>> onRow =
+        row -> row.ifPresentOrElse(reply::onResult, () -> largeLoads.add(load, reply));
+    loads.add(load, Reply.of(onRow, reply::onFailure));
   }
 
   @Override
@@ -211,20 +201,14 @@ public final class StoreLanes implements StoreClient {
           T result = query.on(on);
           return () -> reply.onResult(result);
         },
-        new Reply<>() {
-          @Override
-          public void onResult(Runnable task) {
-            part.execute(
-                () -> {
-                  afterReply.run();
-                  task.run();
-                });
-          }
+        Reply.of(this::replyOnPart, failure -> replyOnPart(() -> reply.onFailure(failure))));
+  }
 
-          @Override
-          public void onFailure(StoreException failure) {
-            onResult(() -> reply.onFailure(failure));
-          }
+  private void replyOnPart(Runnable task) {
+    part.execute(
+        () -> {
+          afterReply.run();
+          task.run();
         });
   }
 
@@ -245,20 +229,7 @@ public final class StoreLanes implements StoreClient {
 
   private <T> CompletableFuture<T> ask(Lane<Query<Runnable>, Runnable> lane, Query<T> query) {
     var result = new CompletableFuture<T>();
-    submit(
-        lane,
-        query,
-        new Reply<>() {
-          @Override
-          public void onResult(T value) {
-            result.complete(value);
-          }
-
-          @Override
-          public void onFailure(StoreException failure) {
-            result.completeExceptionally(failure);
-          }
-        });
+    submit(lane, query, Reply.of(result::complete, result::completeExceptionally));
     return result;
   }
 
