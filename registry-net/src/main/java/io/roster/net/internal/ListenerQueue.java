@@ -33,6 +33,7 @@ public final class ListenerQueue implements Executor {
 
   private record Running(Map<Thread, Long> calls) {}
 
+  private final String logPrefix;
   private final String description;
   private final ThreadFactory threads;
   private final Duration idleMax;
@@ -52,7 +53,12 @@ public final class ListenerQueue implements Executor {
    * @param runner runs one call, and must not throw
    */
   public ListenerQueue(
-      String description, ThreadFactory threads, Duration idleMax, Consumer<Runnable> runner) {
+      String logPrefix,
+      String description,
+      ThreadFactory threads,
+      Duration idleMax,
+      Consumer<Runnable> runner) {
+    this.logPrefix = logPrefix;
     this.description = description;
     this.threads = threads;
     this.idleMax = idleMax;
@@ -82,7 +88,7 @@ public final class ListenerQueue implements Executor {
           }
           running.merge(Thread.currentThread(), 1L, Long::sum);
         };
-    return new ListenerQueue(kind + " on " + system.node(), threads, Duration.ZERO, runner);
+    return new ListenerQueue(system.node() + ": ", kind, threads, Duration.ZERO, runner);
   }
 
   /** The threads that call a node's listeners now, and how many calls each has completed. */
@@ -95,7 +101,8 @@ public final class ListenerQueue implements Executor {
     add(call);
     if (calls.size() >= reportAt) {
       reportAt *= 2;
-      LOG.warn("a backlog of {} events waits for a slow {}", calls.size(), description);
+      LOG.warn(
+          "{}a backlog of {} events waits for a slow {}", logPrefix, calls.size(), description);
     }
   }
 

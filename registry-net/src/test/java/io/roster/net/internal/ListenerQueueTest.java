@@ -13,7 +13,11 @@ class ListenerQueueTest {
 
   private final ListenerQueue queue =
       new ListenerQueue(
-          "listener", Thread.ofPlatform().daemon().factory(), Duration.ofHours(1), Runnable::run);
+          "",
+          "listener",
+          Thread.ofPlatform().daemon().factory(),
+          Duration.ofHours(1),
+          Runnable::run);
 
   @Test
   void an_idle_thread_takes_the_next_call_and_exits_when_the_queue_closes() throws Exception {

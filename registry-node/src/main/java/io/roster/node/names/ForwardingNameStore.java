@@ -16,6 +16,7 @@ import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.StoreFrame;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -80,15 +81,15 @@ public final class ForwardingNameStore implements NameStore {
   private boolean forward(StoreOperation operation, Consumer<StoreAnswer> done) {
     var peers =
         transport.peers().stream()
-            .map(NodeId::name)
-            .filter(peer -> transport.protocol(peer) >= PROTOCOL_MIN)
-            .sorted()
+            .filter(peer -> transport.protocol(peer.name()) >= PROTOCOL_MIN)
+            .sorted(Comparator.comparing(NodeId::name))
             .toList();
     if (peers.isEmpty()) {
       return false;
     }
     int chosen = choice.get();
-    NodeName peer = peers.get(Math.floorMod(chosen, peers.size()));
+    NodeId linked = peers.get(Math.floorMod(chosen, peers.size()));
+    NodeName peer = linked.name();
     Consumer<StoreAnswer> onReply =
         answer -> {
           if (answer instanceof StoreAnswer.Unavailable) {
@@ -98,7 +99,7 @@ public final class ForwardingNameStore implements NameStore {
         };
     long request =
         forwarded.add(
-            peer, () -> new StoreAnswer.Indeterminate("lost the link to node " + peer), onReply);
+            peer, () -> new StoreAnswer.Indeterminate("lost the link to node " + linked), onReply);
     if (!(send(peer, new StoreFrame.Submit(request, operation)) instanceof Sent.Queued)) {
       forwarded.complete(request, new StoreAnswer.Unavailable("no link to node " + peer));
     }

@@ -58,7 +58,7 @@ class ForwardingNameStoreTest implements NameStoreContract {
 
     assertThat(answer)
         .succeedsWithin(Duration.ofSeconds(20))
-        .isInstanceOf(StoreAnswer.Indeterminate.class);
+        .isEqualTo(new StoreAnswer.Indeterminate("lost the link to node deaf#1"));
   }
 
   private NameStore node(String name, NameStore local) {

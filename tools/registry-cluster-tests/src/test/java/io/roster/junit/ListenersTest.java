@@ -70,7 +70,7 @@ class ListenersTest {
         expected.add("n" + i);
         assertThat(names.register("n" + i, owner)).isInstanceOf(Registration.Registered.class);
       }
-      assertThat(warnings.containing("a backlog of 10000 events")).hasSize(1);
+      assertThat(warnings.containing(": a backlog of 10000 events")).hasSize(1);
     }
 
     resume.complete(true);

@@ -63,7 +63,7 @@ final class CallbackQueue<T> implements TopicListeners.Listener, TopicSubscripti
     this.callback = callback;
     ThreadFactory threads =
         drain -> THREADS.newThread(() -> listeners.system.guarded("subscriber", drain));
-    queue = new ListenerQueue("subscriber", threads, Duration.ZERO, Runnable::run);
+    queue = new ListenerQueue("", "subscriber", threads, Duration.ZERO, Runnable::run);
   }
 
   @Override

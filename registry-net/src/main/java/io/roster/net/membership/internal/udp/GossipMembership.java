@@ -179,7 +179,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
     var threads = Thread.ofPlatform().daemon().name("member-events@" + id.name()).factory();
     var calls =
         new ListenerQueue(
-            "member listener", loader.threads(threads), LISTENER_IDLE_MAX, Runnable::run);
+            "", "member listener", loader.threads(threads), LISTENER_IDLE_MAX, Runnable::run);
     scheduler.execute(
         () -> {
           if (!closed.get()) {
