@@ -3,6 +3,7 @@ package io.roster.node.internal;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Sets;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
@@ -95,10 +96,11 @@ public record NodeServices(
     // First, because a worker may start a job at once.
     modules.jobTypes().forEach(fleet::register);
     modules.workerTypes().forEach(fleet::register);
+    var budget = ByteBudget.of(system);
     var table = LeasedNames.of(system);
     var registryPorts =
         new RegistryService.Ports(
-            system, transport, ports.membership(), names, table, quorum, toolbox.groups());
+            system, transport, ports.membership(), names, table, quorum, toolbox.groups(), budget);
     var registry = stops.push("registry", RegistryService.start(registryPorts, fleet::isWorker));
     var own = stops.push("own session", new OwnSession(system.node().name(), registry));
     var locks = LockHolders.of(system);

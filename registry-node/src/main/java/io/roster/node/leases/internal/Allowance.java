@@ -2,7 +2,6 @@ package io.roster.node.leases.internal;
 
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
-import io.roster.core.process.ProcessSystem;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
 import java.util.Optional;
@@ -15,8 +14,8 @@ final class Allowance {
   private final int countMax;
   private final Semaphore free;
 
-  Allowance(ProcessSystem system, int countMax, String things) {
-    backlog = ByteBudget.of(system).open("registry", () -> things);
+  Allowance(ByteBudget budget, int countMax, String things) {
+    backlog = budget.open("registry", () -> things);
     this.countMax = countMax;
     this.things = things;
     free = new Semaphore(countMax);

@@ -98,7 +98,9 @@ final class LeasePart {
     table = ports.table();
     quorum = ports.quorum();
     part = Part.start(system, "leases");
-    machine = new ClientLeases(system.node(), quorum.voters(), new Resources(), part.nowNanos());
+    machine =
+        new ClientLeases(
+            system.node(), quorum.voters(), new Resources(ports.budget()), part.nowNanos());
     directory = new LeaseDirectory(system.node());
     machine.observe(directory);
     host = new Host<>(machine, part, this::perform);
@@ -272,8 +274,11 @@ final class LeasePart {
   }
 
   private final class Resources implements LeaseResources {
-    private final Backlog backlog =
-        ByteBudget.of(system).open("registry", () -> "leases and their names");
+    private final Backlog backlog;
+
+    Resources(ByteBudget budget) {
+      backlog = budget.open("registry", () -> "leases and their names");
+    }
 
     @Override
     public Optional<Pid> startProcess() {

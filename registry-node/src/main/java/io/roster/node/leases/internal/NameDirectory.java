@@ -8,9 +8,10 @@ import com.google.common.collect.Iterators;
 import com.google.common.collect.Ordering;
 import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.process.ProcessSystem;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
 import io.roster.net.wire.RegistryReply;
@@ -61,7 +62,8 @@ public final class NameDirectory {
   /** Runs a task when the current change of a name has reached all its watches. */
   final Executor afterChange;
 
-  private final ProcessSystem system;
+  private final NodeId self;
+  private final ByteBudget budget;
   private final Membership membership;
   private final GlobalNames names;
   private final Groups groups;
@@ -80,14 +82,15 @@ public final class NameDirectory {
   private volatile boolean hasSynced;
 
   NameDirectory(RegistryService.Ports ports) {
-    system = ports.system();
+    self = ports.system().node();
+    budget = ports.budget();
     membership = ports.membership();
     names = ports.names();
     groups = ports.groups();
     replica = ports.table().replica();
     afterChange = ports.table()::afterInputs;
-    watches = new Allowance(system, WATCHES_MAX, "watches of a node");
-    waiting = new Allowance(system, WAITING_MAX, "waiting lookups");
+    watches = new Allowance(budget, WATCHES_MAX, "watches of a node");
+    waiting = new Allowance(budget, WAITING_MAX, "waiting lookups");
     certainty =
         new Certainty(ports.quorum(), membership, names, () -> endWatches(Certainty.NO_QUORUM));
   }
@@ -181,7 +184,7 @@ public final class NameDirectory {
     List<String> prefixes = within(prefix, allowed);
     var feed =
         new NameFeed(
-            system, names, certainty, () -> claims(prefixes, ""), snapshotTurns, this::unsubscribe);
+            budget, names, certainty, () -> claims(prefixes, ""), snapshotTurns, this::unsubscribe);
     synchronized (feed) { // an event can end the feed, which must find its subscription
       watches.take(bytes).ifPresentOrElse(feed::end, () -> subscribe(feed, prefixes, bytes));
     }
@@ -262,7 +265,7 @@ public final class NameDirectory {
   }
 
   private boolean isSynced(Member member) {
-    return member.id().equals(system.node())
+    return member.id().equals(self)
         ? member.metadata().arbiterReady()
         : names.hasClaimsOf(member.id());
   }

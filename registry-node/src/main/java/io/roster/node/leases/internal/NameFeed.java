@@ -2,7 +2,7 @@ package io.roster.node.leases.internal;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.base.Suppliers;
-import io.roster.core.process.ProcessSystem;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Changes;
 import io.roster.net.wire.RegistryReply.Failed;
@@ -61,7 +61,7 @@ public final class NameFeed implements AutoCloseable {
 
   /** A large part of the snapshot is read with one of {@code turns}. */
   NameFeed(
-      ProcessSystem system,
+      ByteBudget budget,
       GlobalNames names,
       Certainty certainty,
       Supplier<Iterator<Claim>> snapshot,
@@ -72,7 +72,7 @@ public final class NameFeed implements AutoCloseable {
     this.certainty = certainty;
     this.snapshot = Suppliers.memoize(snapshot::get);
     this.onEnd = onEnd;
-    room = new Allowance(system, CHANGED_MAX, "unread changes of a watch");
+    room = new Allowance(budget, CHANGED_MAX, "unread changes of a watch");
   }
 
   /**

@@ -4,6 +4,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Range;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Membership;
@@ -51,15 +52,16 @@ public final class RegistryService implements AutoCloseable {
       GlobalNames names,
       LeasedNames table,
       QuorumLease quorum,
-      Groups groups) {}
+      Groups groups,
+      ByteBudget budget) {}
 
   private RegistryService(Ports ports, Predicate<ProcessName> isWorker) {
     this.isWorker = isWorker;
     ids = new LeaseIds(ports.system.node().name());
     leases = new LeasePart(ports);
     directory = new NameDirectory(ports);
-    acquisitions = new Allowance(ports.system, PENDING_MAX, "pending registrations and waits");
-    otherRequests = new Allowance(ports.system, PENDING_MAX, "pending renewals and releases");
+    acquisitions = new Allowance(ports.budget, PENDING_MAX, "pending registrations and waits");
+    otherRequests = new Allowance(ports.budget, PENDING_MAX, "pending renewals and releases");
   }
 
   /** Starts on a transport that has no links yet. */

@@ -2,6 +2,7 @@ package io.roster.node.leases.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.junit.TestCluster;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
@@ -20,7 +21,7 @@ class NameFeedTest {
   private final RosterNode node = cluster.node("a");
   private final NameFeed feed =
       new NameFeed(
-          node.system(),
+          ByteBudget.of(node.system()),
           node.names(),
           new Certainty(QuorumLease.of(node.system()), node.membership(), node.names(), () -> {}),
           this::readWhileStopping,
