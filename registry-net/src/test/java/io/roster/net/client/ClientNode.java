@@ -82,13 +82,10 @@ final class ClientNode implements AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration budget) {
-      return CompletableFuture.completedFuture(whereis(name));
-    }
-
-    @Override
-    public CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration budget) {
-      return resolve(name, budget).thenApply(owner -> owner.filter(pid -> !pid.equals(gone)));
+    public CompletionStage<Optional<Pid>> resolve(
+        ProcessName name, String workerType, Optional<Pid> gone, Duration budget) {
+      return CompletableFuture.completedFuture(
+          whereis(name).filter(pid -> !gone.equals(Optional.of(pid))));
     }
   }
 }

@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -396,18 +395,9 @@ class RosterClientIT {
         node(
             "a",
             1,
-            new NameResolver() {
-              @Override
-              public CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration budget) {
-                return names.resolve(name, budget);
-              }
-
-              @Override
-              public CompletionStage<Optional<Pid>> resolveAnew(
-                  ProcessName name, Pid gone, Duration budget) {
-                retried.complete(gone);
-                return moved;
-              }
+            (name, type, gone, budget) -> {
+              gone.ifPresent(retried::complete);
+              return gone.isPresent() ? moved : names.resolve(name, type, gone, budget);
             });
     var b = node("b", 1);
     link(a, b);

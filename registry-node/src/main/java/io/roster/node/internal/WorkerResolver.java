@@ -25,19 +25,13 @@ import java.util.concurrent.CompletionStage;
 public record WorkerResolver(NameDirectory names, NodeFleet fleet) implements NameResolver {
 
   @Override
-  public CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration timeout) {
-    return fleet.locate(name, Optional.empty(), timeout).thenApply(WorkerResolver::owner);
-  }
-
-  @Override
-  public CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration timeout) {
-    return fleet.locate(name, Optional.of(gone), timeout).thenApply(WorkerResolver::owner);
-  }
-
-  @Override
-  public CompletionStage<Optional<Pid>> resolveDeclared(
+  public CompletionStage<Optional<Pid>> resolve(
       ProcessName name, String workerType, Optional<Pid> gone, Duration timeout) {
-    return fleet.locateDeclared(name, workerType, gone, timeout).thenApply(WorkerResolver::owner);
+    var located =
+        workerType.isEmpty()
+            ? fleet.locate(name, gone, timeout)
+            : fleet.locateDeclared(name, workerType, gone, timeout);
+    return located.thenApply(WorkerResolver::owner);
   }
 
   @Override

@@ -104,12 +104,7 @@ final class Delivery {
           ? CompletableFuture.completedFuture(anywhere)
           : byName.wake(remaining()).thenApply(CallResult::orElseThrow).thenApply(pid -> anywhere);
     }
-    if (!message.workerType().isEmpty()) {
-      return node.names.resolveDeclared(name, message.workerType(), gone, remaining());
-    }
-    return gone.isPresent()
-        ? node.names.resolveAnew(name, gone.get(), remaining())
-        : node.names.resolve(name, remaining());
+    return node.names.resolve(name, message.workerType(), gone, remaining());
   }
 
   private void forwardAfterLookup(ProcessName name, Optional<Pid> gone) {

@@ -15,30 +15,23 @@ import java.util.concurrent.CompletionStage;
  */
 public interface NameResolver {
 
-  /** Finds the recipient of a message. A {@code CallException} becomes the client's failure. */
-  CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration budget);
+  /**
+   * Finds the recipient of a message. A {@code CallException} becomes the client's failure.
+   *
+   * @param workerType that of a declared worker; empty for any owner of the name
+   * @param gone an earlier result that has exited, and is never returned again
+   */
+  CompletionStage<Optional<Pid>> resolve(
+      ProcessName name, String workerType, Optional<Pid> gone, Duration budget);
 
   /** Looks the name up without starting a worker. */
   default CompletionStage<Optional<Pid>> whereis(ProcessName name, Duration budget) {
-    return resolve(name, budget);
+    return resolve(name, "", Optional.empty(), budget);
   }
 
-  /** Looks the name up again because {@code gone} has exited. Never returns {@code gone}. */
-  CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration budget);
-
-  /**
-   * Present if messages for this name need no pid.
-   *
-   * @param workerType that of a declared worker; empty for any owner of the name
-   */
+  /** Present if messages for this name need no pid. See {@link #resolve} for the type. */
   default Optional<WorkerRoute> route(ProcessName name, String workerType) {
     return Optional.empty();
-  }
-
-  /** Finds a declared worker of this type. Default: any owner of the name. */
-  default CompletionStage<Optional<Pid>> resolveDeclared(
-      ProcessName name, String workerType, Optional<Pid> gone, Duration budget) {
-    return gone.isPresent() ? resolveAnew(name, gone.get(), budget) : resolve(name, budget);
   }
 
   /**

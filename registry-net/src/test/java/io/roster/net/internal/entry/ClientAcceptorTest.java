@@ -156,13 +156,10 @@ class ClientAcceptorTest {
 
   private final class SlowResolver implements NameResolver {
     @Override
-    public CompletionStage<Optional<Pid>> resolve(ProcessName name, Duration budget) {
+    public CompletionStage<Optional<Pid>> resolve(
+        ProcessName name, String workerType, Optional<Pid> gone, Duration budget) {
+      assertThat(gone).as("a retry").isEmpty();
       return lookup;
-    }
-
-    @Override
-    public CompletionStage<Optional<Pid>> resolveAnew(ProcessName name, Pid gone, Duration budget) {
-      throw new AssertionError("unexpected retry");
     }
 
     @Override
