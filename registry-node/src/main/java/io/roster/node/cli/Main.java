@@ -133,7 +133,7 @@ public final class Main implements Runnable {
         .registerConverter(int.class, whole)
         .registerConverter(long.class, converter(Quantities::wholeNumber))
         .registerConverter(Path.class, converter(UserValues::path))
-        .registerConverter(double.class, number("a number", Double::valueOf))
+        .registerConverter(double.class, Main::number)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setParameterExceptionHandler(Main::onBadArguments)
         .setExecutionExceptionHandler(Main::onFailure);
@@ -180,14 +180,12 @@ public final class Main implements Runnable {
     throw new ParameterException(spec.commandLine(), "expected a command, got: none");
   }
 
-  private static <T> ITypeConverter<T> number(String what, Function<String, T> parse) {
-    return text -> {
-      try {
-        return parse.apply(text);
-      } catch (NumberFormatException e) {
-        throw new TypeConversionException("expected " + what + ", got: " + text);
-      }
-    };
+  private static double number(String text) {
+    try {
+      return Double.parseDouble(text);
+    } catch (NumberFormatException e) {
+      throw new TypeConversionException("expected a number, got: " + text);
+    }
   }
 
   private static <T> ITypeConverter<T> converter(Function<String, T> parse) {

@@ -116,16 +116,8 @@ public final class OptionsReader {
     options = number("roster.store-shards", options::withStoreShards);
     options = duration("roster.store-timeout", options::withStoreTimeout);
     options = number("roster.store-connections", options::withStoreConnections);
-    NodeOptions withoutOwners = options;
-    options =
-        words(
-            "roster.cluster.client-owns",
-            prefixes -> withoutOwners.withClientOwns(prefixes.toArray(String[]::new)));
-    NodeOptions withoutQuorum = options;
-    options =
-        words(
-            "roster.quorum.voters",
-            voters -> withoutQuorum.withQuorum(voters.toArray(String[]::new)));
+    options = wordArray("roster.cluster.client-owns", options::withClientOwns);
+    options = wordArray("roster.quorum.voters", options::withQuorum);
     return withHttp(withAddresses(withStore(options)));
   }
 
@@ -288,6 +280,10 @@ public final class OptionsReader {
   /** A list in which spaces also separate items. */
   private <T> T words(String key, Function<List<String>, T> parser) {
     return list(key, items -> parser.apply(UserValues.words(String.join(",", items))));
+  }
+
+  private <T> T wordArray(String key, Function<String[], T> parser) {
+    return words(key, words -> parser.apply(words.toArray(String[]::new)));
   }
 
   /** An item of a list is one role, because a role can have spaces. */

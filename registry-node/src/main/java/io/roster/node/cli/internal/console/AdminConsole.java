@@ -1,5 +1,6 @@
 package io.roster.node.cli.internal.console;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.roster.net.internal.input.Secrets;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -141,23 +143,33 @@ public final class AdminConsole {
 
   /** Gets a page of a list and prints it. A column is a JSON key, or {@code key:heading}. */
   public int list(String what, String path, ListOptions options, String... columns) {
-    var selection = options.select(client(), path);
-    list(selection.rows(), columns);
-    selection.hint(what).ifPresent(this::hint);
+    return list(what, options.select(client(), path), rows -> printTable(rows, columns));
+  }
+
+  /** Prints a page of a list as JSON or with {@code printText}, and how to get the next. */
+  public int list(String what, ListOptions.Selection page, Consumer<JsonArray> printText) {
+    show(page.rows(), printText);
+    page.hint(what).ifPresent(this::hint);
     return RosterCommand.OK;
   }
 
-  private int list(JsonElement rows, String... columns) {
+  /** Prints a response as JSON, or with {@code printText}. */
+  public <T extends JsonElement> int show(T response, Consumer<T> printText) {
     if (isJson()) {
-      return print(rows.toString());
+      return print(response.toString());
     }
+    printText.accept(response);
+    return RosterCommand.OK;
+  }
+
+  private void printTable(JsonArray rows, String... columns) {
     var table =
         new Table(
             Stream.of(columns)
                 .map(column -> column.replaceFirst(".*:", ""))
                 .toArray(String[]::new));
     var keys = Stream.of(columns).map(column -> column.replaceFirst(":.*", "")).toList();
-    for (var row : rows.getAsJsonArray()) {
+    for (var row : rows) {
       table.row(
           keys.stream()
               .map(key -> row.getAsJsonObject().get(key))
@@ -166,7 +178,6 @@ public final class AdminConsole {
               .toArray());
     }
     table.print(out());
-    return RosterCommand.OK;
   }
 
   public int post(String path, String body, Function<JsonObject, String> text) {

@@ -8,6 +8,7 @@ import io.roster.net.internal.input.Quantities;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.JsonOption;
 import io.roster.node.cli.RosterCommand;
+import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.StopSignals;
 import io.roster.node.cli.internal.launch.ClusterLayout.Node;
 import io.roster.node.cli.internal.launch.ClusterLayout.Port;
@@ -77,7 +78,7 @@ public final class ClusterCommand implements RosterCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     var layout = new ClusterLayout(nodes, port);
-    Duration delay = restartDelay();
+    Duration delay = AdminConsole.option("--restart-after", this::restartDelay);
     modules.forEach(ClusterCommand::requireJar);
     layout.nodes().forEach(ClusterCommand::requireFreePorts);
     var output =
@@ -112,13 +113,9 @@ public final class ClusterCommand implements RosterCommand {
   }
 
   private Duration restartDelay() {
-    try {
-      Duration delay = Quantities.duration(restartAfter, ChronoUnit.SECONDS);
-      checkArgument(!delay.isNegative(), "expected 0 or more, got: %s", restartAfter);
-      return delay;
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage("option --restart-after: " + e.getMessage());
-    }
+    Duration delay = Quantities.duration(restartAfter, ChronoUnit.SECONDS);
+    checkArgument(!delay.isNegative(), "expected 0 or more, got: %s", restartAfter);
+    return delay;
   }
 
   private static void requireJar(Path jar) {

@@ -7,6 +7,7 @@ import io.roster.node.RosterNode;
 import io.roster.node.admin.Json;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
+import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.StopSignals;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.OptionsReader;
@@ -82,7 +83,9 @@ public final class NodeCommand implements RosterCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    Duration limit = readyLimit();
+    Duration limit =
+        AdminConsole.option(
+            "--ready-within", () -> Quantities.duration(readyWithin, ChronoUnit.SECONDS));
     warnOfSystemProperties();
     var options =
         OptionsReader.layered(config, System.getenv(), NodeFlags.values(spec, port)).node();
@@ -91,16 +94,12 @@ public final class NodeCommand implements RosterCommand {
           "option --wait-for-quorum: expected voters, such as --quorum a,b,c, got: none");
     }
     if (options.security().secret().isDevelopment()) {
-      spec.commandLine()
-          .getErr()
-          .println(
-              "roster: no secret is set, so this node listens only on loopback and trusts every"
-                  + " local program (set ROSTER_CLUSTER_SECRET or --secret-file)");
+      note(
+          "roster: no secret is set, so this node listens only on loopback and trusts every"
+              + " local program (set ROSTER_CLUSTER_SECRET or --secret-file)");
     }
     var stopRequested = new CountDownLatch(1);
-    StopSignals.onStop(
-        stopRequested::countDown,
-        () -> spec.commandLine().getErr().println("roster: stopped at once"));
+    StopSignals.onStop(stopRequested::countDown, () -> note("roster: stopped at once"));
     RosterNode node;
     try {
       node = RosterNode.builder(options).withModulesFound().withoutShutdownHook().start();
@@ -110,23 +109,13 @@ public final class NodeCommand implements RosterCommand {
     return run(node, stopRequested, limit);
   }
 
-  private Duration readyLimit() {
-    try {
-      return Quantities.duration(readyWithin, ChronoUnit.SECONDS);
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage("option --ready-within: " + e.getMessage());
-    }
-  }
-
   /** A Spring application reads them, so users expect the same here. */
   private void warnOfSystemProperties() {
     for (String key : OptionsReader.defaults().keySet()) {
       if (System.getProperty(key) != null) {
-        spec.commandLine()
-            .getErr()
-            .println(
-                "roster: ignoring the system property %s; set %s instead"
-                    .formatted(key, OptionNames.variable(key)));
+        note(
+            "roster: ignoring the system property %s; set %s instead"
+                .formatted(key, OptionNames.variable(key)));
       }
     }
   }
@@ -211,11 +200,9 @@ public final class NodeCommand implements RosterCommand {
   }
 
   private void printWait(RosterNode node) {
-    var err = spec.commandLine().getErr();
-    err.println(
+    note(
         "roster: node %s waits for the quorum: it %s"
             .formatted(node.id().name(), QuorumHealth.of(QuorumLease.of(node.system())).count()));
-    err.flush();
   }
 
   private void printReady(RosterNode node) {
@@ -238,6 +225,12 @@ public final class NodeCommand implements RosterCommand {
                       node.id(), text(node.gossipAddress()), text(node.linkAddress()), page(node))
               + node.httpAddress().map(http -> ", http " + text(http)).orElse(""));
     }
+  }
+
+  private void note(String line) {
+    var err = spec.commandLine().getErr();
+    err.println(line);
+    err.flush();
   }
 
   private void println(String line) {

@@ -25,26 +25,18 @@ public final class NodeFlags {
     return List.of(
         flag("--name", "NAME", "name", "Node name, unique in the cluster. Required."),
         flag("--cluster", "NAME", "cluster.name", "Cluster name. Default: roster."),
-        flag("--seeds", "HOST:PORT", "cluster.seeds", "Gossip addresses of nodes to join.")
-            .type(List.class)
-            .splitRegex(","),
-        flag("--discover-srv", "NAME", "discovery.srv", "DNS names whose SRV records list seeds.")
-            .type(List.class)
-            .splitRegex(","),
-        flag(
-                "--quorum",
-                "NAME",
-                "quorum.voters",
-                "Voting nodes, such as a,b,c. Only a side with a majority of them decides. Default: no quorum.")
-            .type(List.class)
-            .splitRegex(","),
-        flag(
-                "--client-owns",
-                "PREFIX",
-                "cluster.client-owns",
-                "Names and locks that Java clients may own. *: all. Default: none.")
-            .type(List.class)
-            .splitRegex(","),
+        list("--seeds", "HOST:PORT", "cluster.seeds", "Gossip addresses of nodes to join."),
+        list("--discover-srv", "NAME", "discovery.srv", "DNS names whose SRV records list seeds."),
+        list(
+            "--quorum",
+            "NAME",
+            "quorum.voters",
+            "Voting nodes, such as a,b,c. Only a side with a majority of them decides. Default: no quorum."),
+        list(
+            "--client-owns",
+            "PREFIX",
+            "cluster.client-owns",
+            "Names and locks that Java clients may own. *: all. Default: none."),
         flag("--dns-server", "HOST:PORT", "discovery.dns-server", "DNS server for seeds."),
         flag(
             "--preset",
@@ -96,12 +88,8 @@ public final class NodeFlags {
             "store",
             "Database for workers: jdbc:postgresql://HOST/DATABASE or jdbc:sqlite:FILE. Default: memory."),
         flag("--store-user", "NAME", "store-user", "Database user. Default: from the URL."),
-        flag(
-                "--store-shards",
-                "N",
-                "store-shards",
-                "Shards of a type in a new database. Default: 256.")
-            .type(Integer.class),
+        number(
+            "--store-shards", "store-shards", "Shards of a type in a new database. Default: 256."),
         flag(
             "--store-password-file",
             "FILE",
@@ -117,22 +105,14 @@ public final class NodeFlags {
             "ADDRESS[:PORT]",
             "listen.advertise",
             "Address that other nodes connect to, with the published gossip port if it differs. Default: --bind, or the address that reaches the seeds."),
-        flag("--gossip-port", "N", "listen.gossip-port", "Gossip port, UDP and TCP. 0: any.")
-            .type(Integer.class),
-        flag("--link-port", "N", "listen.link-port", "Port for nodes and clients. 0: any.")
-            .type(Integer.class),
-        flag("--arbiter-port", "N", "listen.arbiter-port", "Hazelcast port. 0: any.")
-            .type(Integer.class),
+        number("--gossip-port", "listen.gossip-port", "Gossip port, UDP and TCP. 0: any."),
+        number("--link-port", "listen.link-port", "Port for nodes and clients. 0: any."),
+        number("--arbiter-port", "listen.arbiter-port", "Hazelcast port. 0: any."),
         flag("--admin-bind", "ADDRESS", "admin.bind", "Admin address. Default: 127.0.0.1."),
-        flag("--admin-port", "N", "admin.port", "Admin port. 0: any.").type(Integer.class),
+        number("--admin-port", "admin.port", "Admin port. 0: any."),
         flag(
             "--http-bind", "ADDRESS", "http.bind", "Address of the HTTP port. Default: 127.0.0.1."),
-        flag(
-                "--http-port",
-                "N",
-                "http.port",
-                "HTTP port for other languages. 0: any. Default: off.")
-            .type(Integer.class),
+        number("--http-port", "http.port", "HTTP port for other languages. 0: any. Default: off."),
         flag(
             "--http-tokens-file",
             "FILE",
@@ -144,11 +124,16 @@ public final class NodeFlags {
             "data-dir",
             "Directory for data that survives a restart. Default: none."),
         flag("--module", "JAR", "modules", "Jar with a RosterModule. Repeatable.").type(List.class),
-        flag("--weight", "N", "weight", "Share of the workers. 0: none. Default: 1.")
-            .type(Integer.class),
-        flag("--role", "WORD", "roles", "Role for placing workers. Repeatable.")
-            .type(List.class)
-            .splitRegex(","));
+        number("--weight", "weight", "Share of the workers. 0: none. Default: 1."),
+        list("--role", "WORD", "roles", "Role for placing workers. Repeatable."));
+  }
+
+  private static OptionSpec.Builder number(String name, String key, String help) {
+    return flag(name, "N", key, help).type(Integer.class);
+  }
+
+  private static OptionSpec.Builder list(String name, String label, String key, String help) {
+    return flag(name, label, key, help).type(List.class).splitRegex(",");
   }
 
   private static OptionSpec.Builder flag(String name, String label, String key, String help) {

@@ -5,7 +5,6 @@ import static io.roster.node.cli.internal.console.AdminClient.segment;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.NodeView;
-import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.JsonArgument;
 import io.roster.node.cli.internal.console.ListOptions;
@@ -85,13 +84,7 @@ public final class AdminCommands {
   @Command(description = "Shows the message types that 'call' and 'send' accept.")
   static int types(@Mixin AdminConsole admin, @Mixin ListOptions options) {
     var types = options.select(admin.client(), "/types");
-    if (admin.isJson()) {
-      admin.print(types.rows().toString());
-    } else {
-      types.rows().forEach(type -> admin.print(type.getAsString()));
-    }
-    types.hint("types").ifPresent(admin::hint);
-    return RosterCommand.OK;
+    return admin.list("types", types, rows -> rows.forEach(it -> admin.print(it.getAsString())));
   }
 
   @Command(description = "Calls the process with a global name and prints its reply as JSON.")
@@ -187,9 +180,9 @@ public final class AdminCommands {
         "/finish-upgrade",
         "",
         reply ->
-            reply.getAsJsonObject().has("migrated")
+            reply.has("migrated")
                 ? "the database is migrated; nodes of earlier versions cannot use it"
-                : reply.getAsJsonObject().has("viewReplaced")
+                : reply.has("viewReplaced")
                     ? "the view roster_states is replaced"
                     : "the new nodes take over; 'doctor' shows the progress");
   }

@@ -86,8 +86,6 @@ public final class TokenCommand implements RosterCommand {
     } catch (IOException e) {
       throw CommandFailure.failed(
           "cannot add a token to %s: %s".formatted(file, e.getClass().getSimpleName()));
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage(String.valueOf(e.getMessage()));
     }
   }
 }

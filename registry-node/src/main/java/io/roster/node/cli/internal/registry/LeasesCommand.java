@@ -2,6 +2,7 @@ package io.roster.node.cli.internal.registry;
 
 import static io.roster.node.cli.internal.console.AdminClient.segment;
 
+import com.google.gson.JsonArray;
 import io.roster.node.admin.Json;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.Table;
@@ -36,27 +37,24 @@ public final class LeasesCommand implements RosterCommand {
 
   @Override
   public Integer call() {
-    var leases = options.select(admin.client(), "/leases");
-    if (admin.isJson()) {
-      admin.print(leases.rows().toString());
-    } else {
-      var table = new Table("key", "holder", "address", "node", "age", "ttl", "names", "locks");
-      for (var json : leases.rows()) {
-        Row row = Json.read(json, Row.class);
-        table.row(
-            row.key,
-            orDash(row.holder),
-            orDash(row.address),
-            row.node,
-            time(row.ageMs),
-            time(row.ttlMs),
-            first(row.names),
-            first(row.locks));
-      }
-      table.print(admin.out());
+    return admin.list("leases", options.select(admin.client(), "/leases"), this::printTable);
+  }
+
+  private void printTable(JsonArray leases) {
+    var table = new Table("key", "holder", "address", "node", "age", "ttl", "names", "locks");
+    for (var json : leases) {
+      Row row = Json.read(json, Row.class);
+      table.row(
+          row.key,
+          orDash(row.holder),
+          orDash(row.address),
+          row.node,
+          time(row.ageMs),
+          time(row.ttlMs),
+          first(row.names),
+          first(row.locks));
     }
-    leases.hint("leases").ifPresent(admin::hint);
-    return OK;
+    table.print(admin.out());
   }
 
   @Command(

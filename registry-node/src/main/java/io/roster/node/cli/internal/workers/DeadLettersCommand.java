@@ -39,23 +39,13 @@ public final class DeadLettersCommand implements RosterCommand {
   @Command(description = "Lists the dead letters of the cluster. This is the default.")
   int list(@Mixin AdminConsole admin, @Mixin ListOptions options) {
     var letters = options.select(admin.client(), "/dead-letters", LIMIT_MAX, "");
-    if (admin.isJson()) {
-      admin.print(letters.rows().toString());
-    } else {
-      new WorkerText(admin.out()).printLetters(letters.rows().asList());
-    }
-    letters.hint("dead letters").ifPresent(admin::hint);
-    return OK;
+    return admin.list("dead letters", letters, new WorkerText(admin.out())::printLetters);
   }
 
   @Command(description = "Prints a dead letter with its message as JSON.")
   int read(@Mixin AdminConsole admin, @Mixin LetterName letter) {
     JsonElement found = admin.client().get(letter.path());
-    if (admin.isJson()) {
-      return admin.print(found.toString());
-    }
-    new WorkerText(admin.out()).printLetter(found.getAsJsonObject());
-    return OK;
+    return admin.show(found.getAsJsonObject(), new WorkerText(admin.out())::printLetter);
   }
 
   @Command(description = "Tries a dead letter again. If it fails, it is listed again.")

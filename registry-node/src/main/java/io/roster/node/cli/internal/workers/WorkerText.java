@@ -59,7 +59,7 @@ record WorkerText(PrintWriter out) {
     out.flush();
   }
 
-  void printLetters(List<JsonElement> letters) {
+  void printLetters(Iterable<JsonElement> letters) {
     var table = new Table("worker", "dead letter", "from", "to", "last attempt", "reason");
     for (JsonElement letter : letters) {
       JsonObject it = letter.getAsJsonObject();

@@ -52,11 +52,7 @@ public final class WorkersCommand implements RosterCommand {
               description = "The worker's name; TYPE/ID if the type has ids.")
           String name) {
     var worker = admin.client().get(path(name));
-    if (admin.isJson()) {
-      return admin.print(worker.toString());
-    }
-    new WorkerText(admin.out()).printWorker(worker.getAsJsonObject());
-    return OK;
+    return admin.show(worker.getAsJsonObject(), new WorkerText(admin.out())::printWorker);
   }
 
   @Command(
