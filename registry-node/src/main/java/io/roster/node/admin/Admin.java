@@ -7,7 +7,6 @@ import io.roster.node.admin.internal.health.CertificateExpiry;
 import io.roster.node.admin.internal.health.LiveView;
 import io.roster.node.admin.internal.health.NodeReadiness;
 import io.roster.node.admin.internal.metrics.GossipMetrics;
-import io.roster.node.admin.internal.metrics.LiveScans;
 import io.roster.node.admin.internal.metrics.NodeMetrics;
 import io.roster.node.admin.internal.registry.LeaseAdminRoutes;
 import io.roster.node.admin.internal.registry.ProcessRoutes;
@@ -66,7 +65,7 @@ public final class Admin implements AutoCloseable {
     expiry =
         new CertificateExpiry(options.name(), options.security().certificates(), Clock.systemUTC());
     boolean hasSeeds = !options.seeds().isEmpty() || !options.srvNames().isEmpty();
-    scans = new LiveScans(parts);
+    scans = new NodeScans(parts);
     part = Part.start(parts.system(), "admin");
     var checks = new NodeReadiness(parts, hasSeeds);
     picture = new ClusterPicture(parts, part, scans, checks::failingForVerdict);
@@ -87,7 +86,7 @@ public final class Admin implements AutoCloseable {
     metrics.install(parts.system()::stats);
     metrics.install(parts, scans);
     GossipMetrics.install(metrics.registry(), parts.membership()::stats, Ticker.SYSTEM);
-    new OperatorRoutes(parts, messages).install(adapted, view, scans);
+    new OperatorRoutes(parts, parts.fleet(), messages).install(adapted, view, scans);
     var reports = new WorkerReports(parts.fleet().inspector(), messages);
     new InspectionRoutes(parts.fleet(), reports).install(adapted);
     var peers = new PeerChannel(parts.transport());

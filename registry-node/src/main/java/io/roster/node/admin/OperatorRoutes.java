@@ -20,6 +20,7 @@ import io.roster.node.common.internal.Words;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.host.job.JobCounts;
 import io.roster.node.fleet.internal.host.limit.ImportHolds;
 import io.roster.node.fleet.internal.query.ExportAccess;
@@ -45,9 +46,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /** HTTP routes that act on the processes and workers of a node. */
-record OperatorRoutes(NodeParts parts, JsonMessages messages) {
+record OperatorRoutes(NodeParts parts, NodeFleet fleet, JsonMessages messages) {
 
   private static final Duration DRAIN_MAX = Duration.ofMinutes(2);
   private static final Duration WAIT_MAX = Duration.ofSeconds(15);
@@ -66,14 +68,13 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     routes.post("/undrain", _ -> undrain());
     routes.post("/accept-loss", _ -> acceptLoss());
     routes.post("/workers/{name}", this::startWorker);
-    routes.delete(
-        "/workers/{name}",
-        it -> parts.fleet().isFrozen() ? Answer.conflict(InspectionRoutes.FROZEN) : stopWorker(it));
+    routes.delete("/workers/{name}", unlessFrozen(this::stopWorker));
     routes.get("/kept-states/{worker}/{id}", this::readState);
-    routes.delete(
-        "/kept-states/{worker}/{id}",
-        it ->
-            parts.fleet().isFrozen() ? Answer.conflict(InspectionRoutes.FROZEN) : discardState(it));
+    routes.delete("/kept-states/{worker}/{id}", unlessFrozen(this::discardState));
+  }
+
+  private AdminRoutes.Handler unlessFrozen(AdminRoutes.Handler handler) {
+    return it -> fleet.isFrozen() ? Answer.conflict(InspectionRoutes.FROZEN) : handler.answer(it);
   }
 
   private List<NodeView.Check> examine(LiveView view, NodeScans scans, Request request) {
@@ -85,29 +86,24 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     checks.add(new NodeView.Check("budget", true, view.picture().describeBudget(Doctor.WARNING)));
     checks.addAll(new HazelcastChecks(parts).examine());
     scans.store().map(Doctor::examineStore).ifPresent(checks::addAll);
-    if (parts.fleet().storeStatus().isEmpty()) {
+    if (fleet.storeStatus().isEmpty()) {
       scans.states().map(Doctor::examineMemory).ifPresent(checks::addAll);
     }
-    parts.fleet().inspector().countDeadLetters().map(Doctor::examineLetters).ifPresent(checks::add);
-    List<JobCounts> jobs = parts.fleet().jobCounts();
+    fleet.inspector().countDeadLetters().map(Doctor::examineLetters).ifPresent(checks::add);
+    List<JobCounts> jobs = fleet.jobCounts();
     checks.addAll(StoredWorkChecks.examineAttempts(jobs));
-    parts
-        .fleet()
-        .auditStore()
-        .ifPresent(it -> checks.addAll(StoredWorkChecks.examineStore(it, jobs)));
-    for (String hold : parts.fleet().exportAccess().map(ExportAccess::holds).orElse(List.of())) {
+    fleet.auditStore().ifPresent(it -> checks.addAll(StoredWorkChecks.examineStore(it, jobs)));
+    for (String hold : fleet.exportAccess().map(ExportAccess::holds).orElse(List.of())) {
       checks.add(new NodeView.Check(hold, false, ImportHolds.describe(hold)));
     }
-    parts
-        .fleet()
+    fleet
         .warnings()
         .byTitle()
         .forEach((title, it) -> checks.add(new NodeView.Check(title, true, Doctor.WARNING + it)));
-    if (parts.fleet().isFrozen()) {
+    if (fleet.isFrozen()) {
       checks.add(new NodeView.Check("not frozen", false, InspectionRoutes.FROZEN));
     }
-    parts
-        .fleet()
+    fleet
         .standIn()
         .status()
         .ifPresent(it -> checks.add(new NodeView.Check("upgrade", it.isServing(), it.detail())));
@@ -116,7 +112,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   }
 
   private Optional<Database> oldDatabase() {
-    return parts.fleet().database().filter(Database::awaitsUpgrade);
+    return fleet.database().filter(Database::awaitsUpgrade);
   }
 
   private Object finishUpgrade() {
@@ -126,12 +122,12 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
         new SchemaUpgrade(database.get(), parts.membership().members()).finish();
         return Map.of("finishing", true, "migrated", true);
       }
-      Optional<Database> current = parts.fleet().database();
+      Optional<Database> current = fleet.database();
       if (current.isPresent() && current.get().hasOldView()) {
         current.get().finishUpgrade();
         return Map.of("finishing", true, "viewReplaced", true);
       }
-      parts.fleet().standIn().finish();
+      fleet.standIn().finish();
       return Map.of("finishing", true);
     } catch (IllegalStateException | StoreException e) {
       return Answer.conflict(String.valueOf(e.getMessage()));
@@ -143,12 +139,12 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     var name = new ProcessName(request.segment("name"));
     var call = JsonCall.read(parts.system(), messages, request.required("type"), request.body());
     Optional<WorkerType<?, ?, ?>> once =
-        parts.fleet().typeOf(name).filter(it -> !key.isEmpty() && it.traits().isExactlyOnce());
-    WorkerRef<Object> to = parts.fleet().ref(name);
+        fleet.typeOf(name).filter(it -> !key.isEmpty() && it.traits().isExactlyOnce());
+    WorkerRef<Object> to = fleet.ref(name);
     if (once.isPresent()) {
       // Without strict keys, another message with the same key is another call.
       String scope = once.get().traits().hasStrictKeys() ? "$admin" : "$admin" + call.fingerprint();
-      to = JsonCall.worker(parts.fleet(), once.get(), name).withKey(JsonCall.key(scope, key));
+      to = JsonCall.worker(fleet, once.get(), name).withKey(JsonCall.key(scope, key));
     }
     var body = new LinkedHashMap<String, Object>();
     int status = 200;
@@ -173,7 +169,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   private Object send(Request request) {
     var name = new ProcessName(request.segment("name"));
     var message = messages.read(request.required("type"), request.body(), Optional.empty());
-    var to = parts.fleet().<Object>ref(name);
+    var to = fleet.<Object>ref(name);
     if (!(to.cast(message, CallTimeout.of(request)) instanceof CallResult.Failed<?>(var failure))) {
       return Map.of("sent", true);
     }
@@ -193,7 +189,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   }
 
   private Object readState(Request request) throws Exception {
-    return parts
+    return fleet
         .keptStates()
         .read(new ProcessName(request.segment("worker")), request.segment("id"))
         .<Object>map(state -> Map.of("state", messages.write(state)))
@@ -202,7 +198,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
 
   private Object discardState(Request request) throws Exception {
     boolean wasKept =
-        parts
+        fleet
             .keptStates()
             .discard(new ProcessName(request.segment("worker")), request.segment("id"));
     return wasKept ? Map.of("discarded", true) : noState(request);
@@ -217,15 +213,15 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   private Object startWorker(Request request) throws Exception {
     var name = new ProcessName(request.segment("name"));
     var alias = request.required("type");
-    var type = parts.fleet().type(alias);
+    var type = fleet.type(alias);
     if (type.isEmpty()) {
-      return unknownType(alias, parts.fleet().types());
+      return unknownType(alias, fleet.types());
     }
     if (type.get().isPerId()) {
       return wake(name, type.get());
     }
     Object args = messages.argument(alias, type.get().args(), argumentsOf(request, type.get()));
-    return switch (parts.fleet().start(name, alias, args)) {
+    return switch (fleet.start(name, alias, args)) {
       case WorkerStart.Started(Pid pid) -> started(name, pid);
       case WorkerStart.AlreadyDesired(String existing, var _) ->
           Answer.conflict("worker %s already exists, with type %s".formatted(name, existing));
@@ -249,7 +245,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
     if (parts.names().whereis(name).isPresent()) {
       return Answer.conflict("worker %s is already running".formatted(name));
     }
-    return switch (parts.fleet().locate(name, Optional.empty(), WAIT_MAX).get()) {
+    return switch (fleet.locate(name, Optional.empty(), WAIT_MAX).get()) {
       case CallResult.Replied<Pid>(Pid pid) -> started(name, pid);
       case CallResult.Failed<Pid>(var failure) -> notStarted(name, failure.toString());
     };
@@ -277,53 +273,42 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
   private Object stopWorker(Request request) throws InterruptedException {
     var name = new ProcessName(request.segment("name"));
     var owner = parts.names().claim(name).filter(Claim::isFenced).map(Claim::owner);
-    if (!parts.fleet().stop(name)) {
+    if (!fleet.stop(name)) {
       return Answer.notFound("no such worker: " + name);
     }
     boolean hasExited =
         owner.isEmpty() || parts.system().awaitExit(owner.get(), WAIT_MAX).isPresent();
-    if (hasExited && !awaitDeletion(name, owner)) {
-      return Answer.conflict(
-          "worker %s was told to stop, but is still stored after %d s"
-              .formatted(name, WAIT_MAX.toSeconds()));
+    if (hasExited && awaitDeletion(name, owner)) {
+      return Map.of("stopped", name.value());
     }
-    return hasExited
-        ? Map.of("stopped", name.value())
-        : Answer.conflict(
-            "worker %s was told to stop, but is still running after %d s"
-                .formatted(name, WAIT_MAX.toSeconds()));
+    return Answer.conflict(
+        "worker %s was told to stop, but is still %s after %d s"
+            .formatted(name, hasExited ? "stored" : "running", WAIT_MAX.toSeconds()));
   }
 
   /** An idle id has no process to wait for. A new process means that it has started again. */
   private boolean awaitDeletion(ProcessName name, Optional<Pid> stopped)
       throws InterruptedException {
-    BooleanSupplier runs =
-        () ->
-            parts
-                .names()
-                .whereis(name)
-                .filter(pid -> !stopped.equals(Optional.of(pid)))
-                .isPresent();
-    return Waits.poll(
-        () -> !parts.fleet().isDesired(name) || runs.getAsBoolean(), POLL_DELAY, WAIT_MAX);
+    Predicate<Pid> isNew = pid -> !stopped.equals(Optional.of(pid));
+    BooleanSupplier runs = () -> parts.names().whereis(name).filter(isNew).isPresent();
+    return Waits.poll(() -> !fleet.isDesired(name) || runs.getAsBoolean(), POLL_DELAY, WAIT_MAX);
   }
 
   private Object acceptLoss() {
-    if (parts.fleet().storeStatus().isPresent()) {
+    if (fleet.storeStatus().isPresent()) {
       return Answer.conflict("expected the memory store, got: a database");
     }
     var before =
-        parts
-            .fleet()
+        fleet
             .memoryStatus()
             .orElseThrow(() -> new IllegalStateException("the memory store has not replied yet"));
-    parts.fleet().acceptLoss();
+    fleet.acceptLoss();
     return Map.of("lostPercent", before.lostPercent(), "lostAtStop", before.lostAtStop());
   }
 
   private Object drain() throws Exception {
     try {
-      DrainReport report = parts.fleet().drain().get(DRAIN_MAX.toSeconds(), TimeUnit.SECONDS);
+      DrainReport report = fleet.drain().get(DRAIN_MAX.toSeconds(), TimeUnit.SECONDS);
       return Map.of("moved", report.moved(), "ended", report.ended());
     } catch (TimeoutException _) {
       return Answer.conflict("the drain continues; repeat the request to wait for it");
@@ -337,7 +322,7 @@ record OperatorRoutes(NodeParts parts, JsonMessages messages) {
 
   private Object undrain() {
     try {
-      return Map.of("wasDrained", parts.fleet().undrain());
+      return Map.of("wasDrained", fleet.undrain());
     } catch (IllegalStateException e) {
       return Answer.conflict(String.valueOf(e.getMessage()));
     }

@@ -5,7 +5,6 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.net.internal.entry.ClientAcceptor;
 import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.net.transport.internal.netty.NettyTransport;
-import io.roster.node.fleet.KeptStates;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.http.internal.HttpPort;
@@ -44,9 +43,5 @@ public record NodeParts(
 
   public QuorumHealth quorum() {
     return QuorumHealth.of(services.quorum());
-  }
-
-  public KeptStates keptStates() {
-    return services.fleet().keptStates();
   }
 }

@@ -20,12 +20,12 @@ import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Calls and casts to workers, to global names and to the local names of a node. Thread-safe. */
 public final class MessageRoutes {
@@ -54,30 +54,25 @@ public final class MessageRoutes {
   }
 
   List<HttpRoute> routes() {
-    var routes = new ArrayList<HttpRoute>();
+    return Stream.of(
+            routes("/v1/workers/{type}/{id}/{message}", this::worker),
+            routes("/v1/names/{name}/{message}", this::global),
+            routes("/v1/nodes/{node}/names/{name}/{message}", this::local))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<HttpRoute> routes(String path, Function<PortRequest, Recipient> to) {
     var query = List.of("timeoutMs");
-    Map.<String, Function<PortRequest, Recipient>>of(
-            "/v1/workers/{type}/{id}/{message}", this::worker,
-            "/v1/names/{name}/{message}", this::global,
-            "/v1/nodes/{node}/names/{name}/{message}", this::local)
-        .forEach(
-            (path, to) -> {
-              routes.add(
-                  new HttpRoute(
-                      HandlerType.POST,
-                      path,
-                      List.of(Verb.CALL),
-                      query,
-                      it -> call(it, to.apply(it))));
-              routes.add(
-                  new HttpRoute(
-                      HandlerType.POST,
-                      path + "/cast",
-                      List.of(Verb.CAST),
-                      query,
-                      it -> cast(it, to.apply(it))));
-            });
-    return routes;
+    return List.of(
+        new HttpRoute(
+            HandlerType.POST, path, List.of(Verb.CALL), query, it -> call(it, to.apply(it))),
+        new HttpRoute(
+            HandlerType.POST,
+            path + "/cast",
+            List.of(Verb.CAST),
+            query,
+            it -> cast(it, to.apply(it))));
   }
 
   private Recipient worker(PortRequest request) {

@@ -154,7 +154,7 @@ public record LiveView(
 
   @Override
   public List<KeptStateRow> keptStates() {
-    return parts.keptStates().list().stream().map(LiveView::row).toList();
+    return parts.fleet().keptStates().list().stream().map(LiveView::row).toList();
   }
 
   @Override

@@ -22,18 +22,14 @@ public record SchemaUpgrade(Database database, List<Member> members) {
           Doctor.WARNING
               + "the database keeps its schema for earlier versions, so each write stores all keys, timers and sends of its worker; run 'roster finish-upgrade' once all nodes are upgraded and you need no rollback");
 
-  /** Throws {@link IllegalStateException} with the reason if it fails. */
-  public void finish() {
+  /** Throws {@link IllegalStateException} if an old node is up. */
+  public void finish() throws StoreException {
     var old =
         members.stream()
             .filter(it -> it.isUp() && it.metadata().protocols().newest() < PROTOCOL)
             .map(it -> it.id().name())
             .toList();
     checkState(old.isEmpty(), "expected no old node to be up, got: %s", old);
-    try {
-      database.finishUpgrade();
-    } catch (StoreException e) {
-      throw new IllegalStateException(e.getMessage(), e);
-    }
+    database.finishUpgrade();
   }
 }

@@ -1,4 +1,4 @@
-/** Publishes a node's metrics, and runs the scans behind them. */
+/** Publishes a node's metrics. */
 @NullMarked
 package io.roster.node.admin.internal.metrics;
 

@@ -68,14 +68,7 @@ public final class ExportRoutes {
     routes.delete("/stored-workers/freeze", _ -> explained(() -> setFrozen(false)));
     routes.post("/stored-workers/holds", (StreamingHandler) this::addHold);
     routes.delete("/stored-workers/holds/{name}", it -> explained(() -> removeHold(it)));
-    routes.post(
-        APPLY_PATH,
-        it ->
-            explained(
-                () ->
-                    applyHere(
-                        new ProcessName(it.segment("name")),
-                        it.segment("passivate").equals("true"))));
+    routes.post(APPLY_PATH, it -> explained(() -> applyHere(it)));
   }
 
   private Object export(Request request, StreamingHandler.Streams streams) throws Exception {
@@ -150,8 +143,9 @@ public final class ExportRoutes {
     return Map.of("name", hold.value(), "oldNodes", hasOldNodes);
   }
 
-  private Object applyHere(ProcessName hold, boolean passivates)
-      throws StoreException, InterruptedException {
+  private Object applyHere(Request request) throws StoreException, InterruptedException {
+    var hold = new ProcessName(request.segment("name"));
+    boolean passivates = request.segment("passivate").equals("true");
     access().applyHold(hold, passivates);
     return Map.of("name", hold.value());
   }

@@ -1,4 +1,4 @@
-package io.roster.node.admin.internal.metrics;
+package io.roster.node.internal.metrics;
 
 import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeId;
@@ -7,7 +7,6 @@ import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.side.Standing;
-import io.roster.node.internal.metrics.StoreHealth;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
