@@ -41,20 +41,15 @@ public final class LocalPostgres implements AutoCloseable {
 
   private final Path binaries;
   private final Path folder;
-  private final List<String> prefix;
-  private final List<String> addresses;
   private final int port = freePort();
   private final String password;
   private final ChildProcesses children = ChildProcesses.open();
   private volatile @Nullable Process postmaster;
 
-  private LocalPostgres(
-      Path binaries, Path folder, List<String> prefix, List<String> addresses, String password) {
+  private LocalPostgres(Path binaries, Path folder, String password) {
     this.password = password;
     this.binaries = binaries;
     this.folder = folder;
-    this.prefix = List.copyOf(prefix);
-    this.addresses = Stream.concat(Stream.of(LOOPBACK), addresses.stream()).distinct().toList();
   }
 
   /** Returns the problem, or empty if the server's programs are installed. */
@@ -64,25 +59,16 @@ public final class LocalPostgres implements AutoCloseable {
         : Optional.of(PostgresBinaries.MISSING);
   }
 
-  /** Starts a server on loopback, and waits until it accepts connections. */
-  public static LocalPostgres start() {
-    return start(List.of(), List.of());
-  }
-
   /**
-   * Starts a server, and waits until it accepts connections.
+   * Starts a server on loopback, and waits until it accepts connections.
    *
-   * @param prefix a command that executes its arguments in the same process, such as {@code
-   *     nsenter}
-   * @param addresses where it listens besides loopback
    * @throws IllegalStateException if PostgreSQL is not installed or does not start
    */
-  public static LocalPostgres start(List<String> prefix, List<String> addresses) {
-    return start(prefix, addresses, null);
+  public static LocalPostgres start() {
+    return launch(null);
   }
 
-  private static LocalPostgres start(
-      List<String> prefix, List<String> addresses, @Nullable LocalPostgres primary) {
+  private static LocalPostgres launch(@Nullable LocalPostgres primary) {
     String password = primary == null ? UUID.randomUUID().toString() : primary.password;
     Path binaries =
         PostgresBinaries.folder()
@@ -90,7 +76,7 @@ public final class LocalPostgres implements AutoCloseable {
                 () -> new IllegalStateException("install PostgreSQL: " + PostgresBinaries.MISSING));
     try {
       var folder = Files.createTempDirectory("roster-postgres-");
-      var server = new LocalPostgres(binaries, folder, prefix, addresses, password);
+      var server = new LocalPostgres(binaries, folder, password);
       try {
         handOver(folder);
         if (primary == null) {
@@ -146,7 +132,7 @@ public final class LocalPostgres implements AutoCloseable {
 
   /** Starts an asynchronous standby with the same login, and waits until it streams. */
   public LocalPostgres startStandby() {
-    return start(prefix, addresses, this);
+    return launch(this);
   }
 
   /** Discards this server's data, and starts it as an asynchronous standby on the same port. */
@@ -269,7 +255,7 @@ public final class LocalPostgres implements AutoCloseable {
     return url(LOOPBACK);
   }
 
-  /** The JDBC URL for one of the server's addresses, with the user and the password. */
+  /** The JDBC URL for an address that leads to the server, with the user and the password. */
   public String url(String address) {
     return "jdbc:postgresql://%s:%d/postgres?user=%s&password=%s"
         .formatted(address, port, USER, password);
@@ -326,7 +312,7 @@ public final class LocalPostgres implements AutoCloseable {
                     "-D",
                     "data",
                     "--port=" + port,
-                    "--listen_addresses=" + String.join(",", addresses),
+                    "--listen_addresses=" + LOOPBACK,
                     "--cluster_name=" + name(),
                     "--unix_socket_directories="));
         if (becomesReady(postmaster)) {
@@ -339,7 +325,7 @@ public final class LocalPostgres implements AutoCloseable {
     }
   }
 
-  /** Reads the status in the pid file, as pg_ctl does. That works across network namespaces. */
+  /** Reads the status in the pid file, as pg_ctl does. */
   private boolean becomesReady(Process server) throws IOException {
     long begun = System.nanoTime();
     while (!exits(server, 10)) {
@@ -361,7 +347,7 @@ public final class LocalPostgres implements AutoCloseable {
   }
 
   private ProcessBuilder command(String program, String... arguments) {
-    var command = new ArrayList<>(prefix);
+    var command = new ArrayList<String>();
     if (IS_ROOT) {
       command.addAll(List.of("setpriv", "--reuid=" + NOBODY, "--regid=65534", "--clear-groups"));
     }
