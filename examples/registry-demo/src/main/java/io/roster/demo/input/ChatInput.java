@@ -27,12 +27,10 @@ public record ChatInput(SequencedMap<String, List<ChatPost>> rooms) {
   private static final int BYTES_MAX = 512 << 20;
   private static final String SAMPLE = "sample.tsv";
 
-  /** Throws {@link IllegalArgumentException} if the file is missing or malformed. */
-  public static ChatInput read(Path file) {
-    return read(file, _ -> {});
-  }
-
-  /** Like {@link #read(Path)}. {@code notes} receives a message for a skipped header or title. */
+  /**
+   * Throws {@link IllegalArgumentException} if the file is missing or malformed. {@code notes}
+   * receives a message for a skipped header or title.
+   */
   public static ChatInput read(Path file, Consumer<String> notes) {
     if (Files.isDirectory(file)) {
       throw new IllegalArgumentException(

@@ -90,7 +90,7 @@ class ChatInputTest {
       throws IOException {
     var file = Files.writeString(folder.resolve("chat.txt"), "\uFEFFcafé\tzoë\t€\r\n", charset);
 
-    assertThat(ChatInput.read(file).rooms().get("café"))
+    assertThat(ChatInput.read(file, _ -> {}).rooms().get("café"))
         .containsExactly(new ChatPost("café", "zoë", "€"));
   }
 
@@ -137,7 +137,7 @@ class ChatInputTest {
   void a_workbook_is_refused(@TempDir Path folder) throws IOException {
     var file = Files.write(folder.resolve("chat.xlsx"), new byte[] {'P', 'K', 3, 4, -1});
 
-    assertThatThrownBy(() -> ChatInput.read(file)).hasMessageContaining("got: a workbook");
+    assertThatThrownBy(() -> ChatInput.read(file, _ -> {})).hasMessageContaining("got: a workbook");
   }
 
   @Test
@@ -174,7 +174,7 @@ class ChatInputTest {
   void a_missing_file_is_named(@TempDir Path folder) {
     var file = folder.resolve("none.tsv");
 
-    assertThatThrownBy(() -> ChatInput.read(file))
+    assertThatThrownBy(() -> ChatInput.read(file, _ -> {}))
         .hasMessage(
             "input "
                 + file
@@ -183,7 +183,7 @@ class ChatInputTest {
 
   @Test
   void a_folder_is_refused(@TempDir Path folder) {
-    assertThatThrownBy(() -> ChatInput.read(folder))
+    assertThatThrownBy(() -> ChatInput.read(folder, _ -> {}))
         .hasMessage("input " + folder + ": expected a file, got: a folder");
   }
 
@@ -191,7 +191,7 @@ class ChatInputTest {
   void a_file_is_read(@TempDir Path folder) throws Exception {
     var file = Files.writeString(folder.resolve("some.tsv"), "a\tann\thi\n");
 
-    assertThat(ChatInput.read(file).posts()).isOne();
+    assertThat(ChatInput.read(file, _ -> {}).posts()).isOne();
   }
 
   @Test

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
 /** Forwards a port on loopback to a TCP server, and can pause the traffic. */
@@ -15,10 +16,7 @@ public final class LoopbackRelay implements Closeable {
 
   public LoopbackRelay(InetSocketAddress server) throws IOException {
     listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    Thread.ofPlatform()
-        .daemon()
-        .name("relay")
-        .start(() -> PortRelay.forwardAll(listener, server, this::pass));
+    PortRelay.startForwarding(listener, () -> Optional.of(server), this::pass);
   }
 
   public HostAndPort address() {

@@ -4,6 +4,7 @@ import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
@@ -17,6 +18,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Makes a TCP server that this JVM reaches available on a host of a {@link NetnsNetwork}.
@@ -61,7 +64,7 @@ public final class PortRelay implements AutoCloseable {
   private void start(NetnsNetwork network, int host, InetSocketAddress server)
       throws IOException, InterruptedException {
     listener.bind(UnixDomainSocketAddress.of(socket));
-    Thread.ofPlatform().daemon().name("relay").start(() -> forwardAll(listener, server, () -> {}));
+    startForwarding(listener, () -> Optional.of(server), () -> {});
     var arguments =
         List.of(network.address(host), String.valueOf(server.getPort()), socket.toString());
     var launch = JvmLaunch.of("relay", PortRelay.class.getName(), arguments);
@@ -73,25 +76,37 @@ public final class PortRelay implements AutoCloseable {
     try (var listener = ServerSocketChannel.open()) {
       listener.bind(new InetSocketAddress(arguments[0], Integer.parseInt(arguments[1])));
       System.out.println(READY);
-      forwardAll(listener, UnixDomainSocketAddress.of(arguments[2]), () -> {});
+      forwardAll(listener, () -> Optional.of(UnixDomainSocketAddress.of(arguments[2])), () -> {});
     }
   }
 
-  /** Runs {@code gate} before each write. */
-  static void forwardAll(ServerSocketChannel listener, SocketAddress target, Runnable gate) {
+  /**
+   * Forwards the connections of {@code listener} in the background, until it is closed.
+   *
+   * @param target is asked for each connection. If it is empty, the connection is closed
+   * @param gate runs before each write
+   */
+  public static void startForwarding(
+      ServerSocketChannel listener, Supplier<Optional<SocketAddress>> target, Runnable gate) {
+    Thread.ofPlatform().daemon().name("relay").start(() -> forwardAll(listener, target, gate));
+  }
+
+  private static void forwardAll(
+      ServerSocketChannel listener, Supplier<Optional<SocketAddress>> target, Runnable gate) {
     try {
       while (true) {
         var accepted = listener.accept();
-        Thread.ofPlatform().daemon().start(() -> forward(accepted, target, gate));
+        Thread.ofPlatform().daemon().start(() -> forward(accepted, target.get(), gate));
       }
     } catch (IOException e) {
       // The relay was closed.
     }
   }
 
-  private static void forward(SocketChannel accepted, SocketAddress target, Runnable gate) {
+  private static void forward(
+      SocketChannel accepted, Optional<SocketAddress> target, Runnable gate) {
     try (accepted;
-        var opened = SocketChannel.open(target)) {
+        var opened = SocketChannel.open(target.orElseThrow(ConnectException::new))) {
       Thread.ofPlatform().daemon().start(() -> copy(opened, accepted, gate));
       copy(accepted, opened, gate);
     } catch (IOException | UnresolvedAddressException e) {
