@@ -10,6 +10,10 @@ import java.util.function.Predicate;
 /** Workloads that are measured together: first on Roster, then on the peers. */
 public record Group(String title, List<Workload> workloads) {
 
+  public static Group of(String title, Workload... workloads) {
+    return new Group(title, List.of(workloads));
+  }
+
   Group only(Predicate<Workload> wanted) {
     return new Group(title, workloads.stream().filter(wanted).toList());
   }

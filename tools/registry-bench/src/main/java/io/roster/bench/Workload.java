@@ -44,6 +44,11 @@ public record Workload(
     return versus(peer, key, new Threshold.Ratio(factor));
   }
 
+  /** Adds a comparison without a goal. */
+  public Workload versus(Peer peer, String key) {
+    return versus(peer, key, new Threshold.None());
+  }
+
   /** The comparisons, or a row without a peer and a goal if there are none. */
   List<Comparison> rows() {
     return comparisons.isEmpty() ? withGoal(new Threshold.None()).comparisons : comparisons;
@@ -52,6 +57,10 @@ public record Workload(
   /** Adds a row without a peer. */
   public Workload withGoal(Threshold goal) {
     return with(new Comparison(null, "", goal));
+  }
+
+  public Workload atMost(double bound) {
+    return withGoal(new Threshold.AtMost(bound));
   }
 
   /** Runs {@code step} before the measurement. */

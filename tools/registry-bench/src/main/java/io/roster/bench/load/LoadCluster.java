@@ -179,12 +179,7 @@ public final class LoadCluster implements AutoCloseable {
     }
   }
 
-  /** Repeats a request until the JIT compilers are idle or the time is over. */
-  public void warmUp(String unit, String request, Duration limit) throws InterruptedException {
-    warmUp(unit, List.of(request), limit);
-  }
-
-  /** Repeats several requests in turn, and reports the answer to the last. */
+  /** Repeats requests in turn until the JIT compilers are idle or the time is over. */
   public void warmUp(String unit, List<String> requests, Duration limit)
       throws InterruptedException {
     warmUp(unit, requests, limit, Integer.MAX_VALUE);

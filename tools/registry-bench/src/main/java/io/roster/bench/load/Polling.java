@@ -4,6 +4,8 @@ import io.roster.bench.Harness;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 
 /** Waits for a state of the cluster that no event announces. */
 public final class Polling {
@@ -23,5 +25,22 @@ public final class Polling {
       Thread.sleep(PAUSE);
     }
     return LoadCluster.secondsSince(begun);
+  }
+
+  /**
+   * Tests no position again that has passed, so that waiting takes little from what it measures.
+   */
+  public static double awaitEach(String expected, int size, IntPredicate passes) throws Exception {
+    var position = new AtomicInteger();
+    return await(
+        expected,
+        () -> {
+          int next = position.get();
+          while (next < size && passes.test(next)) {
+            next++;
+          }
+          position.set(next);
+          return next == size;
+        });
   }
 }

@@ -4,7 +4,6 @@ import io.roster.bench.Harness;
 import io.roster.bench.ResultLines;
 import io.roster.bench.Rounds;
 import io.roster.core.process.ProcessSystem;
-import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
 
 /**
@@ -86,8 +85,7 @@ final class FootprintProbe {
       }
       Harness.liveHeapBytes(); // the next round begins on a clean heap
     }
-    Arrays.sort(seconds);
-    return seconds[ROUNDS / 2];
+    return Rounds.of(seconds).median();
   }
 
   /** One process starts all servers sequentially. */

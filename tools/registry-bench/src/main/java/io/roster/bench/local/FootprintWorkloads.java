@@ -23,12 +23,11 @@ public final class FootprintWorkloads {
   private FootprintWorkloads() {}
 
   public static Group group() {
-    return new Group(
+    return Group.of(
         "footprint",
-        List.of(
-            work("idle server", Unit.BYTES, "server_bytes", IDLE, 400),
-            work("idle plain process", Unit.BYTES, "process_bytes", IDLE, 1_000),
-            work("a million servers started", Unit.SECONDS, "million_servers", MILLION, 2)));
+        work("idle server", Unit.BYTES, "server_bytes", IDLE, 400),
+        work("idle plain process", Unit.BYTES, "process_bytes", IDLE, 1_000),
+        work("a million servers started", Unit.SECONDS, "million_servers", MILLION, 2));
   }
 
   /** Each round has its own JVM, because JIT compilation differs between runs. */

@@ -6,7 +6,6 @@ import io.roster.bench.Effort;
 import io.roster.bench.Group;
 import io.roster.bench.Harness;
 import io.roster.bench.Rounds;
-import io.roster.bench.Threshold;
 import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
 import io.roster.bench.pekko.PekkoPeer;
@@ -32,27 +31,26 @@ public final class MessageWorkloads {
   private MessageWorkloads() {}
 
   public static Group group() {
-    return new Group(
+    return Group.of(
         "messages",
-        List.of(
-            Workload.rate("spawn and exit", MessageWorkloads::spawn)
-                .versus(BeamPeer.ERLANG, "spawn", 4),
-            Workload.rate("call 1→1", effort -> calls(effort, 1, 1))
-                .versus(BeamPeer.ERLANG, "call_1_1", 1.5)
-                .versus(PekkoPeer.PEKKO, "ask_1_1", new Threshold.None()),
-            Workload.rate("call 100→1", effort -> calls(effort, PAIRS, 1))
-                .versus(BeamPeer.ERLANG, "call_100_1", 3.5),
-            Workload.rate("call 100 pairs", effort -> calls(effort, PAIRS, PAIRS))
-                .versus(BeamPeer.ERLANG, "call_100_100", 3),
-            Workload.rate("cast 1→1", effort -> casts(effort, 1, 1))
-                .versus(BeamPeer.ERLANG, "cast_1_1", 2)
-                .versus(PekkoPeer.PEKKO, "tell_1_1", 1),
-            Workload.rate("cast 8→1", effort -> casts(effort, SENDERS, 1))
-                .versus(BeamPeer.ERLANG, "cast_8_1", 4),
-            Workload.rate("cast 100 pairs", effort -> casts(effort, PAIRS, PAIRS))
-                .versus(BeamPeer.ERLANG, "cast_100_100", 4),
-            Workload.rate("plain send 1→1", MessageWorkloads::sends)
-                .versus(BeamPeer.ERLANG, "send_1_1", 1.3)));
+        Workload.rate("spawn and exit", MessageWorkloads::spawn)
+            .versus(BeamPeer.ERLANG, "spawn", 4),
+        Workload.rate("call 1→1", effort -> calls(effort, 1, 1))
+            .versus(BeamPeer.ERLANG, "call_1_1", 1.5)
+            .versus(PekkoPeer.PEKKO, "ask_1_1"),
+        Workload.rate("call 100→1", effort -> calls(effort, PAIRS, 1))
+            .versus(BeamPeer.ERLANG, "call_100_1", 3.5),
+        Workload.rate("call 100 pairs", effort -> calls(effort, PAIRS, PAIRS))
+            .versus(BeamPeer.ERLANG, "call_100_100", 3),
+        Workload.rate("cast 1→1", effort -> casts(effort, 1, 1))
+            .versus(BeamPeer.ERLANG, "cast_1_1", 2)
+            .versus(PekkoPeer.PEKKO, "tell_1_1", 1),
+        Workload.rate("cast 8→1", effort -> casts(effort, SENDERS, 1))
+            .versus(BeamPeer.ERLANG, "cast_8_1", 4),
+        Workload.rate("cast 100 pairs", effort -> casts(effort, PAIRS, PAIRS))
+            .versus(BeamPeer.ERLANG, "cast_100_100", 4),
+        Workload.rate("plain send 1→1", MessageWorkloads::sends)
+            .versus(BeamPeer.ERLANG, "send_1_1", 1.3));
   }
 
   private static Rounds spawn(Effort effort) throws Exception {

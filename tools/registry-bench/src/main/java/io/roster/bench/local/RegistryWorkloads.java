@@ -35,17 +35,16 @@ public final class RegistryWorkloads {
   private RegistryWorkloads() {}
 
   public static Group group() {
-    return new Group(
+    return Group.of(
         "registry",
-        List.of(
-            Workload.rate("registry lookup", RegistryWorkloads::lookups)
-                .versus(BeamPeer.ELIXIR, "registry_lookup", 20),
-            Workload.rate("call through the registry", RegistryWorkloads::calls)
-                .versus(BeamPeer.ELIXIR, "registry_call", 3),
-            Workload.rate("spawn, register and exit", RegistryWorkloads::registrations)
-                .versus(BeamPeer.ELIXIR, "registry_register", 10),
-            Workload.rate("dispatch to 1,000", RegistryWorkloads::dispatches)
-                .versus(BeamPeer.ELIXIR, "registry_dispatch", 4)));
+        Workload.rate("registry lookup", RegistryWorkloads::lookups)
+            .versus(BeamPeer.ELIXIR, "registry_lookup", 20),
+        Workload.rate("call through the registry", RegistryWorkloads::calls)
+            .versus(BeamPeer.ELIXIR, "registry_call", 3),
+        Workload.rate("spawn, register and exit", RegistryWorkloads::registrations)
+            .versus(BeamPeer.ELIXIR, "registry_register", 10),
+        Workload.rate("dispatch to 1,000", RegistryWorkloads::dispatches)
+            .versus(BeamPeer.ELIXIR, "registry_dispatch", 4));
   }
 
   private static Rounds lookups(Effort effort) throws Exception {

@@ -24,7 +24,6 @@ import io.roster.core.supervisor.Restart;
 import io.roster.core.supervisor.RestartLimit;
 import io.roster.core.task.Task;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
@@ -46,21 +45,19 @@ public final class SupervisionWorkloads {
   private SupervisionWorkloads() {}
 
   public static Group group() {
-    return new Group(
+    return Group.of(
         "supervision",
-        List.of(
-            Workload.rate("dynamic child started and terminated", effort -> children(effort, false))
-                .versus(BeamPeer.ELIXIR, "dynamic_child", 5),
-            Workload.rate(
-                    "dynamic child named through the registry", effort -> children(effort, true))
-                .versus(BeamPeer.ELIXIR, "dynamic_child_named", 5),
-            Workload.rate("task async and await", SupervisionWorkloads::tasks)
-                .versus(BeamPeer.ELIXIR, "task", 3),
-            Workload.of(
-                    "kill to restarted and registered again",
-                    Unit.MICROSECONDS,
-                    SupervisionWorkloads::restarts)
-                .versus(BeamPeer.ELIXIR, "restart", new Threshold.AtMost(60))));
+        Workload.rate("dynamic child started and terminated", effort -> children(effort, false))
+            .versus(BeamPeer.ELIXIR, "dynamic_child", 5),
+        Workload.rate("dynamic child named through the registry", effort -> children(effort, true))
+            .versus(BeamPeer.ELIXIR, "dynamic_child_named", 5),
+        Workload.rate("task async and await", SupervisionWorkloads::tasks)
+            .versus(BeamPeer.ELIXIR, "task", 3),
+        Workload.of(
+                "kill to restarted and registered again",
+                Unit.MICROSECONDS,
+                SupervisionWorkloads::restarts)
+            .versus(BeamPeer.ELIXIR, "restart", new Threshold.AtMost(60)));
   }
 
   private static Rounds children(Effort effort, boolean named) throws Exception {

@@ -7,7 +7,6 @@ import io.roster.bench.Peer;
 import io.roster.bench.Program;
 import io.roster.bench.ResultLines;
 import io.roster.bench.Rounds;
-import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
 import io.roster.bench.discovery.EtcdCluster;
@@ -53,19 +52,17 @@ final class DiscoveryRun {
   }
 
   private Group group() {
-    return new Group(
+    return Group.of(
         title,
-        List.of(
-            compared("list", "list 10 of %,d names".formatted(plan.tenth()), Unit.MILLISECONDS, 2),
-            compared("open", "open 1,000 watches of 10 names", Unit.MILLISECONDS, 2),
-            compared("reach", "a new name reaches 1,000 watches", Unit.MILLISECONDS, 2),
-            compared("kill", "the same, from the crash of a server", Unit.MILLISECONDS, 1),
-            compared("bulk", "register in bulk beside these watches", Unit.PER_SECOND, 5),
-            compared("single", "register and unregister", Unit.MILLISECONDS, 1.5),
-            row("others", "the same beside 4,000 other watches", Unit.TIMES)
-                .withGoal(new Threshold.AtMost(1.1)),
-            compared("crowd", "the longest beside a crowd of snapshots", Unit.MILLISECONDS, 1),
-            row("lost", "names lost in the crash", Unit.TIMES).withGoal(new Threshold.AtMost(0))));
+        compared("list", "list 10 of %,d names".formatted(plan.tenth()), Unit.MILLISECONDS, 2),
+        compared("open", "open 1,000 watches of 10 names", Unit.MILLISECONDS, 2),
+        compared("reach", "a new name reaches 1,000 watches", Unit.MILLISECONDS, 2),
+        compared("kill", "the same, from the crash of a server", Unit.MILLISECONDS, 1),
+        compared("bulk", "register in bulk beside these watches", Unit.PER_SECOND, 5),
+        compared("single", "register and unregister", Unit.MILLISECONDS, 1.5),
+        row("others", "the same beside 4,000 other watches", Unit.TIMES).atMost(1.1),
+        compared("crowd", "the longest beside a crowd of snapshots", Unit.MILLISECONDS, 1),
+        row("lost", "names lost in the crash", Unit.TIMES).atMost(0));
   }
 
   private Workload compared(String key, String work, Unit unit, double goal) {

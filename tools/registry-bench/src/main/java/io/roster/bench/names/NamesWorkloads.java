@@ -81,7 +81,7 @@ final class NamesWorkloads implements AutoCloseable {
           work.versus(hazelcast, "single", 1 / 1.3)
               .versus(BeamPeer.ERLANG_NODES, "remote_names_single", 4);
     }
-    return new Group("single", List.of(versusZooKeeper(work, "single", new Threshold.Ratio(4))));
+    return Group.of("single", versusZooKeeper(work, "single", new Threshold.Ratio(4)));
   }
 
   private Group many() {
@@ -91,14 +91,13 @@ final class NamesWorkloads implements AutoCloseable {
           work.versus(hazelcast, "many", 0.5)
               .versus(BeamPeer.ERLANG_NODES, "remote_names_many", 50);
     }
-    return new Group("many", List.of(versusZooKeeper(work, "many", new Threshold.Ratio(25))));
+    return Group.of("many", versusZooKeeper(work, "many", new Threshold.Ratio(25)));
   }
 
   private Workload versusZooKeeper(Workload work, String key, Threshold goal) {
     return peers == Peers.NONE
         ? work
-        : work.versus(zooKeeper.cached, key, goal)
-            .versus(zooKeeper.uncached, key, new Threshold.None());
+        : work.versus(zooKeeper.cached, key, goal).versus(zooKeeper.uncached, key);
   }
 
   private Group race() {
@@ -114,7 +113,7 @@ final class NamesWorkloads implements AutoCloseable {
             ? List.of(owners.withGoal(one), rate)
             : List.of(
                 owners.versus(zooKeeper.cached, "owners", one),
-                rate.versus(zooKeeper.cached, "race", new Threshold.None())));
+                rate.versus(zooKeeper.cached, "race")));
   }
 
   /** Neither system's clients have a copy of the names. */
@@ -127,112 +126,98 @@ final class NamesWorkloads implements AutoCloseable {
         Workload.rate(
             "leases: 1,000 threads of 12 clients register", _ -> clients.get().rate("many"));
     if (peers != Peers.NONE) {
-      single = single.versus(zooKeeper.uncached, "clients-single", new Threshold.None());
+      single = single.versus(zooKeeper.uncached, "clients-single");
       many = many.versus(zooKeeper.uncached, "clients-many", 5);
     }
-    return new Group("leases", List.of(single, many));
+    return Group.of("leases", single, many);
   }
 
   private Group http() {
     var callers = new Once<>(run::startHttpCallers);
     var bare = new Baseline("bare route", Map.of("echo", _ -> callers.get().rate("echo")));
-    return new Group(
+    return Group.of(
         "http",
-        List.of(
-            Workload.rate("HTTP calls to a name on another node", _ -> callers.get().rate("remote"))
-                .versus(bare, "echo", 0.5),
-            Workload.rate("HTTP calls to a name on the same node", _ -> callers.get().rate("local"))
-                .versus(bare, "echo", 0.5)));
+        Workload.rate("HTTP calls to a name on another node", _ -> callers.get().rate("remote"))
+            .versus(bare, "echo", 0.5),
+        Workload.rate("HTTP calls to a name on the same node", _ -> callers.get().rate("local"))
+            .versus(bare, "echo", 0.5));
   }
 
   private Group visible() {
     String title = "on every node at 10,000 a second, p99";
-    return new Group(
-        "visible",
-        List.of(
-            Workload.of(title, Unit.MILLISECONDS, _ -> run.visibility())
-                .withGoal(new Threshold.AtMost(20))));
+    return Group.of(
+        "visible", Workload.of(title, Unit.MILLISECONDS, _ -> run.visibility()).atMost(20));
   }
 
   private static Group lists(int names, Callable<List<Rounds>> measurement) {
     var micros = new Once<>(measurement);
     String title = "list 10 of %,d names ".formatted(names);
-    return new Group(
+    return Group.of(
         "lists",
-        List.of(
-            Workload.of(title + "in a node", Unit.MICROSECONDS, _ -> micros.get().get(0)),
-            Workload.of(title + "from a client", Unit.MICROSECONDS, _ -> micros.get().get(1))));
+        Workload.of(title + "in a node", Unit.MICROSECONDS, _ -> micros.get().get(0)),
+        Workload.of(title + "from a client", Unit.MICROSECONDS, _ -> micros.get().get(1)));
   }
 
   private Group heap() {
-    return new Group(
+    return Group.of(
         "heap",
-        List.of(
-            atMost(220, "bytes for a name on each node", Unit.BYTES, _ -> run.weighed().ownBytes()),
-            Workload.single(
-                "bytes for Hazelcast's copy on each node",
-                Unit.BYTES,
-                _ -> run.weighed().copyBytes())));
+        atMost(220, "bytes for a name on each node", Unit.BYTES, _ -> run.weighed().ownBytes()),
+        Workload.single(
+            "bytes for Hazelcast's copy on each node", Unit.BYTES, _ -> run.weighed().copyBytes()));
   }
 
   private Group growth() {
     String sizes = "%,d names to %,d".formatted(plan.names(), plan.tenth());
-    return new Group(
+    return Group.of(
         "growth",
-        List.of(
-            atMost(
-                1.2, "memory for a name, " + sizes, Unit.TIMES, _ -> run.weighed().memoryGrowth()),
-            atMost(1.5, "time for a name, " + sizes, Unit.TIMES, _ -> run.filled().timeGrowth()),
-            Workload.rate(
-                "filling with %,d names".formatted(plan.names()),
-                _ -> Rounds.of(run.filled().whole().rate())),
-            atMost(0, "filling: failed registrations", Unit.TIMES, _ -> run.filled().failed())));
+        atMost(1.2, "memory for a name, " + sizes, Unit.TIMES, _ -> run.weighed().memoryGrowth()),
+        atMost(1.5, "time for a name, " + sizes, Unit.TIMES, _ -> run.filled().timeGrowth()),
+        Workload.rate(
+            "filling with %,d names".formatted(plan.names()),
+            _ -> Rounds.of(run.filled().whole().rate())),
+        atMost(0, "filling: failed registrations", Unit.TIMES, _ -> run.filled().failed()));
   }
 
   private Group lookup() {
     var map = new Baseline("ConcurrentHashMap", Map.of("get", _ -> run.lookups().get(1)));
     var work =
         Workload.rate("whereis among %,d names".formatted(plan.names()), _ -> run.lookups().get(0));
-    return new Group("lookup", List.of(work.versus(map, "get", 0.8)));
+    return Group.of("lookup", work.versus(map, "get", 0.8));
   }
 
   private Group kill() {
-    return new Group(
+    return Group.of(
         "kill",
-        List.of(
-            atMost(1.5, "kill -9: its names are free", Unit.SECONDS, _ -> run.killed().free()),
-            atMost(
-                1, "kill -9: longest wait of a whereis", Unit.SECONDS, _ -> run.killed().lookup()),
-            atMost(1, "kill -9: longest call", Unit.SECONDS, _ -> run.killed().call()),
-            atMost(
-                1,
-                "kill -9: longest other registration",
-                Unit.SECONDS,
-                _ -> run.killed().registration()),
-            Workload.single("kill -9: failed operations", Unit.TIMES, _ -> run.killed().failed())));
+        atMost(1.5, "kill -9: its names are free", Unit.SECONDS, _ -> run.killed().free()),
+        atMost(1, "kill -9: longest wait of a whereis", Unit.SECONDS, _ -> run.killed().lookup()),
+        atMost(1, "kill -9: longest call", Unit.SECONDS, _ -> run.killed().call()),
+        atMost(
+            1,
+            "kill -9: longest other registration",
+            Unit.SECONDS,
+            _ -> run.killed().registration()),
+        Workload.single("kill -9: failed operations", Unit.TIMES, _ -> run.killed().failed()));
   }
 
   private Group join() {
-    return new Group(
+    return Group.of(
         "join",
-        List.of(
-            atMost(5, "join: the node finds every name", Unit.SECONDS, _ -> run.joined().inSync()),
-            Workload.single("join: the node is ready", Unit.SECONDS, _ -> run.joined().ready())));
+        atMost(5, "join: the node finds every name", Unit.SECONDS, _ -> run.joined().inSync()),
+        Workload.single("join: the node is ready", Unit.SECONDS, _ -> run.joined().ready()));
   }
 
   private Group heal() {
     String title = "heal of %,d conflicts: one owner each".formatted(plan.tenth());
     var times = new Once<>(() -> Heal.twice(plan));
-    return new Group(
+    return Group.of(
         "heal",
-        List.of(
-            Workload.single(title + ", in cold JVMs", Unit.SECONDS, _ -> times.get().first()),
-            atMost(6, title, Unit.SECONDS, _ -> times.get().second())));
+        Workload.single(title + ", in cold JVMs", Unit.SECONDS, _ -> times.get().first()),
+        atMost(6, title, Unit.SECONDS, _ -> times.get().second()));
   }
 
   private static Workload atMost(
       double bound, String title, Unit unit, Workload.Round measurement) {
-    return Workload.single(title, unit, measurement).withGoal(new Threshold.AtMost(bound));
+    return Workload.single(title, unit, measurement).atMost(bound);
   }
 
   private void closePeers() {

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -124,7 +123,7 @@ final class Registrar {
   }
 
   void awaitExits(List<Pid> processes) throws Exception {
-    awaitEach("exits", processes.size(), i -> !system.isAlive(processes.get(i)));
+    var _ = Polling.awaitEach("exits", processes.size(), i -> !system.isAlive(processes.get(i)));
   }
 
   /** Registers the names for the owners in turn. A failure is counted and repeated. */
@@ -164,24 +163,6 @@ final class Registrar {
 
   /** Waits until the lookup of each name has been as expected. */
   void await(String what, NameRange range, Predicate<Optional<Pid>> expected) throws Exception {
-    awaitEach(what, range.size(), i -> expected.test(names.whereis(range.get(i))));
-  }
-
-  /**
-   * Tests no position again that has passed, so that waiting takes little from what it measures.
-   */
-  private static void awaitEach(String what, int size, IntPredicate passes) throws Exception {
-    var position = new AtomicInteger();
-    var _ =
-        Polling.await(
-            what,
-            () -> {
-              int next = position.get();
-              while (next < size && passes.test(next)) {
-                next++;
-              }
-              position.set(next);
-              return next == size;
-            });
+    var _ = Polling.awaitEach(what, range.size(), i -> expected.test(names.whereis(range.get(i))));
   }
 }

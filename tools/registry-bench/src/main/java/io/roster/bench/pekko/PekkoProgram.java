@@ -31,7 +31,7 @@ final class PekkoProgram {
     var effort = Effort.valueOf(arguments[0]);
     var silent = ConfigFactory.parseString("pekko { loglevel = OFF, stdout-loglevel = OFF }");
     var config = silent.withFallback(ConfigFactory.defaultReference());
-    ActorSystem<Message> system = ActorSystem.create(counter(0), "bench", config);
+    ActorSystem<Message> system = ActorSystem.create(counter(), "bench", config);
     for (String key : Arrays.asList(arguments).subList(1, arguments.length)) {
       ResultLines.print(key, measure(key, system, effort));
     }
@@ -53,10 +53,10 @@ final class PekkoProgram {
     };
   }
 
-  private static Behavior<Message> counter(long count) {
+  private static Behavior<Message> counter() {
     return Behaviors.setup(
         _ -> {
-          long[] sum = {count};
+          long[] sum = {0};
           return Behaviors.receive(Message.class)
               .onMessage(
                   Add.class,

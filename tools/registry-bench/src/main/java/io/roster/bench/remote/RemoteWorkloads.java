@@ -7,7 +7,6 @@ import io.roster.bench.Clients;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
 import io.roster.bench.Rounds;
-import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
@@ -96,7 +95,7 @@ public final class RemoteWorkloads implements AutoCloseable {
         Workload.of("bare ping-pong of two JVMs, p50", Unit.MICROSECONDS, bare),
         Workload.of("call {name, node}, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50))
             .versus(new Baseline("bare", Map.of("p50", bare)), "p50", 1 / 1.3)
-            .versus(PEER, "remote_call_p50", new Threshold.None()),
+            .versus(PEER, "remote_call_p50"),
         Workload.of("call {name, node}, p99", Unit.MICROSECONDS, effort -> callTime(effort, 99))
             .versus(PEER, "remote_call_p99", 1));
   }
@@ -104,7 +103,7 @@ public final class RemoteWorkloads implements AutoCloseable {
   private List<Workload> throughput() {
     return List.of(
         Workload.rate("call, 1 client", effort -> calls(effort, 1, CALLS_OF_ONE))
-            .versus(PEER, "remote_call_1", new Threshold.None()),
+            .versus(PEER, "remote_call_1"),
         versusBoth("call, 100 clients", this::callsOfAll, "remote_call_100", 6),
         versusBoth("cast 1→1", this::castsOfOne, "remote_cast", 10),
         versusBoth("cast 8→1", effort -> casts(effort, 8, CASTS, SMALL), "remote_cast_8", 10),
@@ -114,7 +113,7 @@ public final class RemoteWorkloads implements AutoCloseable {
             "remote_cast_kib",
             5),
         Workload.rate("register and unregister a global name, one by one", this::registrations)
-            .versus(PEER, "remote_register", new Threshold.None()));
+            .versus(PEER, "remote_register"));
   }
 
   private static Workload versusBoth(
@@ -126,13 +125,12 @@ public final class RemoteWorkloads implements AutoCloseable {
 
   private List<Workload> bounds() {
     return List.of(
-        Workload.single("a small named cast on the wire", Unit.BYTES, _ -> castBytes())
-            .withGoal(new Threshold.AtMost(64)),
+        Workload.single("a small named cast on the wire", Unit.BYTES, _ -> castBytes()).atMost(64),
         Workload.single(
                 "memory growth of both nodes over 50,000,000 casts", Unit.BYTES, this::growth)
-            .withGoal(new Threshold.AtMost(GROWTH_BYTES_MAX)),
+            .atMost(GROWTH_BYTES_MAX),
         Workload.of("p99 of calls beside a flooded slow receiver", Unit.TIMES, this::duringFlood)
-            .withGoal(new Threshold.AtMost(2)));
+            .atMost(2));
   }
 
   private List<Workload> versus(RemoteWorkloads plain) {

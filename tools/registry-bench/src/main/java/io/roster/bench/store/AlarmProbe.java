@@ -73,9 +73,9 @@ final class AlarmProbe {
     // A name may be published after the first reply.
     Thread.sleep(AlarmClock.TYPE.idleTimeout().orElseThrow());
     var _ =
-        StoreNode.awaitEach(
+        Polling.awaitEach(
             "all ids to be passivated",
-            IntStream.range(0, count).toArray(),
+            count,
             i -> node.names().whereis(AlarmClock.TYPE.nameOf(prefix + i)).isEmpty());
   }
 

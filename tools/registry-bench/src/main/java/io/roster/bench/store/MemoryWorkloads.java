@@ -2,7 +2,6 @@ package io.roster.bench.store;
 
 import io.roster.bench.Group;
 import io.roster.bench.Suite;
-import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
 import io.roster.bench.load.Rig;
@@ -56,8 +55,8 @@ final class MemoryWorkloads implements AutoCloseable {
     var heap =
         Workload.single(
                 "heap for an idle id, on four nodes", Unit.BYTES, _ -> IdleHeap.bytesPerId(rig))
-            .withGoal(new Threshold.AtMost(IDLE_BYTES_MAX));
-    return new Group("idle", List.of(heap)).after(running::close);
+            .atMost(IDLE_BYTES_MAX);
+    return Group.of("idle", heap).after(running::close);
   }
 
   @Override

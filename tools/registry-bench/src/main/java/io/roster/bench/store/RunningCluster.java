@@ -54,11 +54,11 @@ final class RunningCluster implements AutoCloseable {
     return new RoundSeries<>(
         TITLE,
         () -> {
-          warmUp();
+          var cluster = started.get();
+          cluster.warmUp();
           for (String kind : List.of("plain", "stored")) {
-            started
-                .get()
-                .warmUp("µs for a " + kind + " call", kind + time, plan.warmUp().dividedBy(8));
+            cluster.warmUp(
+                "µs for a " + kind + " call", List.of(kind + time), plan.warmUp().dividedBy(8));
           }
         },
         () -> {

@@ -227,10 +227,10 @@ final class StoreNode implements CounterCalls {
 
   private double awaitPassivated() throws Exception {
     var tally = server.latest();
-    int[] ids = IntStream.range(0, tally.isBrief() ? tally.size() : 0).toArray();
+    int ids = tally.isBrief() ? tally.size() : 0;
     // A name may be published after the first reply.
     Thread.sleep(BRIEF.idleTimeout().orElseThrow());
-    return awaitEach(
+    return Polling.awaitEach(
         "all ids to be passivated",
         ids,
         i -> node.names().whereis(BRIEF.nameOf(tally.id(i))).isEmpty());
@@ -241,9 +241,9 @@ final class StoreNode implements CounterCalls {
     int[] ids = IntStream.range(0, tally.size()).toArray();
     IntPredicate runs = i -> node.names().whereis(name(tally, i)).isPresent();
     // Without its name, a stop would first look for the id in the store.
-    var _ = awaitEach("the names of all ids", ids, runs);
+    var _ = Polling.awaitEach("the names of all ids", ids.length, runs);
     run(node, CounterCalls.sharing(callers, ids), i -> node.fleet().stop(name(tally, i)));
-    return awaitEach("all ids to end", ids, runs.negate());
+    return Polling.awaitEach("all ids to end", ids.length, runs.negate());
   }
 
   private double keepLatest() {
@@ -260,10 +260,9 @@ final class StoreNode implements CounterCalls {
   }
 
   private double awaitPlaced(int[] ids) throws Exception {
-    return awaitEach(
-        "all ids to run on the node that the ring selects",
-        ids,
-        i -> nodeOf(i).isPresent() && nodeOf(i).equals(placeOf(i)));
+    IntPredicate isPlaced = i -> nodeOf(i).isPresent() && nodeOf(i).equals(placeOf(i));
+    return Polling.awaitEach(
+        "all ids to run on the node that the ring selects", ids.length, i -> isPlaced.test(ids[i]));
   }
 
   /** Waits until a new node runs the ids that the ring gives to it, and returns their number. */
@@ -274,18 +273,6 @@ final class StoreNode implements CounterCalls {
     int[] share = where(isItsOwn);
     var _ = awaitPlaced(share);
     return share.length;
-  }
-
-  static double awaitEach(String expected, int[] ids, IntPredicate holds) throws Exception {
-    var done = new AtomicInteger();
-    return Polling.await(
-        expected,
-        () -> {
-          while (done.get() < ids.length && holds.test(ids[done.get()])) {
-            done.incrementAndGet();
-          }
-          return done.get() == ids.length;
-        });
   }
 
   private double doom(NodeName victim) {

@@ -40,7 +40,6 @@ final class StoreWorkloads implements AutoCloseable {
   static final int SHORT_ROUNDS = 7;
 
   private static final String FIGURE = "figure";
-  private static final Threshold NO_GOAL = new Threshold.None();
 
   /** Two starts of the same cluster differ by up to this factor. */
   private static final double START_TOLERANCE = 1.2;
@@ -121,7 +120,7 @@ final class StoreWorkloads implements AutoCloseable {
                 "one caller: stored call, p50",
                 Unit.MICROSECONDS,
                 _ -> latency.ours(Latency::stored))
-            .versus(statement, FIGURE, NO_GOAL)
+            .versus(statement, FIGURE)
             .versus(update, FIGURE, 0.5));
   }
 
@@ -135,9 +134,8 @@ final class StoreWorkloads implements AutoCloseable {
     var jdbc = DurablePeer.jdbc(rig);
     var rate =
         row("each with its own id", Unit.PER_SECOND, calls, CallRound::perSecond)
-            .versus(pekko(jdbc.title(), () -> jdbcRates(jdbc)), FIGURE, NO_GOAL)
-            .versus(
-                bare("PostgreSQL, batched", isPostgres(), bare::batchedUpdates), FIGURE, NO_GOAL);
+            .versus(pekko(jdbc.title(), () -> jdbcRates(jdbc)), FIGURE)
+            .versus(bare("PostgreSQL, batched", isPostgres(), bare::batchedUpdates), FIGURE);
     var nodes =
         row("a call's CPU time in the nodes", Unit.MICROSECONDS, calls, CallRound::nodesCpu);
     var server =
@@ -169,17 +167,16 @@ final class StoreWorkloads implements AutoCloseable {
             .versus(batching, FIGURE, 1.5)
             .versus(
                 pekko(pekko.title() + ", passivated", () -> passivated.theirs(rate -> rate)),
-                FIGURE,
-                NO_GOAL)
+                FIGURE)
             .versus(
                 new Figure("Roster, not passivated", () -> first.ours(rate -> rate)), FIGURE, 0.5),
-        heap(running).withGoal(new Threshold.AtMost(2_500)));
+        heap(running).atMost(2_500));
   }
 
   private Group distantGroup() {
     String title = "round trip of " + CallRound.ROUND_TRIP.toMillis() + " ms";
     var calls = versusPekko(running.distant(), () -> CallRound.distantRate(pekko.cluster()));
-    return new Group("distant", List.of(row(title, Unit.PER_SECOND, calls, rate -> rate)));
+    return Group.of("distant", row(title, Unit.PER_SECOND, calls, rate -> rate));
   }
 
   private <T> Workload row(String title, Unit unit, Contest<T> calls, ToDoubleFunction<T> figure) {
@@ -187,7 +184,7 @@ final class StoreWorkloads implements AutoCloseable {
         .versus(
             pekko(pekko.title(), () -> calls.theirs(figure)),
             FIGURE,
-            unit == Unit.PER_SECOND ? new Threshold.Ratio(1.25) : NO_GOAL);
+            unit == Unit.PER_SECOND ? new Threshold.Ratio(1.25) : new Threshold.None());
   }
 
   private <T> Contest<T> versusPekko(RoundSeries<T> ours, Callable<T> round) {
@@ -221,75 +218,65 @@ final class StoreWorkloads implements AutoCloseable {
     var kill = new Contest<>(rig, rig.plan().rounds(), running.kills(), null);
     return List.of(
         seconds("join among " + ids + " ids: it has its share", () -> join.ours(Join::share))
-            .withGoal(new Threshold.AtMost(5)),
-        seconds("join: longest call", () -> join.ours(Join::longestCall))
-            .withGoal(new Threshold.AtMost(1)),
+            .atMost(5),
+        seconds("join: longest call", () -> join.ours(Join::longestCall)).atMost(1),
         seconds("kill -9 among " + ids + " ids: its ids answer", () -> kill.ours(Kill::sample))
-            .withGoal(new Threshold.AtMost(2)),
+            .atMost(2),
         seconds("kill -9: every one of them has answered", () -> kill.ours(Kill::all)),
         seconds("kill -9: longest call to another id", () -> kill.ours(Kill::longestOtherCall)));
   }
 
   private Group idleGroup(String ids) {
     String few = text(IdleIds.FEW);
-    return new Group(
+    return Group.of(
             "idle",
-            List.of(
-                Workload.single(
-                        ids + " idle ids: more heap than " + few,
-                        Unit.BYTES,
-                        _ -> idle.heapGrowth())
-                    .withGoal(new Threshold.AtMost(10_000_000)),
-                seconds(
-                        ids + " idle ids: start of three nodes",
-                        () -> Rounds.of(idle.secondsWithMany()))
-                    .versus(
-                        new Figure(
-                            "Roster, " + few + " idle ids", () -> Rounds.of(idle.secondsWithFew())),
-                        FIGURE,
-                        1 / START_TOLERANCE)))
+            Workload.single(
+                    ids + " idle ids: more heap than " + few, Unit.BYTES, _ -> idle.heapGrowth())
+                .atMost(10_000_000),
+            seconds(
+                    ids + " idle ids: start of three nodes",
+                    () -> Rounds.of(idle.secondsWithMany()))
+                .versus(
+                    new Figure(
+                        "Roster, " + few + " idle ids", () -> Rounds.of(idle.secondsWithFew())),
+                    FIGURE,
+                    1 / START_TOLERANCE))
         .after(this::closeRunning);
   }
 
   private Group onceGroup() {
     var plain = new Figure("plain stored calls", () -> once.rates.get().plain());
-    return new Group(
+    return Group.of(
             "once",
-            List.of(
-                Workload.rate("exactly-once calls", _ -> once.rates.get().once())
-                    .versus(plain, FIGURE, 0.8),
-                Workload.rate(
-                        "transfers: a call and a reliable send", _ -> once.rates.get().transfers())
-                    .versus(plain, FIGURE, 0.3)))
+            Workload.rate("exactly-once calls", _ -> once.rates.get().once())
+                .versus(plain, FIGURE, 0.8),
+            Workload.rate(
+                    "transfers: a call and a reliable send", _ -> once.rates.get().transfers())
+                .versus(plain, FIGURE, 0.3))
         .after(this::closeRunning);
   }
 
   private Group dueGroup() {
-    return new Group(
+    return Group.of(
             "due",
-            List.of(
-                seconds("10,000 timers due together: the last", once::burstSeconds)
-                    .withGoal(new Threshold.AtMost(2)),
-                Workload.of(
-                        "a single timer: lateness, p99",
-                        Unit.MILLISECONDS,
-                        _ -> once.singleP99Millis())
-                    .withGoal(new Threshold.AtMost(50))))
+            seconds("10,000 timers due together: the last", once::burstSeconds).atMost(2),
+            Workload.of(
+                    "a single timer: lateness, p99", Unit.MILLISECONDS, _ -> once.singleP99Millis())
+                .atMost(50))
         .after(this::closeRunning);
   }
 
   private Group pendingGroup(String ids) {
-    return new Group(
+    return Group.of(
             "pending",
-            List.of(
-                Workload.single(
-                        ids + " pending timers: added heap", Unit.BYTES, _ -> pending.addedBytes())
-                    .withGoal(new Threshold.AtMost(3_000_000)),
-                Workload.single(
-                        ids + " pending timers: added CPU",
-                        Unit.PERCENT_OF_A_CORE,
-                        _ -> pending.addedPercentOfCore())
-                    .withGoal(new Threshold.AtMost(1))))
+            Workload.single(
+                    ids + " pending timers: added heap", Unit.BYTES, _ -> pending.addedBytes())
+                .atMost(3_000_000),
+            Workload.single(
+                    ids + " pending timers: added CPU",
+                    Unit.PERCENT_OF_A_CORE,
+                    _ -> pending.addedPercentOfCore())
+                .atMost(1))
         .after(this::close);
   }
 

@@ -1,60 +1,53 @@
 package io.roster.bench.stress;
 
 import io.roster.bench.Group;
-import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
-import java.util.List;
 
 /** Overload scenarios with absolute bounds. */
 public final class StressWorkloads {
 
   /** Two Linux time slices, in milliseconds. The OS scheduler alone can cause this delay. */
-  private static final Threshold NO_DELAY = new Threshold.AtMost(6);
+  private static final int NO_DELAY = 6;
 
   /** In milliseconds. */
-  private static final Threshold BOUNDED_DELAY = new Threshold.AtMost(100);
+  private static final int BOUNDED_DELAY = 100;
 
   private StressWorkloads() {}
 
   public static Group group() {
-    return new Group(
+    return Group.of(
         "stress",
-        List.of(
-            Workload.single(
-                    "hot key of 150,000, 10,000 joins and leaves a second: behind",
-                    Unit.MILLISECONDS,
-                    HotKey::batch)
-                .withGoal(new Threshold.AtMost(HotKey.BATCH_MILLIS)),
-            repeated(
-                    "call behind 100,000 messages, times one behind 1,000",
-                    Unit.TIMES,
-                    Backlog::ahead)
-                .withGoal(new Threshold.AtMost(Backlog.FACTOR)),
-            repeated(
-                    "call with 100,000 messages of one's own, times one with none",
-                    Unit.TIMES,
-                    Backlog::own)
-                .withGoal(new Threshold.AtMost(2)),
-            milliseconds("handlers computing on all cores: delay of timers, p99", Computing::timers)
-                .withGoal(NO_DELAY),
-            milliseconds(
-                    "handlers computing on all cores: delay of platform servers, p99",
-                    Computing::platformServers)
-                .withGoal(NO_DELAY),
-            milliseconds(
-                    "handlers computing on all cores: delay of membership, p99",
-                    Computing::membership)
-                .withGoal(NO_DELAY),
-            Workload.single(
-                    "handlers computing on all cores: delay of other processes, worst",
-                    Unit.MILLISECONDS,
-                    Computing::otherProcesses)
-                .withGoal(BOUNDED_DELAY),
-            milliseconds("10,000 handlers blocked: delay of other processes, p99", Blocked::others)
-                .withGoal(NO_DELAY),
-            Workload.single("heap growth after 10,000,000 messages", Unit.BYTES, Backlog::growth)
-                .withGoal(new Threshold.AtMost(Backlog.GROWTH_BYTES))));
+        Workload.single(
+                "hot key of 150,000, 10,000 joins and leaves a second: behind",
+                Unit.MILLISECONDS,
+                HotKey::batch)
+            .atMost(HotKey.BATCH_MILLIS),
+        repeated("call behind 100,000 messages, times one behind 1,000", Unit.TIMES, Backlog::ahead)
+            .atMost(Backlog.FACTOR),
+        repeated(
+                "call with 100,000 messages of one's own, times one with none",
+                Unit.TIMES,
+                Backlog::own)
+            .atMost(2),
+        milliseconds("handlers computing on all cores: delay of timers, p99", Computing::timers)
+            .atMost(NO_DELAY),
+        milliseconds(
+                "handlers computing on all cores: delay of platform servers, p99",
+                Computing::platformServers)
+            .atMost(NO_DELAY),
+        milliseconds(
+                "handlers computing on all cores: delay of membership, p99", Computing::membership)
+            .atMost(NO_DELAY),
+        Workload.single(
+                "handlers computing on all cores: delay of other processes, worst",
+                Unit.MILLISECONDS,
+                Computing::otherProcesses)
+            .atMost(BOUNDED_DELAY),
+        milliseconds("10,000 handlers blocked: delay of other processes, p99", Blocked::others)
+            .atMost(NO_DELAY),
+        Workload.single("heap growth after 10,000,000 messages", Unit.BYTES, Backlog::growth)
+            .atMost(Backlog.GROWTH_BYTES));
   }
 
   private static Workload milliseconds(String title, Workload.Round round) {
