@@ -1,8 +1,8 @@
 package io.roster.testkit.agent;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A message between a drill and an agent: tab-separated words, after a prefix that distinguishes it
@@ -23,11 +23,7 @@ public record AgentLine(String verb, List<String> words) {
   }
 
   public static AgentLine of(String verb, Object... words) {
-    var texts = new ArrayList<String>();
-    for (var word : words) {
-      texts.add(String.valueOf(word));
-    }
-    return new AgentLine(verb, texts);
+    return new AgentLine(verb, Stream.of(words).map(String::valueOf).toList());
   }
 
   /** Returns empty if the line lacks the prefix. */

@@ -14,6 +14,7 @@ import io.roster.testkit.gossip.report.GossipReport;
 import io.roster.testkit.gossip.report.Sweep;
 import io.roster.testkit.gossip.report.SweepGoal;
 import io.roster.testkit.gossip.report.SweepGoals;
+import io.roster.testkit.gossip.report.SweepPlan;
 import io.roster.testkit.gossip.report.SweepRun;
 import io.roster.testkit.sim.LinkQuality;
 import java.io.IOException;
@@ -207,7 +208,7 @@ public final class GossipSimCommand implements RosterCommand {
         rejectScenarioOptions();
         var asked = EnumSet.noneOf(Sweep.class);
         sweeps.forEach(name -> asked.addAll(Sweep.named(name)));
-        return Sweep.cells(asked);
+        return SweepPlan.of(asked);
       }
       return nodes.stream()
           .map(count -> new Cell(Optional.empty(), preset, trial(count), runs))

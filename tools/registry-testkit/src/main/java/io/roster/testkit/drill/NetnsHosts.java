@@ -23,12 +23,10 @@ public class NetnsHosts implements DrillHosts {
   private final Path secret;
   private final Path clientSecret;
 
-  /** Throws {@link IllegalStateException} if namespaces are unavailable. */
-  public NetnsHosts(int size, Path logs) {
-    this(size, logs, false);
-  }
-
-  /** With {@code isIpv6}, the hosts have only IPv6. */
+  /**
+   * Throws {@link IllegalStateException} if namespaces are unavailable. With {@code isIpv6}, the
+   * hosts have only IPv6.
+   */
   public NetnsHosts(int size, Path logs, boolean isIpv6) {
     jvms = JvmCluster.open(logs, ReadyLine::is);
     try {

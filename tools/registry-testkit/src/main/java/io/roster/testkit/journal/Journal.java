@@ -30,13 +30,7 @@ public final class Journal implements GenServer<Journal.State, Journal.Message> 
    * @param attempt differs for each call of the writer to this journal, also for a retry
    */
   public record Write(String writer, long number, ReplyTo<Long> replyTo, long attempt)
-      implements Message {
-
-    /** A write of a writer that never retries. */
-    public Write(String writer, long number, ReplyTo<Long> replyTo) {
-      this(writer, number, replyTo, number);
-    }
-  }
+      implements Message {}
 
   public record Read(ReplyTo<Contents> replyTo) implements Message {}
 

@@ -10,7 +10,6 @@ import io.roster.worker.ModuleContext;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -51,8 +50,8 @@ public final class JournalModule implements NodeModule {
     }
     context
         .message(MESSAGES, Journal.Message.class)
-        .worker(type(KEPT, alive))
-        .worker(type(MERGED, alive).withMerge(Journal.State::merge))
+        .worker(type(KEPT))
+        .worker(type(MERGED).withMerge(Journal.State::merge))
         .worker(Filler.TYPE)
         .worker(typeWithIds(BUSY))
         .worker(typeWithIds(IDLE).withIdleTimeout(IDLE_TIMEOUT));
@@ -102,18 +101,16 @@ public final class JournalModule implements NodeModule {
     return name.hashCode() % 2 == 0 ? MERGED : KEPT;
   }
 
-  private static WorkerType<Journal.State, Journal.Message, String> type(
-      String alias, Map<Pid, ProcessName> started) {
-    return WorkerType.of(
-        alias,
-        Journal.class,
-        String.class,
-        (worker, _) -> new Journal(pid -> started.put(pid, worker.name())));
+  private WorkerType<Journal.State, Journal.Message, String> type(String alias) {
+    return WorkerType.of(alias, Journal.class, String.class, (worker, _) -> journal(worker.name()));
   }
 
   private WorkerType<Journal.State, Journal.Message, String> typeWithIds(String alias) {
-    return WorkerType.perId(
-            alias, Journal.class, worker -> new Journal(pid -> alive.put(pid, worker.name())))
+    return WorkerType.perId(alias, Journal.class, worker -> journal(worker.name()))
         .withMerge(Journal.State::merge);
+  }
+
+  private Journal journal(ProcessName name) {
+    return new Journal(pid -> alive.put(pid, name));
   }
 }

@@ -4,6 +4,7 @@ import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.journal.Entries.Range;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -24,17 +25,11 @@ public record ReadResult(
 
   /** Each range takes three words: the writer, the first number and the last. */
   AgentLine toLine() {
-    var words = new ArrayList<>();
-    words.add(reader);
-    words.add(journal);
-    words.add(beganNanos);
-    words.add(endedNanos);
+    var words = new ArrayList<Object>(List.of(reader, journal, beganNanos, endedNanos));
     shown.forEach(
         (writer, entries) -> {
           for (var range : entries.ranges()) {
-            words.add(writer);
-            words.add(range.first());
-            words.add(range.last());
+            words.addAll(List.of(writer, range.first(), range.last()));
           }
         });
     return AgentLine.of(VERB, words.toArray());

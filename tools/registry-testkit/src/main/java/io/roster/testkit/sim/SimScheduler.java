@@ -25,7 +25,6 @@ public final class SimScheduler implements Scheduler {
   private final Queue<Runnable> timers = new ArrayDeque<>();
   private boolean isPaused;
   private boolean isCrashed;
-  private long resumedNanos;
 
   /** A node whose clock equals the simulation's. */
   public SimScheduler(Simulation simulation) {
@@ -37,7 +36,6 @@ public final class SimScheduler implements Scheduler {
     this.simulation = simulation;
     this.random = simulation.fork();
     this.clockOffsetNanos = clockOffsetNanos;
-    this.resumedNanos = nowNanos();
   }
 
   @Override
@@ -72,7 +70,6 @@ public final class SimScheduler implements Scheduler {
   public void resume() {
     if (isPaused) {
       isPaused = false;
-      resumedNanos = nowNanos();
       simulation.after(Duration.ZERO, this::runBacklog);
     }
   }
@@ -94,11 +91,6 @@ public final class SimScheduler implements Scheduler {
 
   public boolean isRunning() {
     return !isPaused && !isCrashed;
-  }
-
-  /** When the node started or last resumed, by its own clock. */
-  public long resumedNanos() {
-    return resumedNanos;
   }
 
   private void runOrQueue(Queue<Runnable> queue, Runnable task) {

@@ -8,19 +8,6 @@
  * var scheduler = new SimScheduler(simulation);
  * var host = new Host<>(machine, scheduler, send ->
  *     network.datagram(self, send.to(), () -> hosts.get(send.to()).send(send.message())));
- *
- * // A test, for each of SeedRange.seeds(200). check() shrinks a schedule that fails.
- * var schedule = FaultSchedule.random(new SplittableRandom(seed), kinds, period, gap, length);
- * schedule.check(seed, (simulation, faults) -> {
- *   var cluster = new MyCluster(simulation);
- *   simulation.invariant("one owner", cluster::checkOwners);
- *   faults.run(simulation, fault -> {
- *     SimScheduler node = fault.target(cluster.schedulers());
- *     node.pause(); // or node.crash(), network.split(sides), ... depending on fault.kind()
- *     return node::resume;
- *   });
- *   simulation.runUntil("converged", Duration.ofSeconds(30), cluster::isConverged);
- * });
  * }
  */
 @NullMarked

@@ -67,7 +67,7 @@ class JournalTest {
 
   private long write(String writer, long number) {
     return journal
-        .<Long>call(replyTo -> new Journal.Write(writer, number, replyTo), TIMEOUT)
+        .<Long>call(replyTo -> new Journal.Write(writer, number, replyTo, number), TIMEOUT)
         .orElseThrow();
   }
 

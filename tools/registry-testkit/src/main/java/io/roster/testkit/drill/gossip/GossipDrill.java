@@ -49,13 +49,8 @@ public final class GossipDrill {
 
   /**
    * Throws {@link IllegalStateException} if namespaces are unavailable or the nodes do not start.
+   * With {@code isIpv6}, the namespaces have only IPv6.
    */
-  public static GossipVerdict run(GossipDrillOptions options, Path logs, Consumer<String> progress)
-      throws IOException, InterruptedException {
-    return run(options, false, logs, progress);
-  }
-
-  /** With {@code isIpv6}, the namespaces have only IPv6. */
   public static GossipVerdict run(
       GossipDrillOptions options, boolean isIpv6, Path logs, Consumer<String> progress)
       throws IOException, InterruptedException {

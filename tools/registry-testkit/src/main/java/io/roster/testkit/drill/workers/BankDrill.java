@@ -61,14 +61,9 @@ public final class BankDrill {
 
   /**
    * Throws {@link IllegalStateException} if the network, the database or the nodes cannot be
-   * started, or if the accounts cannot be read.
+   * started, or if the accounts cannot be read. With {@code isIpv6}, the nodes run in network
+   * namespaces that have only IPv6.
    */
-  public static BankVerdict run(WorkerDrillOptions options, Path logs, Consumer<String> progress)
-      throws InterruptedException {
-    return run(options, false, logs, progress);
-  }
-
-  /** With {@code isIpv6}, the nodes run in network namespaces that have only IPv6. */
   public static BankVerdict run(
       WorkerDrillOptions options, boolean isIpv6, Path logs, Consumer<String> progress)
       throws InterruptedException {

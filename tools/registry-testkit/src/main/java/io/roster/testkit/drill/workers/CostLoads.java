@@ -117,11 +117,8 @@ final class CostLoads {
                 OverloadStage.PATIENCE,
                 () -> {
                   sent.add(
-                      stage
-                          .worker(0, "outbox")
-                          .<Boolean>call(
-                              reply -> new LoadWorker.Send("inbox", items, 8, reply),
-                              OverloadStage.PATIENCE),
+                      stage.<Boolean>call(
+                          0, "outbox", reply -> new LoadWorker.Send("inbox", items, 8, reply)),
                       items);
                   return sent.accepted() > before;
                 });
@@ -133,12 +130,7 @@ final class CostLoads {
     try (var _ = stage.bystander()) {
       // Warm code and a mailbox that is never empty: a low capacity would flatter the goodput.
       var _ =
-          stage.offer(
-              2_000,
-              CALLS,
-              1,
-              turn ->
-                  stage.worker(turn, "capacity").call(OverloadStage.SMALL, OverloadStage.PATIENCE));
+          stage.offer(2_000, CALLS, 1, turn -> stage.call(turn, "capacity", OverloadStage.SMALL));
       int calls = 150;
       double millis =
           millisOf(
@@ -197,11 +189,8 @@ final class CostLoads {
             () -> {
               while (!isDone.get()) {
                 sent.add(
-                    stage
-                        .worker(0, "large")
-                        .<Boolean>call(
-                            reply -> new LoadWorker.Work(0, 4_000_000, reply),
-                            OverloadStage.PATIENCE),
+                    stage.<Boolean>call(
+                        0, "large", reply -> new LoadWorker.Work(0, 4_000_000, reply)),
                     1);
               }
             });
@@ -218,13 +207,7 @@ final class CostLoads {
   private double medianMillis(String id) throws InterruptedException {
     var millis = new ArrayList<Double>();
     while (millis.size() < 2 * CALLS) {
-      millis.add(
-          millisOf(
-              () ->
-                  stage
-                      .worker(0, id)
-                      .call(OverloadStage.SMALL, OverloadStage.PATIENCE)
-                      .orElseThrow()));
+      millis.add(millisOf(() -> stage.call(0, id, OverloadStage.SMALL).orElseThrow()));
       Thread.sleep(Duration.ofMillis(20));
     }
     return median(millis);

@@ -113,11 +113,10 @@ final class Floods {
               WIDTH,
               10,
               turn ->
-                  stage
-                      .worker(turn, senders + "-" + turn)
-                      .<Boolean>call(
-                          reply -> new LoadWorker.Send(to, 10, 20_000, reply),
-                          OverloadStage.PATIENCE));
+                  stage.<Boolean>call(
+                      turn,
+                      senders + "-" + turn,
+                      reply -> new LoadWorker.Send(to, 10, 20_000, reply)));
       Thread.sleep(HOLD);
     }
     if (stage.store.url().isPresent()) {
@@ -146,10 +145,10 @@ final class Floods {
         WIDTH,
         1,
         turn ->
-            stage
-                .worker(turn, "publisher-" + turn % WIDTH)
-                .<Boolean>call(
-                    reply -> new LoadWorker.Publish(ITEM_BYTES, reply), OverloadStage.PATIENCE));
+            stage.<Boolean>call(
+                turn,
+                "publisher-" + turn % WIDTH,
+                reply -> new LoadWorker.Publish(ITEM_BYTES, reply)));
   }
 
   private void account(String id, Flood flood) throws IOException, InterruptedException {

@@ -158,18 +158,12 @@ final class Nemesis {
       }
       hosts.add(all);
     }
-    cluster.network().split(hosts);
-    hold();
-    step(Kind.HEAL, "healing the network");
-    cluster.network().heal();
+    cutAndHeal(hosts, Kind.HEAL);
   }
 
   private void breakLink(int one, int other) throws InterruptedException {
     step(Kind.LINK, "cutting the network between n%d and n%d".formatted(one, other));
-    cluster.network().split(List.of(List.of(one), List.of(other)));
-    hold();
-    step(Kind.LINK_HEAL, "healing the network");
-    cluster.network().heal();
+    cutAndHeal(List.of(List.of(one), List.of(other)), Kind.LINK_HEAL);
   }
 
   private void killAll(List<Integer> nodes) throws InterruptedException {
@@ -206,10 +200,7 @@ final class Nemesis {
 
   private void cutStore(int victim) throws InterruptedException {
     step(Kind.STORE_CUT, "cutting the network between n%d and the database".formatted(victim));
-    cluster.network().split(List.of(List.of(victim), List.of(storeHost)));
-    hold();
-    step(Kind.STORE_HEAL, "healing the network");
-    cluster.network().heal();
+    cutAndHeal(List.of(List.of(victim), List.of(storeHost)), Kind.STORE_HEAL);
   }
 
   /** The kill is not a step with a time limit, because a full store refuses the clients too. */
@@ -228,6 +219,13 @@ final class Nemesis {
     progress.accept("deleting them");
     var _ = cluster.askFiller(writer, "unfill");
     replace(List.of(victim));
+  }
+
+  private void cutAndHeal(List<List<Integer>> sides, Kind healing) throws InterruptedException {
+    cluster.network().split(sides);
+    hold();
+    step(healing, "healing the network");
+    cluster.network().heal();
   }
 
   private void hold() throws InterruptedException {

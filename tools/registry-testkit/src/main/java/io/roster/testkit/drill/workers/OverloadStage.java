@@ -89,8 +89,12 @@ final class OverloadStage implements AutoCloseable {
     return client(turn).worker(LoadWorker.TYPE, id);
   }
 
+  <R> CallResult<R> call(int turn, String id, Function<ReplyTo<R>, LoadWorker.Message> request) {
+    return worker(turn, id).call(request, PATIENCE);
+  }
+
   LoadWorker.Status read(String id) {
-    return worker(0, id).call(LoadWorker.Read::new, PATIENCE).orElseThrow();
+    return call(0, id, LoadWorker.Read::new).orElseThrow();
   }
 
   void brake() throws IOException {
@@ -139,7 +143,7 @@ final class OverloadStage implements AutoCloseable {
     Poll.Check<RuntimeException> hasGrown =
         () -> {
           cluster.requireAllAlive();
-          return worker(0, id).call(LoadWorker.Read::new, PATIENCE)
+          return call(0, id, LoadWorker.Read::new)
                   instanceof CallResult.Replied<LoadWorker.Status>(var status)
               && handled.getAndSet(status.handled()) < status.handled();
         };

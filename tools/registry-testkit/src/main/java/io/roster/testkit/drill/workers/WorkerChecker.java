@@ -36,6 +36,10 @@ public final class WorkerChecker {
     private long longestNanos;
     private long late;
     private long missing;
+
+    Period toPeriod(Step.Kind kind) {
+      return new Period(kind, steps, answers, Duration.ofNanos(longestNanos), late, missing);
+    }
   }
 
   private final WorkerHistory history;
@@ -267,18 +271,6 @@ public final class WorkerChecker {
   }
 
   private List<Period> periods() {
-    return tallies.entrySet().stream()
-        .map(
-            entry -> {
-              var tally = entry.getValue();
-              return new Period(
-                  entry.getKey(),
-                  tally.steps,
-                  tally.answers,
-                  Duration.ofNanos(tally.longestNanos),
-                  tally.late,
-                  tally.missing);
-            })
-        .toList();
+    return tallies.entrySet().stream().map(it -> it.getValue().toPeriod(it.getKey())).toList();
   }
 }

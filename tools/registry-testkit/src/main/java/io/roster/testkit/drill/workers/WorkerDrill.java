@@ -39,14 +39,8 @@ public final class WorkerDrill {
 
   /**
    * Throws {@link IllegalStateException} if the network, the database or the nodes cannot be
-   * started.
+   * started. With {@code isIpv6}, the nodes run in network namespaces that have only IPv6.
    */
-  public static WorkerVerdict run(WorkerDrillOptions options, Path logs, Consumer<String> progress)
-      throws InterruptedException {
-    return run(options, false, logs, progress);
-  }
-
-  /** With {@code isIpv6}, the nodes run in network namespaces that have only IPv6. */
   public static WorkerVerdict run(
       WorkerDrillOptions options, boolean isIpv6, Path logs, Consumer<String> progress)
       throws InterruptedException {

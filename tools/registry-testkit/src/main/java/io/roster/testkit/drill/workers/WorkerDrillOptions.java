@@ -36,12 +36,6 @@ public record WorkerDrillOptions(
     faults = List.copyOf(faults);
   }
 
-  /** A drill on the memory store. */
-  public WorkerDrillOptions(
-      int nodes, List<WorkerFault> faults, Duration time, Range<Duration> hold, long seed) {
-    this(nodes, faults, time, hold, seed, StoreChoice.MEMORY);
-  }
-
   /** The number of the node that joins and leaves again. */
   int joiner() {
     return nodes + 1;

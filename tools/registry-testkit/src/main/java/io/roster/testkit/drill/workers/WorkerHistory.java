@@ -32,29 +32,6 @@ public record WorkerHistory(
   /** The client that reaches only the smaller side of a split. */
   static final String SMALLER_SIDE_CLIENT = "client2";
 
-  /** A history of writes to the memory store. */
-  public WorkerHistory(
-      int faults,
-      List<Step> steps,
-      List<WriteResult> writes,
-      List<WriterEntries> held,
-      Map<String, Integer> processes,
-      Kept kept,
-      List<String> problems) {
-    this(
-        faults,
-        steps,
-        writes,
-        held,
-        processes,
-        kept,
-        problems,
-        List.of(),
-        new Attempts(List.of(), List.of()),
-        0,
-        false);
-  }
-
   /** The attempts to write that failed as certainly not run, and those in the final states. */
   public record Attempts(List<WriterEntries> refused, List<WriterEntries> handled) {}
 

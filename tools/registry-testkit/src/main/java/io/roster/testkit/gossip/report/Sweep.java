@@ -2,7 +2,6 @@ package io.roster.testkit.gossip.report;
 
 import java.util.Arrays;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -22,22 +21,14 @@ public enum Sweep {
     if (name.equals("all")) {
       return EnumSet.allOf(Sweep.class);
     }
-    return Arrays.stream(values())
-        .filter(sweep -> sweep.title().equals(name))
-        .findFirst()
-        .map(EnumSet::of)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "expected a sweep of %s or all, got: %s".formatted(names(), name)));
-  }
-
-  public static List<Cell> cells(Set<Sweep> sweeps) {
-    return SweepPlan.of(sweeps);
-  }
-
-  public static String names() {
-    return Arrays.stream(values()).map(Sweep::title).collect(Collectors.joining(", "));
+    for (Sweep sweep : values()) {
+      if (sweep.title().equals(name)) {
+        return EnumSet.of(sweep);
+      }
+    }
+    var titles = Arrays.stream(values()).map(Sweep::title).collect(Collectors.joining(", "));
+    throw new IllegalArgumentException(
+        "expected a sweep of %s or all, got: %s".formatted(titles, name));
   }
 
   public String title() {

@@ -70,26 +70,19 @@ public final class SweepGoals {
             sized(quiet, 1_000, 1_000)),
         growth("load of an idle node, highest / lowest over all N", 1.1, quiet),
         factor("false positives, SWIM / Roster, 4 slow nodes of 100", 50, plain, whole),
-        worst(
+        none(
             "false positives at healthy members, 4 slow nodes of 100",
-            "",
-            0,
             CellResult::falseAtHealthy,
             whole),
-        worst(
+        none(
             "false positives at healthy members, all other runs of 100 nodes",
-            "",
-            0,
             CellResult::falseAtHealthy,
             select(row -> row.nodes() == 100 && isLan(row))),
-        worst(
+        none(
             "false positives in one-way and partial cuts",
-            "",
-            0,
             CellResult::falsePositives,
             select(row -> row.cell().isOf(Sweep.CUTS))),
-        worst(
-            "invariant violations and unfinished runs", "", 0, row -> row.failures().size(), rows));
+        none("invariant violations and unfinished runs", row -> row.failures().size(), rows));
   }
 
   private static boolean isLan(CellResult row) {
@@ -115,6 +108,11 @@ public final class SweepGoals {
             .mapToDouble(value)
             .max();
     return new SweepGoal(name, bound, true, worst, unit, runs(rows), isComplete(rows));
+  }
+
+  private static SweepGoal none(
+      String name, ToDoubleFunction<CellResult> count, List<CellResult> rows) {
+    return worst(name, "", 0, count, rows);
   }
 
   private static SweepGoal growth(String name, double bound, List<CellResult> rows) {

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The cells of each sweep. */
-final class SweepPlan {
+public final class SweepPlan {
 
   private static final List<Integer> NODES = List.of(3, 5, 10, 32, 100, 300, 1_000, 3_000, 10_000);
   private static final List<Double> LOSS = List.of(0.0, 0.01, 0.05, 0.1, 0.2, 0.3);
@@ -32,7 +32,7 @@ final class SweepPlan {
 
   private SweepPlan() {}
 
-  static List<Cell> of(Set<Sweep> sweeps) {
+  public static List<Cell> of(Set<Sweep> sweeps) {
     var plan = new SweepPlan();
     for (Sweep sweep : sweeps) {
       switch (sweep) {

@@ -44,7 +44,7 @@ class GossipDrillIT {
   private void check(GossipFault fault) throws Exception {
     var options = new GossipDrillOptions(5, fault, Duration.ofSeconds(6), 1, Duration.ofSeconds(5));
 
-    var verdict = GossipDrill.run(options, logs, System.err::println);
+    var verdict = GossipDrill.run(options, false, logs, System.err::println);
 
     assertThat(verdict.complaints())
         .allMatch(complaint -> complaint.contains("expected within"), "only missed time limits");

@@ -73,7 +73,7 @@ class PartitionDrillIT {
   @Test
   void traffic_is_relayed_when_one_connection_is_cut() throws Exception {
     var cut = Split.parseCut("a-b", 3);
-    try (var cluster = AgentDrillCluster.start(new NetnsHosts(3, logs), 3, history)) {
+    try (var cluster = AgentDrillCluster.start(new NetnsHosts(3, logs, false), 3, history)) {
       var verdict =
           new PartitionDrill(
                   new PartitionOptions(cut, 40, SHORT.hold()),

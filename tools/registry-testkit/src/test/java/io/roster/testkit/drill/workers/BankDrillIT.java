@@ -37,7 +37,7 @@ class BankDrillIT {
         new WorkerDrillOptions(
             3, List.of(faults), Duration.ZERO, Range.singleton(Duration.ZERO), 1, store);
 
-    var verdict = BankDrill.run(options, logs, System.err::println);
+    var verdict = BankDrill.run(options, false, logs, System.err::println);
 
     assertThat(verdict.isPass()).as("%s", verdict.toJson()).isTrue();
     assertThat(verdict.faults()).isEqualTo(faults.length);

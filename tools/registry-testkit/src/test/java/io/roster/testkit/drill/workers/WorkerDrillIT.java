@@ -29,9 +29,10 @@ class WorkerDrillIT {
             List.of(WorkerFault.PAUSE, WorkerFault.KILL, WorkerFault.DRAIN_KILL),
             Duration.ZERO,
             Range.closed(Duration.ofMillis(500), Duration.ofSeconds(12)),
-            1);
+            1,
+            StoreChoice.MEMORY);
 
-    var verdict = WorkerDrill.run(options, logs, System.err::println);
+    var verdict = WorkerDrill.run(options, false, logs, System.err::println);
 
     assertSafe(verdict);
     assertThat(verdict.faults()).isEqualTo(3);
@@ -43,9 +44,14 @@ class WorkerDrillIT {
   void a_full_memory_store_survives_the_kill_of_a_node() throws Exception {
     var options =
         new WorkerDrillOptions(
-            4, List.of(WorkerFault.FILL), Duration.ZERO, Range.singleton(Duration.ZERO), 1);
+            4,
+            List.of(WorkerFault.FILL),
+            Duration.ZERO,
+            Range.singleton(Duration.ZERO),
+            1,
+            StoreChoice.MEMORY);
 
-    var verdict = WorkerDrill.run(options, logs, System.err::println);
+    var verdict = WorkerDrill.run(options, false, logs, System.err::println);
 
     assertSafe(verdict);
     assertThat(verdict.faults()).isEqualTo(1);
@@ -64,7 +70,7 @@ class WorkerDrillIT {
             1,
             StoreChoice.POSTGRES);
 
-    var verdict = WorkerDrill.run(options, logs, System.err::println);
+    var verdict = WorkerDrill.run(options, false, logs, System.err::println);
 
     assertSafe(verdict);
     assertThat(verdict.faults()).isEqualTo(options.faults().size());

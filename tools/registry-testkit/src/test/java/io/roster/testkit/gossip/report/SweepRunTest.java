@@ -87,7 +87,7 @@ class SweepRunTest {
   @Test
   void every_sweep_has_cells_of_its_own() {
     for (Sweep sweep : Sweep.values()) {
-      assertThat(Sweep.cells(Sweep.named(sweep.title())))
+      assertThat(SweepPlan.of(Sweep.named(sweep.title())))
           .isNotEmpty()
           .allMatch(cell -> cell.isOf(sweep))
           .doesNotHaveDuplicates();

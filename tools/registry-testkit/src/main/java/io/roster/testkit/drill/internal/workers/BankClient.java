@@ -9,7 +9,6 @@ import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.drill.NodeReplies;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Controls a {@link BankClientMain} process. Failures are {@link IllegalStateException}s. */
 public final class BankClient {
@@ -18,15 +17,13 @@ public final class BankClient {
 
   /** Returns when the client is connected. */
   public BankClient(WorkerCluster cluster, String name, int host) throws InterruptedException {
-    program = cluster.startClient(name, host, BankClientMain.class, answersTo(replies));
+    program = cluster.startClient(name, host, BankClientMain.class, this::on);
   }
 
-  private static Consumer<AgentLine> answersTo(NodeReplies replies) {
-    return line -> {
-      if (List.of(BankClientMain.ANSWER, BankClientMain.FAILED).contains(line.verb())) {
-        replies.on(line);
-      }
-    };
+  private void on(AgentLine line) {
+    if (List.of(BankClientMain.ANSWER, BankClientMain.FAILED).contains(line.verb())) {
+      replies.on(line);
+    }
   }
 
   public String name() {

@@ -34,9 +34,6 @@ import java.util.stream.Collectors;
 /** The node JVMs of a drill, on loopback or in network namespaces. Not thread-safe. */
 public final class WorkerCluster implements AutoCloseable {
 
-  private static final List<String> CLIENT_OPTIONS =
-      List.of(JvmLaunch.NODE_LOGGING, "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-
   private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
@@ -402,7 +399,8 @@ public final class WorkerCluster implements AutoCloseable {
             String.valueOf(journals.size()));
     var launch =
         JvmLaunch.of(name, main.getName(), arguments)
-            .withJvmOptions(CLIENT_OPTIONS)
+            .withJvmOptions(List.of(JvmLaunch.NODE_LOGGING))
+            .withSmallJvm(128)
             .withPlace(place(host));
     var client = clients.start(launch, line -> AgentLine.parse(line).ifPresent(output));
     var _ = client.awaitReady(READY_TIMEOUT);

@@ -13,6 +13,21 @@ import java.util.random.RandomGenerator;
  * <p>Shrinking costs one run for each fault and accepts any failure, so its result may differ from
  * the original one. A change to the simulator changes which run a seed produces.
  *
+ * {@snippet :
+ * // A test, for each of SeedRange.seeds(200). check() shrinks a schedule that fails.
+ * var schedule = FaultSchedule.random(new SplittableRandom(seed), kinds, period, gap, length);
+ * schedule.check(seed, (simulation, faults) -> {
+ *   var cluster = new MyCluster(simulation);
+ *   simulation.invariant("one owner", cluster::checkOwners);
+ *   faults.run(simulation, fault -> {
+ *     SimScheduler node = fault.target(cluster.schedulers());
+ *     node.pause(); // or node.crash(), network.split(sides), ... depending on fault.kind()
+ *     return node::resume;
+ *   });
+ *   simulation.runUntil("converged", Duration.ofSeconds(30), cluster::isConverged);
+ * });
+ * }
+ *
  * @param <K> the kinds of fault that the simulated protocol knows, usually an enum
  */
 public record FaultSchedule<K>(List<FaultSchedule.Fault<K>> faults) {
