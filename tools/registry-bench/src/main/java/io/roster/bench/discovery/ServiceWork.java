@@ -1,4 +1,5 @@
 package io.roster.bench.discovery;
+import java.util.concurrent.ExecutorService;
 
 import static com.google.common.base.Preconditions.checkState;
 
@@ -38,6 +39,10 @@ public final class ServiceWork {
   private final List<ServiceClient> clients;
   private final Owner owner;
   private final Audience audience = new Audience(WATCHES);
+
+  /** Both registries open equally many watches at once, although only one's call blocks. */
+  private final ExecutorService openers = Executors.newFixedThreadPool(4 * CLIENTS, Thread.ofVirtual().factory());
+
   private List<Runnable> watches = List.of();
   private int services;
   private int announced;
@@ -150,9 +155,12 @@ public final class ServiceWork {
   private double open(int count, IntFunction<CompletableFuture<Runnable>> watch) {
     closeWatches();
     long begun = System.nanoTime();
-    List<CompletableFuture<Runnable>> opening = IntStream.range(0, count).mapToObj(watch).toList();
-    watches = opening.stream().map(CompletableFuture::join).toList();
+    watches = startOpening(count, watch).stream().map(Futures::getUnchecked).toList();
     return millisSince(begun);
+  }
+
+  private List<Future<Runnable>> startOpening(int count, IntFunction<CompletableFuture<Runnable>> watch) {
+    return IntStream.range(0, count).mapToObj(i -> openers.submit(() -> watch.apply(i).join())).toList();
   }
 
   private void closeWatches() {
@@ -193,19 +201,13 @@ public final class ServiceWork {
       register(expectNext());
     }
     double longest = 0;
-    try (var threads = Executors.newFixedThreadPool(4 * CLIENTS, Thread.ofVirtual().factory())) {
-      List<Future<Runnable>> opening =
-          IntStream.range(0, WATCHES)
-              .mapToObj(
-                  i -> threads.submit(() -> client(i).watch(WATCHED, audience.listener()).join()))
-              .toList();
-      do {
+    var opening = startOpening(WATCHES, i -> client(i).watch(WATCHED, audience.listener()));
+ do {
         long begun = System.nanoTime();
         registerAndUnregister();
         longest = Math.max(longest, millisSince(begun));
       } while (!opening.stream().allMatch(Future::isDone));
       watches = opening.stream().map(Futures::getUnchecked).toList();
-    }
     audience.await();
     return longest;
   }

@@ -109,15 +109,9 @@ final class DiscoveryRun {
       throws InterruptedException {
     List<String> arguments = Stream.concat(Stream.of(system), servers.stream()).toList();
     LoadNode clients = cluster.addClients(ServiceWork.class, arguments).driver();
-    cluster.report("warming up");
-    // One request at a time leaves processor time to the JIT compilers.
-    var _ = clients.ask("single " + plan.clientWarmUp());
     cluster.report("registering %,d names".formatted(plan.tenth()));
-    long begun = System.nanoTime();
     var _ = clients.ask("fill " + plan.tenth());
-    while (LoadCluster.since(begun).compareTo(plan.clientWarmUp()) < 0) {
-      cluster.report("warm-up: " + Maps.transformValues(round(clients), ResultLines::text));
-    }
+    warmUp(cluster, clients);
     var figures = new HashMap<String, List<Double>>();
     for (int i = 1; i <= NamesCluster.ROUNDS; i++) {
       Map<String, Double> round = round(clients);
@@ -131,6 +125,20 @@ final class DiscoveryRun {
     Thread.sleep(plan.round());
     figures.put("lost", List.of(clients.ask("lost")));
     return Maps.transformValues(figures, Rounds::new);
+  }
+
+  private void warmUp(NamesCluster cluster, LoadNode clients) throws InterruptedException {
+    var windows = new ArrayList<Steadiness.Window>();
+    long begun = System.nanoTime();
+    while (!Steadiness.isSteady(windows) && LoadCluster.since(begun).compareTo(plan.warmUp()) < 0) {
+      long start = System.nanoTime();
+      double compiled = cluster.sum("compiling");
+      Map<String, Double> round = round(clients);
+      double compiling = (cluster.sum("compiling") - compiled) / LoadCluster.since(start).toMillis();
+      double single = Objects.requireNonNull(round.get("single"));
+      windows.add(new Steadiness.Window(1 / single, Objects.requireNonNull(round.get("bulk")), compiling));
+      cluster.report("warm-up: " + Maps.transformValues(round, ResultLines::text));
+    }
   }
 
   private Map<String, Double> round(LoadNode clients) throws InterruptedException {
