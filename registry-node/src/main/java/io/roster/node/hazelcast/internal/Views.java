@@ -69,13 +69,20 @@ public record Views(
         .forEach(staying::remove);
     boolean agree = expected.equals(staying);
     boolean hasExtras = !gone.isEmpty() || !strangers.isEmpty();
+    long inMajority =
+        members.stream()
+            .filter(
+                it -> missing.contains(it.id().toString()) && !it.metadata().arbiterOutnumbered())
+            .count();
     return new Views(
         expected,
         missing,
         gone,
         strangers,
         agree,
-        turn(self, expected, missing, hazelcast, hasExtras));
+        2 * inMajority > expected.size()
+            ? Turn.FIRST
+            : turn(self, expected, missing, hazelcast, hasExtras));
   }
 
   public static NodeName nameOf(String node) {
@@ -84,9 +91,9 @@ public record Views(
 
   /**
    * If members are missing, a majority stays, as does a half with the first node. Other parts
-   * restart. The part with the first node restarts later, so that one part is always left to join.
-   * If Hazelcast has extra members, the oldest live member restarts first, because the others copy
-   * its list.
+   * restart. Without a majority, the part with the first node restarts later, so that one part is
+   * always left to join. If Hazelcast has extra members, the oldest live member restarts first,
+   * because the others copy its list.
    */
   private static Turn turn(
       NodeId self,
