@@ -9,11 +9,10 @@ import java.util.TreeSet;
  * Decides how to align Hazelcast's member list with gossip's.
  *
  * <p>The lists can differ for good: a frozen cluster does not merge, and a dead member may never be
- * removed. After the bound, each minority restarts its members. If no part has a majority, the one
- * with the first node waits twice as long, so that a part is always left to join. A majority never
- * restarts for missing members, or one closed port would restart all members repeatedly. If
- * Hazelcast keeps a dead member, the oldest live one restarts first, because the others copy its
- * list.
+ * removed. After the bound, each minority restarts its members. One with the first node waits twice
+ * as long, so that a part is always left to join. A majority never restarts for missing members, or
+ * one closed port would restart all members repeatedly. If Hazelcast keeps a dead member, the
+ * oldest live one restarts first, because the others copy its list.
  *
  * @param bound how long the views may differ before a member restarts
  */

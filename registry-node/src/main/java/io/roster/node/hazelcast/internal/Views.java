@@ -69,20 +69,13 @@ public record Views(
         .forEach(staying::remove);
     boolean agree = expected.equals(staying);
     boolean hasExtras = !gone.isEmpty() || !strangers.isEmpty();
-    long inMajority =
-        members.stream()
-            .filter(
-                it -> missing.contains(it.id().toString()) && !it.metadata().arbiterOutnumbered())
-            .count();
     return new Views(
         expected,
         missing,
         gone,
         strangers,
         agree,
-        2 * inMajority > expected.size()
-            ? Turn.FIRST
-            : turn(self, expected, missing, hazelcast, hasExtras));
+        turn(self, expected, missing, hazelcast, hasExtras));
   }
 
   public static NodeName nameOf(String node) {
@@ -91,9 +84,9 @@ public record Views(
 
   /**
    * If members are missing, a majority stays, as does a half with the first node. Other parts
-   * restart. Without a majority, the part with the first node restarts later, so that one part is
-   * always left to join. If Hazelcast has extra members, the oldest live member restarts first,
-   * because the others copy its list.
+   * restart. The part with the first node restarts later, so that one part is always left to join.
+   * If Hazelcast has extra members, the oldest live member restarts first, because the others copy
+   * its list.
    */
   private static Turn turn(
       NodeId self,

@@ -24,11 +24,11 @@ class ViewRepairTest {
       new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
   private static final Duration BOUND = Duration.ofSeconds(30);
 
-  /* Words such as "a#1" (up, joined), "b#1?" (up, not joined), "c#1-" (dead), "d#1>?" (leaving), "e#1+" (in a majority). */
+  /* Words such as "a#1" (up, joined), "b#1?" (up, not joined), "c#1-" (dead), "d#1>?" (leaving). */
   static List<Member> gossip(String words) {
     var members = new ArrayList<Member>();
     for (var word : words.split(" ", -1)) {
-      var id = word.replaceAll("[?>+-]", "").split("#", -1);
+      var id = word.replaceAll("[?>-]", "").split("#", -1);
       members.add(
           new Member(
               new NodeId(new NodeName(id[0]), Long.parseLong(id[1])),
@@ -38,7 +38,6 @@ class ViewRepairTest {
               NodeMetadata.PLAIN
                   .withArbiter(ADDRESS)
                   .withArbiterReady(!word.endsWith("?"))
-                  .withArbiterOutnumbered(!word.contains("+"))
                   .withLeaving(word.contains(">"))));
     }
     return members;
@@ -74,9 +73,6 @@ class ViewRepairTest {
           // later if the first node is in it
           "a, a#1 b#1 c#1, a#1, false, SECOND",
           "b, a#1 b#1 c#1, b#1 c#1, false, NEVER",
-          // unless it can join a majority
-          "a, a#1 b#1+ c#1+, a#1, false, FIRST",
-          "a, a#1 b#1+ c#1+ d#1, a#1, false, SECOND",
           // of two equal parts the one without the first node
           "a, a#1 b#1, a#1, false, NEVER",
           "b, a#1 b#1, b#1, false, FIRST",
