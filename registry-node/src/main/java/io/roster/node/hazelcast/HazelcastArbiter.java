@@ -461,7 +461,7 @@ public final class HazelcastArbiter implements AutoCloseable {
       } else {
         compare(current);
       }
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | LinkageError e) {
       if (!closed) { // closing interrupts a start
         LOG.warn("name store: {}", e.toString(), e);
       }

@@ -8,19 +8,29 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.Resources;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.constantpool.InvokeDynamicEntry;
+import java.lang.classfile.constantpool.MethodHandleEntry;
+import java.lang.classfile.constantpool.MethodTypeEntry;
+import java.lang.classfile.constantpool.PoolEntry;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -145,6 +155,44 @@ class ArrowsTest {
 
     assertThat(sizes)
         .allSatisfy((name, size) -> assertThat(size).as(name).isLessThanOrEqualTo(FILES_MAX));
+  }
+
+  /**
+   * The compiler accepts a switch or a lambda over a value whose type the class cannot access. It
+   * then fails with an {@link IllegalAccessError}, but only when it runs.
+   */
+  @ArchTest
+  static void dynamic_calls_name_only_accessible_types(JavaClasses classes) throws IOException {
+    var inaccessible = new ArrayList<String>();
+    for (JavaClass user : classes) {
+      Pattern.compile("L(io/roster/[^;]+);")
+          .matcher(dynamicSignatures(user))
+          .results()
+          .map(found -> found.group(1).replace('/', '.'))
+          .filter(classes::contain)
+          .map(classes::get)
+          .filter(type -> !type.getPackageName().equals(user.getPackageName()))
+          .filter(
+              type ->
+                  Collections.disjoint(
+                      type.getModifiers(), Set.of(JavaModifier.PUBLIC, JavaModifier.PROTECTED)))
+          .forEach(type -> inaccessible.add(user.getName() + " uses " + type.getName()));
+    }
+    assertThat(inaccessible).isEmpty();
+  }
+
+  private static String dynamicSignatures(JavaClass type) throws IOException {
+    byte[] bytes = Resources.toByteArray(type.getSource().orElseThrow().getUri().toURL());
+    var signatures = new StringBuilder();
+    for (PoolEntry entry : ClassFile.of().parse(bytes).constantPool()) {
+      switch (entry) {
+        case InvokeDynamicEntry call -> signatures.append(call.type().stringValue());
+        case MethodTypeEntry method -> signatures.append(method.descriptor().stringValue());
+        case MethodHandleEntry handle -> signatures.append(handle.reference().type().stringValue());
+        default -> {}
+      }
+    }
+    return signatures.toString();
   }
 
   /** The registry ends with the leases. The empty name is the package of {@code RosterNode}. */

@@ -27,7 +27,7 @@ public record ViewRepair(Duration bound, Optional<Difference> differing) {
   /** The timeout starts when the difference begins, and again after each restart. */
   record Difference(long sinceNanos, long timeoutStartNanos) {}
 
-  sealed interface Action {}
+  public sealed interface Action {}
 
   public record Wait() implements Action {}
 

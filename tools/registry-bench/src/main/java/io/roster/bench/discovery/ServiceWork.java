@@ -1,5 +1,4 @@
 package io.roster.bench.discovery;
-import java.util.concurrent.ExecutorService;
 
 import static com.google.common.base.Preconditions.checkState;
 
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
@@ -41,7 +41,8 @@ public final class ServiceWork {
   private final Audience audience = new Audience(WATCHES);
 
   /** Both registries open equally many watches at once, although only one's call blocks. */
-  private final ExecutorService openers = Executors.newFixedThreadPool(4 * CLIENTS, Thread.ofVirtual().factory());
+  private final ExecutorService openers =
+      Executors.newFixedThreadPool(4 * CLIENTS, Thread.ofVirtual().factory());
 
   private List<Runnable> watches = List.of();
   private int services;
@@ -159,8 +160,11 @@ public final class ServiceWork {
     return millisSince(begun);
   }
 
-  private List<Future<Runnable>> startOpening(int count, IntFunction<CompletableFuture<Runnable>> watch) {
-    return IntStream.range(0, count).mapToObj(i -> openers.submit(() -> watch.apply(i).join())).toList();
+  private List<Future<Runnable>> startOpening(
+      int count, IntFunction<CompletableFuture<Runnable>> watch) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> openers.submit(() -> watch.apply(i).join()))
+        .toList();
   }
 
   private void closeWatches() {
@@ -202,12 +206,12 @@ public final class ServiceWork {
     }
     double longest = 0;
     var opening = startOpening(WATCHES, i -> client(i).watch(WATCHED, audience.listener()));
- do {
-        long begun = System.nanoTime();
-        registerAndUnregister();
-        longest = Math.max(longest, millisSince(begun));
-      } while (!opening.stream().allMatch(Future::isDone));
-      watches = opening.stream().map(Futures::getUnchecked).toList();
+    do {
+      long begun = System.nanoTime();
+      registerAndUnregister();
+      longest = Math.max(longest, millisSince(begun));
+    } while (!opening.stream().allMatch(Future::isDone));
+    watches = opening.stream().map(Futures::getUnchecked).toList();
     audience.await();
     return longest;
   }

@@ -134,9 +134,11 @@ final class DiscoveryRun {
       long start = System.nanoTime();
       double compiled = cluster.sum("compiling");
       Map<String, Double> round = round(clients);
-      double compiling = (cluster.sum("compiling") - compiled) / LoadCluster.since(start).toMillis();
+      double compiling =
+          (cluster.sum("compiling") - compiled) / LoadCluster.since(start).toMillis();
       double single = Objects.requireNonNull(round.get("single"));
-      windows.add(new Steadiness.Window(1 / single, Objects.requireNonNull(round.get("bulk")), compiling));
+      windows.add(
+          new Steadiness.Window(1 / single, Objects.requireNonNull(round.get("bulk")), compiling));
       cluster.report("warm-up: " + Maps.transformValues(round, ResultLines::text));
     }
   }
