@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /** Starts the process systems, processes and servers of workloads. */
@@ -73,13 +74,13 @@ public final class Harness {
     }
   }
 
-  /** The work of one of several threads. */
-  public interface ThreadBody {
+  /** The work of one of several threads or turns. */
+  public interface Step {
     void run(int index) throws Exception;
   }
 
   /** Runs {@code body} on so many virtual threads and waits for all. Throws if one fails. */
-  public static void runThreads(int count, ThreadBody body) throws InterruptedException {
+  public static void runThreads(int count, Step body) throws InterruptedException {
     var tasks =
         IntStream.range(0, count)
             .<Callable<Integer>>mapToObj(
@@ -96,6 +97,18 @@ public final class Harness {
     } catch (ExecutionException e) {
       throw new IllegalStateException("a thread failed: " + e.getCause(), e);
     }
+  }
+
+  /** Repeats {@code step} for so long, at least once, and returns its median time. */
+  public static double medianMicros(Duration time, Step step) throws Exception {
+    var nanos = new Histogram(3);
+    long end = System.nanoTime() + time.toNanos();
+    for (int turn = 0; turn == 0 || System.nanoTime() - end < 0; turn++) {
+      long begun = System.nanoTime();
+      step.run(turn);
+      nanos.recordValue(System.nanoTime() - begun);
+    }
+    return nanos.getValueAtPercentile(50) / 1e3;
   }
 
   public static ServerRef<BenchServer.Message> server(ProcessSystem system) {

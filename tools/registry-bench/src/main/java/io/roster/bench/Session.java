@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ public final class Session {
     var ours = new HashMap<Workload, Rounds>();
     for (Workload work : group.workloads()) {
       measured++;
-      Rounds figure = ours(work);
+      Rounds figure = attempt(work.title(), () -> work.measurement().measure(effort));
       if (figure != null) {
         ours.put(work, figure);
         progress.accept(
@@ -71,13 +72,16 @@ public final class Session {
     progress.accept("core-to-core latency: %d ns".formatted(CoreLatency.nanos()));
   }
 
-  private @Nullable Rounds ours(Workload work) throws InterruptedException {
+  /** Returns null if the measurement fails, and records the failure. */
+  private <T> @Nullable T attempt(String what, Callable<T> measurement)
+      throws InterruptedException {
     try {
-      return work.measurement().measure(effort);
+      return measurement.call();
     } catch (InterruptedException e) {
       throw e;
     } catch (Exception e) {
-      fail(work.title(), e);
+      failures.add(what + ": " + e);
+      progress.accept(failures.getLast());
       return null;
     }
   }
@@ -89,26 +93,16 @@ public final class Session {
       return Map.of();
     }
     progress.accept(peer.title() + ": " + group.title());
-    try {
-      Map<String, Rounds> figures = peer.measure(keys, effort);
-      figures.forEach((key, rounds) -> progress.accept(peer.title() + ", " + key + ": " + rounds));
-      for (String key : keys) {
-        if (!figures.containsKey(key)) {
-          failures.add(peer.title() + ": expected a figure for " + key + ", got: none");
-        }
-      }
-      return figures;
-    } catch (InterruptedException e) {
-      throw e;
-    } catch (Exception e) {
-      fail(peer.title(), e);
+    Map<String, Rounds> figures = attempt(peer.title(), () -> peer.measure(keys, effort));
+    if (figures == null) {
       return Map.of();
     }
-  }
-
-  private void fail(String what, Exception why) {
-    String failure = what + ": " + why;
-    failures.add(failure);
-    progress.accept(failure);
+    figures.forEach((key, rounds) -> progress.accept(peer.title() + ", " + key + ": " + rounds));
+    for (String key : keys) {
+      if (!figures.containsKey(key)) {
+        failures.add(peer.title() + ": expected a figure for " + key + ", got: none");
+      }
+    }
+    return figures;
   }
 }

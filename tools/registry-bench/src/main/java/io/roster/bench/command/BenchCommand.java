@@ -70,8 +70,8 @@ public final class BenchCommand implements RosterCommand {
 
   @Command(description = "Three nodes on this machine, one JVM each.", footer = EXIT_CODES)
   int remote(@Mixin BenchOptions options) throws Exception {
-    try (var plain = RemoteWorkloads.start();
-        var encrypted = RemoteWorkloads.startEncrypted()) {
+    try (var plain = new RemoteWorkloads(/* isEncrypted= */ false);
+        var encrypted = new RemoteWorkloads(/* isEncrypted= */ true)) {
       return options.run(new Suite("remote", plain.groups(encrypted)), spec);
     }
   }

@@ -8,9 +8,7 @@ import io.roster.bench.Rounds;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import java.nio.file.Files;
-import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.Executors;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.AbstractActor;
@@ -91,16 +89,8 @@ final class PekkoNodes {
   private static Rounds rate(Effort effort, int parties, int full, IntConsumer party)
       throws Exception {
     int each = effort.count(full, parties) / parties;
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      var all = Collections.nCopies(parties, Executors.callable(() -> party.accept(each)));
-      return effort.perSecond(
-          each * parties,
-          () -> {
-            for (var done : threads.invokeAll(all)) {
-              done.get();
-            }
-          });
-    }
+    return effort.perSecond(
+        each * parties, () -> Harness.runThreads(parties, _ -> party.accept(each)));
   }
 
   private static void ask(ActorRef counter) {

@@ -2,45 +2,37 @@ package io.roster.bench.remote;
 
 import static io.roster.bench.Harness.TIMEOUT;
 
-import io.roster.bench.BenchServer;
-import io.roster.core.identity.Named;
-import io.roster.core.identity.NodeName;
-import io.roster.core.identity.ProcessName;
-import io.roster.core.server.ServerRef;
+import io.roster.net.tls.CertificateAuthority;
+import io.roster.net.tls.CertificateAuthority.Role;
 import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Nodes on loopback: one in this JVM and the others in child JVMs. */
-final class BenchCluster implements AutoCloseable {
+/** Three nodes on loopback: {@code node} in this JVM and the others in child JVMs. */
+record BenchCluster(RosterNode node, JvmCluster others) implements AutoCloseable {
 
-  private final RosterNode node;
-  private final JvmCluster others;
-  private final Path certificates;
+  private static final List<String> OTHERS = List.of("bench-b", "bench-c");
 
-  private BenchCluster(RosterNode node, JvmCluster others, Path certificates) {
-    this.node = node;
-    this.others = others;
-    this.certificates = certificates;
-  }
-
-  /**
-   * Starts {@code bench-a} in this JVM and the other nodes, and waits until they are ready. Logs go
-   * to {@code folder}. An empty {@code certificates} path disables TLS.
-   */
-  static BenchCluster start(Path folder, Path certificates, String... others) throws Exception {
+  /** Starts the nodes, and waits until they are ready. */
+  static BenchCluster start(boolean isEncrypted) throws Exception {
+    var folder = Files.createTempDirectory("roster-bench");
+    var certificates = isEncrypted ? folder.resolve("node") : Path.of("");
+    if (isEncrypted) {
+      CertificateAuthority.in(folder.resolve("authority")).issue("node", Role.NODE, certificates);
+    }
     var node = BenchNode.start("bench-a", certificates);
     var jvms = JvmCluster.open(folder, line -> line.startsWith(BenchNode.READY));
-    var cluster = new BenchCluster(node, jvms, certificates);
+    var cluster = new BenchCluster(node, jvms);
     try {
-      for (String name : others) {
-        cluster.join(name);
+      for (String name : OTHERS) {
+        cluster.join(name, certificates);
       }
-      cluster.awaitLinks(others.length);
+      cluster.awaitLinks(OTHERS.size());
       return cluster;
     } catch (Exception e) {
       cluster.close();
@@ -49,7 +41,7 @@ final class BenchCluster implements AutoCloseable {
   }
 
   /** Starts another node and returns when it runs. */
-  private void join(String name) throws InterruptedException {
+  private void join(String name, Path certificates) throws InterruptedException {
     var seed = new HostPort("127.0.0.1", node.gossipAddress().getPort());
     var arguments = List.of(name, certificates.toString(), seed.toString());
     var joined =
@@ -68,16 +60,6 @@ final class BenchCluster implements AutoCloseable {
             "expected %d linked peers within %s".formatted(peers, TIMEOUT));
       }
     }
-  }
-
-  /** The node in this JVM. */
-  RosterNode node() {
-    return node;
-  }
-
-  ServerRef<BenchServer.Message> echoServer(String name) {
-    var server = new Named(new ProcessName(BenchModule.SERVER), new NodeName(name));
-    return ServerRef.of(node.system(), server);
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.roster.bench.Unit;
 import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
 import io.roster.bench.pekko.PekkoPeer;
+import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -21,16 +22,12 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.rpc.RpcResult;
-import io.roster.net.tls.CertificateAuthority;
-import io.roster.net.tls.CertificateAuthority.Role;
 import io.roster.net.transport.Feature;
 import io.roster.net.wire.LinkMessage;
 import io.roster.net.wire.LinkWire;
 import io.roster.net.wire.SignalEnvelope;
 import io.roster.net.wire.SignalWire;
 import io.roster.node.RosterNode;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -59,25 +56,11 @@ public final class RemoteWorkloads implements AutoCloseable {
   private final RosterNode node;
   private final ServerRef<BenchServer.Message> server;
 
-  private RemoteWorkloads(BenchCluster cluster) {
-    this.cluster = cluster;
-    this.node = cluster.node();
-    this.server = cluster.echoServer(REMOTE.value());
-  }
-
-  public static RemoteWorkloads start() throws Exception {
-    return start(Files.createTempDirectory("roster-bench"), Path.of(""));
-  }
-
-  public static RemoteWorkloads startEncrypted() throws Exception {
-    var folder = Files.createTempDirectory("roster-bench");
-    var certificates = folder.resolve("node");
-    CertificateAuthority.in(folder.resolve("authority")).issue("node", Role.NODE, certificates);
-    return start(folder, certificates);
-  }
-
-  private static RemoteWorkloads start(Path folder, Path certificates) throws Exception {
-    return new RemoteWorkloads(BenchCluster.start(folder, certificates, "bench-b", "bench-c"));
+  /** Starts the nodes. */
+  public RemoteWorkloads(boolean isEncrypted) throws Exception {
+    cluster = BenchCluster.start(isEncrypted);
+    node = cluster.node();
+    server = ServerRef.of(node.system(), new Named(new ProcessName(BenchModule.SERVER), REMOTE));
   }
 
   public List<Group> groups(RemoteWorkloads encrypted) {

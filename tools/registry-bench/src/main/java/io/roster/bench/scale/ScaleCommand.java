@@ -100,9 +100,13 @@ public final class ScaleCommand implements RosterCommand {
   @Override
   public Integer call() throws Exception {
     check();
-    if (largeSize != null) {
-      return measureLarge(largeSize);
-    }
+    var out = spec.commandLine().getOut();
+    out.println(largeSize == null ? measureSizes() : measureLarge(largeSize));
+    out.flush();
+    return OK;
+  }
+
+  private String measureSizes() throws Exception {
     var measured = new TreeMap<Integer, Map<Cost, Double>>();
     try (var server = hasDatabase ? LocalPostgres.start() : null) {
       var rig = rig(server == null ? BenchStore.MEMORY : new BenchStore(server.url()));
@@ -113,13 +117,10 @@ public final class ScaleCommand implements RosterCommand {
     } catch (IllegalStateException e) {
       throw CommandFailure.failed(String.valueOf(e.getMessage()));
     }
-    var out = spec.commandLine().getOut();
-    out.println(json.isOn() ? json(measured) : table(measured).text().strip());
-    out.flush();
-    return OK;
+    return json.isOn() ? json(measured) : table(measured).text().strip();
   }
 
-  private int measureLarge(int size) throws Exception {
+  private String measureLarge(int size) throws Exception {
     BenchOptions.within("--large", size, 3, 40);
     var figures = new ArrayList<DatabaseMeter.Figure>();
     try (var server = LocalPostgres.start()) {
@@ -140,20 +141,11 @@ public final class ScaleCommand implements RosterCommand {
     } catch (IllegalStateException | StoreException | TimeoutException e) {
       throw CommandFailure.failed(String.valueOf(e.getMessage()));
     }
-    var out = spec.commandLine().getOut();
-    out.println(
-        json.isOn()
-            ? new JsonLine()
-                .put("suite", "scale")
-                .put("store", "postgres")
-                .put("rows", figures.stream().map(DatabaseMeter.Figure::json).toList())
-            : new ReportTable(
-                    List.of("cluster", "figure", "measured", "unit"),
-                    figures.stream().map(DatabaseMeter.Figure::cells).toList())
-                .text()
-                .strip());
-    out.flush();
-    return OK;
+    if (json.isOn()) {
+      return json("postgres", figures.stream().map(DatabaseMeter.Figure::json).toList());
+    }
+    var rows = figures.stream().map(DatabaseMeter.Figure::cells).toList();
+    return new ReportTable(List.of("cluster", "figure", "measured", "unit"), rows).text().strip();
   }
 
   private void check() {
@@ -194,7 +186,7 @@ public final class ScaleCommand implements RosterCommand {
     return new ReportTable(header, List.copyOf(rows.values()));
   }
 
-  private JsonLine json(Map<Integer, Map<Cost, Double>> measured) {
+  private String json(Map<Integer, Map<Cost, Double>> measured) {
     var rows = new ArrayList<JsonLine>();
     measured.forEach(
         (size, costs) ->
@@ -207,9 +199,10 @@ public final class ScaleCommand implements RosterCommand {
                             .put("nodes", size)
                             .put("formula", cost.predict(size, hasDatabase))
                             .put("measured", value))));
-    return new JsonLine()
-        .put("suite", "scale")
-        .put("store", hasDatabase ? "postgres" : "memory")
-        .put("rows", rows);
+    return json(hasDatabase ? "postgres" : "memory", rows);
+  }
+
+  private static String json(String store, List<JsonLine> rows) {
+    return new JsonLine().put("suite", "scale").put("store", store).put("rows", rows).toString();
   }
 }

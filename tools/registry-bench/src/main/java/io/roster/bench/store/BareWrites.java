@@ -1,7 +1,7 @@
 package io.roster.bench.store;
 
 import com.google.protobuf.ByteString;
-import io.roster.bench.Effort;
+import io.roster.bench.Harness;
 import io.roster.bench.Rounds;
 import io.roster.bench.load.BenchStore;
 import io.roster.bench.load.LoadCluster;
@@ -15,10 +15,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.HdrHistogram.Histogram;
 
 /** Writes to the database from this JVM, without nodes. */
-final class BareWrites {
+record BareWrites(Rig rig) {
 
   private static final int STATE_BYTES = 200;
   private static final int ROWS_OF_ONE = 100;
@@ -33,17 +32,6 @@ final class BareWrites {
       FROM unnest(?::text[], ?::bytea[]) AS batch(name, state)
       WHERE states.name = batch.name AND states.version = ?
       """;
-
-  private final Rig rig;
-
-  private interface Write {
-
-    void run(int turn) throws Exception;
-  }
-
-  BareWrites(Rig rig) {
-    this.rig = rig;
-  }
 
   /** The median microseconds of the store's own statement for one row. */
   Rounds storeStatement() throws Exception {
@@ -79,22 +67,11 @@ final class BareWrites {
     }
   }
 
-  private Rounds medianMicros(Duration warmUp, int rounds, Write write) throws Exception {
+  private Rounds medianMicros(Duration warmUp, int rounds, Harness.Step write) throws Exception {
     var turn = new AtomicInteger();
-    Effort.Body next = () -> write.run(turn.getAndIncrement());
-    var _ = medianMicros(warmUp, next);
-    return Rounds.repeat(rounds, () -> medianMicros(rig.plan().round().dividedBy(2), next));
-  }
-
-  private static double medianMicros(Duration time, Effort.Body write) throws Exception {
-    var nanos = new Histogram(3);
-    long end = System.nanoTime() + time.toNanos();
-    do {
-      long begun = System.nanoTime();
-      write.run();
-      nanos.recordValue(System.nanoTime() - begun);
-    } while (System.nanoTime() - end < 0);
-    return nanos.getValueAtPercentile(50) / 1e3;
+    Harness.Step next = _ -> write.run(turn.getAndIncrement());
+    var _ = Harness.medianMicros(warmUp, next);
+    return Rounds.repeat(rounds, () -> Harness.medianMicros(rig.plan().round().dividedBy(2), next));
   }
 
   /** Rows per second. One connection for each node updates its share of the callers' rows. */

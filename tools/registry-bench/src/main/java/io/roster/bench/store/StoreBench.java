@@ -59,7 +59,7 @@ public final class StoreBench {
       names = "--ids",
       paramLabel = "N",
       description = "The number of new and running ids. Default: " + IDS + ".")
-  private @Nullable Integer ids;
+  private int ids = IDS;
 
   @Option(
       names = "--idle-ids",
@@ -72,7 +72,7 @@ public final class StoreBench {
       names = "--warm-up",
       paramLabel = "SECONDS",
       description = "The longest warm-up of each cluster. Default: " + WARM_UP_SECONDS + ".")
-  private @Nullable Integer warmUp;
+  private int warmUp = WARM_UP_SECONDS;
 
   @Option(
       names = "--jvm-option",
@@ -111,15 +111,10 @@ public final class StoreBench {
   private Plan fullPlan() {
     return new Plan(
         CALLERS,
-        within("--ids", Objects.requireNonNullElse(ids, IDS), IDS_MIN, IDS_MAX),
+        within("--ids", ids, IDS_MIN, IDS_MAX),
         within(
             "--idle-ids", Objects.requireNonNullElse(idleIds, IDLE_IDS), IdleIds.FEW, IDLE_IDS_MAX),
-        Duration.ofSeconds(
-            within(
-                "--warm-up",
-                Objects.requireNonNullElse(warmUp, WARM_UP_SECONDS),
-                0,
-                WARM_UP_SECONDS_MAX)),
+        Duration.ofSeconds(within("--warm-up", warmUp, 0, WARM_UP_SECONDS_MAX)),
         ROUND,
         ROUNDS);
   }

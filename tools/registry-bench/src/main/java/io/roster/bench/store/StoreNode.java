@@ -33,12 +33,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAccumulator;
-import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.HdrHistogram.Histogram;
 
 /** A JVM with a node that has default options. It uses only the public API. */
 final class StoreNode implements CounterCalls {
@@ -149,7 +147,7 @@ final class StoreNode implements CounterCalls {
     run(node, all, index -> tally.replied(index, call(tally, index).orElseThrow()));
   }
 
-  static void run(RosterNode node, List<IntSupplier> all, IntConsumer call)
+  static void run(RosterNode node, List<IntSupplier> all, Harness.Step call)
       throws InterruptedException {
     List<ProcessBody> bodies =
         all.stream()
@@ -157,7 +155,7 @@ final class StoreNode implements CounterCalls {
                 caller ->
                     _ -> {
                       for (int i = caller.getAsInt(); i != DONE; i = caller.getAsInt()) {
-                        call.accept(i);
+                        call.run(i);
                       }
                     })
             .toList();
@@ -210,19 +208,10 @@ final class StoreNode implements CounterCalls {
         });
   }
 
-  private double medianMicros(Duration time, IntConsumer call) throws InterruptedException {
-    var nanos = new Histogram(3);
-    Harness.run(
-        node.system(),
-        _ -> {
-          long end = System.nanoTime() + time.toNanos();
-          for (int turn = 0; turn == 0 || System.nanoTime() - end < 0; turn++) {
-            long begun = System.nanoTime();
-            call.accept(turn);
-            nanos.recordValue(System.nanoTime() - begun);
-          }
-        });
-    return nanos.getValueAtPercentile(50) / 1e3;
+  private double medianMicros(Duration time, Harness.Step call) throws InterruptedException {
+    var median = new CompletableFuture<Double>();
+    Harness.run(node.system(), _ -> median.complete(Harness.medianMicros(time, call)));
+    return median.join();
   }
 
   private double awaitPassivated() throws Exception {
@@ -295,7 +284,7 @@ final class StoreNode implements CounterCalls {
             if (System.nanoTime() - end > 0) {
               throw new CallException(failure);
             }
-            pause(RETRY_PAUSE);
+            Thread.sleep(RETRY_PAUSE);
             result = call(running, index);
           }
           running.replied(index, result.orElseThrow());
@@ -323,7 +312,7 @@ final class StoreNode implements CounterCalls {
                   long begun = System.nanoTime();
                   running.replied(index, call(running, index).orElseThrow());
                   longest.accumulate(System.nanoTime() - begun);
-                  pause(PROBE_PAUSE);
+                  Thread.sleep(PROBE_PAUSE);
                 });
             result.complete(longest.get() / 1e9);
           } catch (InterruptedException | RuntimeException e) {
@@ -369,15 +358,6 @@ final class StoreNode implements CounterCalls {
   private double leave() {
     node.close();
     return 0;
-  }
-
-  private static void pause(Duration time) {
-    try {
-      Thread.sleep(time);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
   }
 
   private static int[] sampleOf(int[] ids) {
