@@ -12,6 +12,7 @@ import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.SecretFile;
 import io.roster.testkit.network.NetnsNetwork;
+import io.roster.testkit.network.PortRelay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -154,12 +155,12 @@ public final class DemoCluster implements AutoCloseable {
   private String reach(Function<ReadyLine, HostPort> port, String... names) {
     Function<String, Stream<SocketAddress>> ifServing =
         name -> Stream.ofNullable(serving.get(name)).map(port).map(it -> socket(name, it));
-    var forward =
-        PortForward.open(
+    var listener =
+        PortRelay.listen(
             new InetSocketAddress(LOOPBACK, 0),
             () -> Stream.of(names).flatMap(ifServing).findFirst());
-    resources.register(forward::close);
-    return LOOPBACK.getHostAddress() + ":" + forward.port();
+    resources.register(listener);
+    return LOOPBACK.getHostAddress() + ":" + listener.socket().getLocalPort();
   }
 
   private SocketAddress socket(String name, HostPort inside) {

@@ -1,12 +1,14 @@
 package io.roster.demo.cluster;
 
 import io.roster.node.cli.Main;
+import io.roster.testkit.network.PortRelay;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
 
 /** {@code roster node} in a network namespace. Unix sockets lead to its link and admin ports. */
 final class NamespacedNode {
@@ -21,13 +23,16 @@ final class NamespacedNode {
   public static void main(String[] arguments) throws IOException {
     var folder = Path.of(arguments[0]);
     var host = arguments[1];
-    // A killed node leaves its sockets behind.
-    Files.deleteIfExists(socket(folder, host, LINK_PORT).getPath());
-    Files.deleteIfExists(socket(folder, host, ADMIN_PORT).getPath());
-    PortForward.open(socket(folder, host, LINK_PORT), new InetSocketAddress(host, LINK_PORT));
-    PortForward.open(
-        socket(folder, host, ADMIN_PORT), new InetSocketAddress(DemoCluster.LOOPBACK, ADMIN_PORT));
+    forward(folder, host, new InetSocketAddress(host, LINK_PORT));
+    forward(folder, host, new InetSocketAddress(DemoCluster.LOOPBACK, ADMIN_PORT));
     Main.main(Arrays.copyOfRange(arguments, 2, arguments.length));
+  }
+
+  private static void forward(Path folder, String host, InetSocketAddress to) throws IOException {
+    var socket = socket(folder, host, to.getPort());
+    // A killed node leaves its sockets behind.
+    Files.deleteIfExists(socket.getPath());
+    PortRelay.listen(socket, () -> Optional.of(to));
   }
 
   static UnixDomainSocketAddress socket(Path folder, String host, int port) {

@@ -80,13 +80,30 @@ public final class PortRelay implements AutoCloseable {
     }
   }
 
+  /** Forwards connections from TCP or a Unix socket, until the result is closed. */
+  public static ServerSocketChannel listen(
+      SocketAddress from, Supplier<Optional<SocketAddress>> target) {
+    var family =
+        from instanceof UnixDomainSocketAddress
+            ? StandardProtocolFamily.UNIX
+            : StandardProtocolFamily.INET;
+    try {
+      var listener = ServerSocketChannel.open(family).bind(from);
+      startForwarding(listener, target, () -> {});
+      return listener;
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot listen on " + from + ": " + e.getMessage(), e);
+    }
+  }
+
   /**
    * Forwards the connections of {@code listener} in the background, until it is closed.
    *
-   * @param target is asked for each connection. If it is empty, the connection is closed
-   * @param gate runs before each write
+   * @param target supplies the address to which a new connection is forwarded. If it supplies none,
+   *     the relay closes that connection
+   * @param gate runs before each write, and can block to pause the traffic
    */
-  public static void startForwarding(
+  static void startForwarding(
       ServerSocketChannel listener, Supplier<Optional<SocketAddress>> target, Runnable gate) {
     Thread.ofPlatform().daemon().name("relay").start(() -> forwardAll(listener, target, gate));
   }
