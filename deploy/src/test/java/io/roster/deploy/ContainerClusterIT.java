@@ -54,8 +54,11 @@ class ContainerClusterIT {
       try (var client = hosts.client(TYPES, 1)) {
         everyNodeAnswersByName(client);
 
-        var options = new PartitionOptions(Split.parse("2,1", NODES), 40, Duration.ofSeconds(10));
-        var verdict = new PartitionDrill(options, cluster, history, ContainerClusterIT::say).run();
+        var options =
+            new PartitionOptions(
+                Split.parse("2,1", NODES), 40, Duration.ofSeconds(10), Duration.ZERO);
+        var verdict =
+            new PartitionDrill(options, cluster, history, ContainerClusterIT::say).run(null);
 
         assertThat(verdict.complaints()).isEmpty();
         everyNodeAnswersByName(client);

@@ -19,4 +19,11 @@ public interface NodeHandle {
   void writeLine(String line);
 
   String logTail();
+
+  /** Throws {@link IllegalStateException}, with the end of the log, if the node has exited. */
+  default void requireAlive() {
+    if (!isAlive()) {
+      throw new IllegalStateException("node %s: has exited%n%s".formatted(name(), logTail()));
+    }
+  }
 }

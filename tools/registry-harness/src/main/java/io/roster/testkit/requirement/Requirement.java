@@ -11,7 +11,6 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Something outside the JVM that a test may need. */
@@ -91,17 +90,12 @@ public enum Requirement {
   }
 
   private static Requirement byLabel(String label) {
-    return Arrays.stream(values())
-        .filter(requirement -> requirement.label().equals(label))
-        .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "expected %s to list some of %s, got: %s"
-                        .formatted(VARIABLE, labels(), label)));
-  }
-
-  private static String labels() {
-    return Arrays.stream(values()).map(Requirement::label).collect(Collectors.joining(", "));
+    var labels = Arrays.stream(values()).map(Requirement::label).toList();
+    if (!labels.contains(label)) {
+      throw new IllegalArgumentException(
+          "expected %s to list some of %s, got: %s"
+              .formatted(VARIABLE, String.join(", ", labels), label));
+    }
+    return valueOf(label.toUpperCase(Locale.ROOT));
   }
 }

@@ -7,6 +7,7 @@ import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
+import io.roster.net.codec.MessageTypes;
 import io.roster.node.RosterNode;
 import java.time.Duration;
 
@@ -22,6 +23,11 @@ public final class AgentEchoServer implements GenServer<Long, AgentEchoServer.As
   /** The global name of the server on {@code node}. */
   public static String nameOn(String node) {
     return "drill-echo-" + node;
+  }
+
+  /** The message types of a client that calls it. */
+  public static MessageTypes types() {
+    return MessageTypes.builder().register(ALIAS, Ask.class).build();
   }
 
   /** Starts the server, and retries its registration until it succeeds. */

@@ -26,6 +26,11 @@ public record AgentLine(String verb, List<String> words) {
     return new AgentLine(verb, Stream.of(words).map(String::valueOf).toList());
   }
 
+  /** Sends a line from an agent to the drill. */
+  public static void print(String verb, Object... words) {
+    System.out.println(of(verb, words));
+  }
+
   /** Returns empty if the line lacks the prefix. */
   public static Optional<AgentLine> parse(String line) {
     if (!line.startsWith(MARK)) {
@@ -33,6 +38,11 @@ public record AgentLine(String verb, List<String> words) {
     }
     var words = List.of(line.substring(MARK.length()).split("\t", -1));
     return Optional.of(new AgentLine(words.getFirst(), words.subList(1, words.size())));
+  }
+
+  /** This line with further words. */
+  public AgentLine plus(Stream<?> more) {
+    return of(verb, Stream.concat(words.stream(), more).toArray());
   }
 
   public String word(int index) {
@@ -50,6 +60,10 @@ public record AgentLine(String verb, List<String> words) {
       throw new IllegalArgumentException(
           "expected a number after %s, got: %s".formatted(verb, word(index)), e);
     }
+  }
+
+  public long longNumber(int index) {
+    return Long.parseLong(word(index));
   }
 
   @Override

@@ -9,14 +9,12 @@ import io.roster.core.process.ProcessContext;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import java.time.Duration;
-import java.util.function.Consumer;
 
 /**
  * Registers a name, holds it and reports what happens to it. Retries after an unknown outcome,
  * which is safe because registration is idempotent for one process.
  */
-record ClaimProcess(int id, ProcessName name, NameRegistry names, Consumer<AgentLine> output)
-    implements ProcessBody {
+record ClaimProcess(int id, ProcessName name, NameRegistry names) implements ProcessBody {
 
   record Release() {}
 
@@ -34,20 +32,20 @@ record ClaimProcess(int id, ProcessName name, NameRegistry names, Consumer<Agent
     while (true) {
       switch (names.register(name, self.pid())) {
         case Registration.Registered(ProcessName _, Pid pid) -> {
-          output.accept(AgentLine.of("granted", id, pid));
+          AgentLine.print("granted", id, pid);
           return true;
         }
         case Registration.AlreadyRegistered(ProcessName _, Pid owner) -> {
-          output.accept(AgentLine.of("denied", id, owner));
+          AgentLine.print("denied", id, owner);
           return false;
         }
         case Registration.NotAlive _ -> {
           return false;
         }
         case Registration.Refused(ProcessName _, String detail) ->
-            output.accept(AgentLine.of("retrying", id, detail));
+            AgentLine.print("retrying", id, detail);
         case Registration.Unknown(ProcessName _, String detail) ->
-            output.accept(AgentLine.of("retrying", id, detail));
+            AgentLine.print("retrying", id, detail);
       }
       if (self.receive(Signal.Exit.class, RETRY_DELAY).isPresent()) {
         return false;
@@ -60,16 +58,16 @@ record ClaimProcess(int id, ProcessName name, NameRegistry names, Consumer<Agent
       switch (self.receive()) {
         case Signal.Exit(Pid _, ExitReason.NameConflict(ProcessName lost, Pid winner), boolean _)
             when lost.equals(name) -> {
-          output.accept(AgentLine.of("lost", id, winner));
+          AgentLine.print("lost", id, winner);
           return;
         }
         case Signal.Exit(Pid _, ExitReason reason, boolean _) -> {
-          output.accept(AgentLine.of("ended", id, reason));
+          AgentLine.print("ended", id, reason);
           return;
         }
         case Release() -> {
           boolean held = names.unregister(name, self.pid());
-          output.accept(held ? AgentLine.of("removed", id) : AgentLine.of("not-removed", id));
+          AgentLine.print(held ? "removed" : "not-removed", id);
           return;
         }
         default -> {}

@@ -6,10 +6,9 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.Membership;
 import io.roster.node.names.GlobalNames;
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Executes {@code claim ID NAME}, {@code remove ID}, {@code replica N} and {@code alive N}, and
@@ -22,14 +21,11 @@ final class DrillAgent {
 
   private final ProcessSystem system;
   private final GlobalNames names;
-  private final Consumer<AgentLine> output;
   private final Map<Integer, Pid> holders = new ConcurrentHashMap<>();
 
-  DrillAgent(
-      ProcessSystem system, GlobalNames names, Membership membership, Consumer<AgentLine> output) {
+  DrillAgent(ProcessSystem system, GlobalNames names, Membership membership) {
     this.system = system;
     this.names = names;
-    this.output = output;
     membership.subscribe(this::onMember);
   }
 
@@ -42,8 +38,8 @@ final class DrillAgent {
           var _ = system.send(holder, new ClaimProcess.Release());
         }
       }
-      case "replica" -> output.accept(replica(line.number(0)));
-      case "alive" -> output.accept(alive(line.number(0)));
+      case "replica" -> System.out.println(replica(line.number(0)));
+      case "alive" -> System.out.println(alive(line.number(0)));
       default ->
           throw new IllegalArgumentException(
               "expected claim, remove, replica or alive, got: " + line.verb());
@@ -51,43 +47,29 @@ final class DrillAgent {
   }
 
   private void claim(int id, ProcessName name) {
-    var pid = system.spawn(new ClaimProcess(id, name, names, output));
+    var pid = system.spawn(new ClaimProcess(id, name, names));
     holders.put(id, pid);
-    system.whenExited(pid, reason -> output.accept(AgentLine.of("ended", id, reason)));
+    system.whenExited(pid, reason -> AgentLine.print("ended", id, reason));
   }
 
   private AgentLine replica(int request) {
-    var words = new ArrayList<>();
-    words.add(request);
-    names
-        .names()
-        .forEach(
-            (name, pid) -> {
-              if (!name.value().startsWith(TrafficAgent.RACE)) {
-                words.add(name);
-                words.add(pid);
-              }
-            });
-    return AgentLine.of("replica", words.toArray());
+    var words =
+        names.names().entrySet().stream()
+            .filter(it -> !it.getKey().value().startsWith(TrafficAgent.RACE))
+            .<Object>flatMap(it -> Stream.of(it.getKey(), it.getValue()));
+    return AgentLine.of("replica", request).plus(words);
   }
 
   private AgentLine alive(int request) {
-    var words = new ArrayList<>();
-    words.add(request);
-    holders.forEach(
-        (id, pid) -> {
-          if (system.isAlive(pid)) {
-            words.add(id);
-          }
-        });
-    return AgentLine.of("alive", words.toArray());
+    var alive = holders.entrySet().stream().filter(it -> system.isAlive(it.getValue()));
+    return AgentLine.of("alive", request).plus(alive.map(Map.Entry::getKey));
   }
 
   private void onMember(MemberEvent event) {
     var name = event.member().id().name();
     switch (event) {
-      case MemberEvent.Up _ -> output.accept(AgentLine.of("up", name));
-      case MemberEvent.Down _ -> output.accept(AgentLine.of("down", name));
+      case MemberEvent.Up _ -> AgentLine.print("up", name);
+      case MemberEvent.Down _ -> AgentLine.print("down", name);
       case MemberEvent.Suspected _, MemberEvent.Refuted _, MemberEvent.Updated _ -> {}
     }
   }

@@ -39,8 +39,8 @@ public final class DrillModule implements NodeModule {
       return;
     }
     AgentEchoServer.start(node);
-    var agent = new DrillAgent(node.system(), node.names(), node.membership(), System.out::println);
-    var traffic = new TrafficAgent(node, System.out::println);
+    var agent = new DrillAgent(node.system(), node.names(), node.membership());
+    var traffic = new TrafficAgent(node);
     AgentInput.listen(
         "drill@" + node.id().name(),
         line -> {

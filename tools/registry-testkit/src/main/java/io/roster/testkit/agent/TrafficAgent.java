@@ -10,7 +10,6 @@ import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
-import io.roster.net.codec.MessageTypes;
 import io.roster.net.nodes.NodeEvent;
 import io.roster.node.RosterNode;
 import io.roster.node.groups.GroupEvent;
@@ -21,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,16 +42,14 @@ public final class TrafficAgent {
   public record Publication(String node, long number) {}
 
   private final RosterNode node;
-  private final Consumer<AgentLine> output;
   private final Map<ProcessName, Pid> owned = new ConcurrentHashMap<>();
   private final Queue<Pid> joined = new ConcurrentLinkedQueue<>();
   private final Queue<Pid> monitored = new ConcurrentLinkedQueue<>();
   private final AtomicLong published = new AtomicLong();
   private volatile boolean isStopped;
 
-  TrafficAgent(RosterNode node, Consumer<AgentLine> output) {
+  TrafficAgent(RosterNode node) {
     this.node = node;
-    this.output = output;
   }
 
   void on(AgentLine line) {
@@ -71,10 +67,7 @@ public final class TrafficAgent {
         RosterClient.builder(
                 options.cluster(), options.security().clientSecret().orElseThrow().text())
             .address(node.linkAddress())
-            .types(
-                MessageTypes.builder()
-                    .register(AgentEchoServer.ALIAS, AgentEchoServer.Ask.class)
-                    .build())
+            .types(AgentEchoServer.types())
             .open();
     node.membership()
         .members()
@@ -198,6 +191,6 @@ public final class TrafficAgent {
   }
 
   private void report(Object... words) {
-    output.accept(AgentLine.of("traffic", words));
+    AgentLine.print("traffic", words);
   }
 }

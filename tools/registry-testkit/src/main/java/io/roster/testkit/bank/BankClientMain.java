@@ -41,16 +41,14 @@ public final class BankClientMain {
 
   private void on(AgentLine line) {
     try {
-      String json = new Gson().toJson(perform(line.verb(), Long.parseLong(line.word(1))));
-      System.out.println(AgentLine.of(ANSWER, line.word(0), json));
+      String json = new Gson().toJson(perform(line.verb(), line.longNumber(1)));
+      AgentLine.print(ANSWER, line.word(0), json);
     } catch (RuntimeException e) {
-      System.out.println(AgentLine.of(FAILED, line.word(0), e.toString().replaceAll("\\s+", " ")));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      AgentLine.print(FAILED, line.word(0), e.toString().replaceAll("\\s+", " "));
     }
   }
 
-  private List<?> perform(String verb, long number) throws InterruptedException {
+  private List<?> perform(String verb, long number) {
     var withOrder = IntStream.range(0, BankPlan.ACCOUNTS).filter(BankPlan::hasOrder);
     return switch (verb) {
       case "transfer" -> {

@@ -1,9 +1,11 @@
 package io.roster.testkit.bank;
 
 import static com.google.common.collect.Comparators.min;
+import static com.google.common.util.concurrent.Uninterruptibles.sleepUninterruptibly;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.worker.Workers;
@@ -54,16 +56,12 @@ final class Tellers {
   }
 
   private void work(int teller, SplittableRandom random) {
-    try {
-      while (!isFinishing) {
-        var wait = Stopwatch.createStarted();
-        if (transfer(random) instanceof CallResult.Replied) {
-          repliesOfTeller.incrementAndGet(teller);
-        }
-        Thread.sleep(min(PAUSE_MAX, PAUSE.plus(wait.elapsed().multipliedBy(PAUSE_PER_WAIT))));
+    while (!isFinishing) {
+      var wait = Stopwatch.createStarted();
+      if (transfer(random) instanceof CallResult.Replied) {
+        repliesOfTeller.incrementAndGet(teller);
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+      sleepUninterruptibly(min(PAUSE_MAX, PAUSE.plus(wait.elapsed().multipliedBy(PAUSE_PER_WAIT))));
     }
   }
 
@@ -95,11 +93,9 @@ final class Tellers {
   }
 
   /** Waits for the pending transfers. */
-  List<TransferResults> finish() throws InterruptedException {
+  List<TransferResults> finish() {
     isFinishing = true;
-    for (var thread : threads) {
-      thread.join();
-    }
+    threads.forEach(Uninterruptibles::joinUninterruptibly);
     return List.copyOf(results.values());
   }
 }

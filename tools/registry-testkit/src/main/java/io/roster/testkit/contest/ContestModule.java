@@ -18,7 +18,7 @@ public final class ContestModule implements NodeModule {
   private static final String PROPERTY = "roster.drill.contestant";
 
   private final int number = Integer.getInteger(PROPERTY, 0);
-  private final OwnerLog log = new OwnerLog(number, System.out::println);
+  private final OwnerLog log = new OwnerLog(number);
 
   /** The JVM option for the node with this number, from 1. */
   public static String enable(int number) {
@@ -46,7 +46,7 @@ public final class ContestModule implements NodeModule {
   @Override
   public void start(RosterNode node) {
     if (number > 0) {
-      var contestant = new Contestant(node, number, log, System.out::println);
+      var contestant = new Contestant(node, number, log);
       AgentInput.listen("contest@" + node.id().name(), line -> on(line, contestant));
     }
   }
@@ -60,7 +60,7 @@ public final class ContestModule implements NodeModule {
       case "take-over" -> contestant.takeOver();
       case "flush" -> {
         log.flush();
-        System.out.println(AgentLine.of("flushed", line.number(0)));
+        AgentLine.print("flushed", line.number(0));
       }
       default ->
           throw new IllegalArgumentException("expected start, take-over or flush, got: " + line);

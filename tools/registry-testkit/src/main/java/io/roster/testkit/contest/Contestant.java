@@ -7,7 +7,6 @@ import io.roster.node.RosterNode;
 import io.roster.node.locks.HeldLock;
 import io.roster.node.locks.LockResult;
 import io.roster.node.locks.Locks;
-import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.contest.Observation.Outcome;
 import io.roster.testkit.contest.Prize.Kind;
 import java.time.Duration;
@@ -17,7 +16,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
 
 /**
  * Asks for names and locks in rounds, which begin at the same moments on all nodes. Each request
@@ -34,7 +32,6 @@ final class Contestant {
   private final RosterNode node;
   private final int number;
   private final OwnerLog log;
-  private final Consumer<AgentLine> output;
 
   /** The prizes that a process of this node is asking for or owns. */
   private final Set<Prize> busy = ConcurrentHashMap.newKeySet();
@@ -50,11 +47,10 @@ final class Contestant {
     IGNORES_EXITS
   }
 
-  Contestant(RosterNode node, int number, OwnerLog log, Consumer<AgentLine> output) {
+  Contestant(RosterNode node, int number, OwnerLog log) {
     this.node = node;
     this.number = number;
     this.log = log;
-    this.output = output;
   }
 
   void start(int nodes, int names) {
@@ -164,7 +160,7 @@ final class Contestant {
     }
     decided.complete(true);
     if (prize.isFresh()) {
-      output.accept(
+      System.out.println(
           new Observation.Request(number, from, System.nanoTime(), prize.kind(), outcome).toLine());
     }
     if (outcome != Outcome.GRANTED) {

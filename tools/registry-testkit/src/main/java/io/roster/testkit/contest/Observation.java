@@ -67,12 +67,12 @@ public sealed interface Observation {
   }
 
   static Observation parse(int node, AgentLine line) {
-    long from = Long.parseLong(line.word(0));
-    long to = Long.parseLong(line.word(1));
+    long from = line.longNumber(0);
+    long to = line.longNumber(1);
     return switch (line.verb()) {
       case "owned" -> {
         var prize = new Prize(Prize.Kind.valueOf(line.word(2)), line.word(3));
-        long token = Long.parseLong(line.word(5));
+        long token = line.longNumber(5);
         yield new Ownership(node, from, to, line.number(4), prize, token, line.word(6));
       }
       case "requested" ->

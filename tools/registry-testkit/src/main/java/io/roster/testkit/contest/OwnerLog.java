@@ -4,7 +4,6 @@ import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
-import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.contest.Observation.Ownership;
 import java.time.Duration;
 import java.util.Set;
@@ -12,7 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Reports from when to when the processes of a node own their prizes. Thread-safe.
@@ -26,13 +24,11 @@ final class OwnerLog {
   private static final Duration STALL_MIN = Duration.ofMillis(100);
 
   private final int node;
-  private final Consumer<AgentLine> output;
   private final Set<Entry> entries = ConcurrentHashMap.newKeySet();
   private final AtomicInteger ids = new AtomicInteger();
 
-  OwnerLog(int node, Consumer<AgentLine> output) {
+  OwnerLog(int node) {
     this.node = node;
-    this.output = output;
   }
 
   /** Call this before the process asks for the prize, so that its exit reason cannot be missed. */
@@ -65,7 +61,7 @@ final class OwnerLog {
       LockSupport.parkNanos(SAMPLE.toNanos());
       long now = System.nanoTime();
       if (now - last >= STALL_MIN.toNanos()) {
-        output.accept(new Observation.Stall(node, last, now).toLine());
+        System.out.println(new Observation.Stall(node, last, now).toLine());
       }
       last = now;
       entries.forEach(Entry::sample);
@@ -130,7 +126,7 @@ final class OwnerLog {
     private synchronized void report() {
       if (isOwner) {
         isReported = true;
-        output.accept(new Ownership(node, from, to, id, prize, token, ending).toLine());
+        System.out.println(new Ownership(node, from, to, id, prize, token, ending).toLine());
       }
     }
   }

@@ -44,6 +44,11 @@ public class NetnsHosts implements DrillHosts {
     return Integer.parseInt(nodeName.substring(1));
   }
 
+  /** Returns {@code n1,n2} for 2. */
+  public static String firstNames(int count) {
+    return String.join(",", IntStream.rangeClosed(1, count).mapToObj(it -> "n" + it).toList());
+  }
+
   public NetnsNetwork network() {
     return network;
   }

@@ -1,14 +1,15 @@
 package io.roster.testkit.drill;
 
 import io.roster.testkit.agent.AgentLine;
+import io.roster.testkit.cluster.NodeHandle;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** Matches the replies of agents to pending requests. Thread-safe. */
 public final class NodeReplies {
@@ -16,32 +17,35 @@ public final class NodeReplies {
   private final AtomicInteger requests = new AtomicInteger();
   private final Map<Integer, CompletableFuture<AgentLine>> waiting = new ConcurrentHashMap<>();
 
-  public record Question(int id, CompletableFuture<AgentLine> answer) {}
+  /** A request that was sent. */
+  public record Question(CompletableFuture<AgentLine> answer) {
 
-  public Question ask() {
+    /** Throws {@link IllegalStateException} on timeout. */
+    public AgentLine await(Duration within, String who) throws InterruptedException {
+      try {
+        return answer.orTimeout(within.toMillis(), TimeUnit.MILLISECONDS).get();
+      } catch (ExecutionException e) {
+        throw new IllegalStateException(
+            "%s: no reply within %d s".formatted(who, within.toSeconds()), e.getCause());
+      }
+    }
+  }
+
+  /** Sends a command whose first word is a new request id. */
+  public Question ask(NodeHandle agent, String verb, Object... words) {
     int id = requests.incrementAndGet();
     var answer = new CompletableFuture<AgentLine>();
     waiting.put(id, answer);
-    return new Question(id, answer);
+    var _ = answer.whenComplete((_, _) -> waiting.remove(id));
+    agent.writeLine(AgentLine.of(verb, id).plus(Stream.of(words)).toString());
+    return new Question(answer);
   }
 
   /** Accepts a reply. Its first word is the id of the request. */
   public void on(AgentLine answer) {
-    var question = waiting.remove(answer.number(0));
+    var question = waiting.get(answer.number(0));
     if (question != null) {
       question.complete(answer);
-    }
-  }
-
-  /** Throws {@link IllegalStateException} on timeout. */
-  public AgentLine await(Question question, Duration within, String who)
-      throws InterruptedException {
-    try {
-      return question.answer().get(within.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException | ExecutionException e) {
-      waiting.remove(question.id());
-      throw new IllegalStateException(
-          "%s: no reply within %d s".formatted(who, within.toSeconds()), e);
     }
   }
 }

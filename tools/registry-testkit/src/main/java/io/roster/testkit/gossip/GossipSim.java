@@ -14,6 +14,7 @@ import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.PacketCodec;
 import io.roster.net.membership.wire.StreamCodec;
 import io.roster.net.membership.wire.StreamMessage;
+import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.net.InetAddress;
@@ -31,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -75,10 +75,9 @@ public final class GossipSim {
     List<GossipEffect> step(SimNode node, @Nullable GossipInput input, long nowNanos);
   }
 
-  public GossipSim(
-      Simulation simulation, SimNetwork<InetSocketAddress> network, GossipOptions options) {
+  public GossipSim(Simulation simulation, LinkQuality link, GossipOptions options) {
     this.simulation = simulation;
-    this.network = network;
+    this.network = new SimNetwork<>(simulation, link);
     this.options = options;
     this.streams = new SimStreams(this, network, options.streamTimeout());
   }
@@ -163,14 +162,6 @@ public final class GossipSim {
     return begin(new Swim(member(id, address(index)), options, simulation.fork()), seeds);
   }
 
-  /** Starts nodes that join through the first {@code seeds} addresses. */
-  public void startCold(int count, int seeds) {
-    var known = IntStream.range(0, seeds).mapToObj(GossipSim::address).toList();
-    for (int i = 0; i < count; i++) {
-      start(new NodeId(new NodeName("n" + i), 1), i, known);
-    }
-  }
-
   public SimNode restart(SimNode node, List<InetSocketAddress> seeds) {
     return restart(node, node.id().incarnation() + 1, seeds);
   }
@@ -198,22 +189,8 @@ public final class GossipSim {
     hold(node, SimNode.State.PAUSED, time);
   }
 
-  /** Delays all traffic of a node. */
-  public void block(SimNode node, Duration time) {
-    hold(node, SimNode.State.BLOCKED, time);
-  }
-
-  /** Delays the incoming traffic of a node. */
-  public void deafen(SimNode node, Duration time) {
-    hold(node, SimNode.State.DEAF, time);
-  }
-
-  /** Delays the outgoing traffic of a node. */
-  public void mute(SimNode node, Duration time) {
-    hold(node, SimNode.State.MUTE, time);
-  }
-
-  private void hold(SimNode node, SimNode.State state, Duration time) {
+  /** Puts a running node into {@code state} for some time. */
+  void hold(SimNode node, SimNode.State state, Duration time) {
     if (node.isRunning()) {
       note("%s is %s for %s".formatted(node.id(), state, time));
       node.become(state);
@@ -244,21 +221,6 @@ public final class GossipSim {
       }
     }
     return running.stream().allMatch(node -> running.stream().allMatch(node::seesAlive));
-  }
-
-  /** Runs until {@link #isConverged} and returns the elapsed time. Fails after {@code limit}. */
-  public Duration converge(Duration limit) {
-    long from = simulation.nowNanos();
-    boolean quiet = simulation.reaches(limit, this::isConverged);
-    try {
-      ConvergenceCheck.check(this);
-    } catch (AssertionError e) {
-      throw simulation.failure(String.valueOf(e.getMessage()), e);
-    }
-    if (!quiet) {
-      throw simulation.failure("still not converged after " + limit, null);
-    }
-    return Duration.ofNanos(simulation.nowNanos() - from);
   }
 
   public static InetSocketAddress address(int index) {

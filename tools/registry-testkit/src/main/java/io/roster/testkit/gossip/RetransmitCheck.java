@@ -30,14 +30,7 @@ final class RetransmitCheck {
 
   private int mostUp;
 
-  private static final class Passed {
-    final Rumor rumor;
-    int times;
-
-    Passed(Rumor rumor) {
-      this.rumor = rumor;
-    }
-  }
+  private record Passed(Rumor rumor, int times) {}
 
   RetransmitCheck(GossipSim cluster, SimNode node) {
     this.cluster = cluster;
@@ -64,18 +57,15 @@ final class RetransmitCheck {
   }
 
   private void pass(Rumor rumor) {
-    var last =
-        passed.compute(
-            rumor.about().name(),
-            (_, before) ->
-                before != null && before.rumor.equals(rumor) ? before : new Passed(rumor));
-    last.times++;
+    var last = passed.get(rumor.about().name());
+    int times = last != null && last.rumor.equals(rumor) ? last.times + 1 : 1;
+    passed.put(rumor.about().name(), new Passed(rumor, times));
     int most =
         cluster.options().retransmitMultiplier()
             * Math.max(1, (int) Math.ceil(Math.log10(mostUp + 1.0)));
     Invariant.I7.require(
-        last.times <= most,
-        () -> "%s retransmits %s %d times, limit %d".formatted(node.id(), rumor, last.times, most));
+        times <= most,
+        () -> "%s retransmits %s %d times, limit %d".formatted(node.id(), rumor, times, most));
   }
 
   private boolean concerns(Rumor rumor, GossipEffect.Send send, @Nullable GossipInput input) {

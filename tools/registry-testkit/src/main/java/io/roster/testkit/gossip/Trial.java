@@ -49,16 +49,15 @@ public final class Trial {
   public Trial(TrialOptions options, long seed) {
     this.options = options;
     this.simulation = new Simulation(seed);
-    this.network = new SimNetwork<>(simulation, options.link());
-    this.cluster = new GossipSim(simulation, network, options.gossip());
-    if (!options.bytesCounted()) {
-      cluster.countNoBytes();
-    }
+    this.cluster = new GossipSim(simulation, options.link(), options.gossip());
+    this.network = cluster.network();
   }
 
   public TrialResult run() {
     if (options.bytesCounted()) {
       cluster.observe(new GossipInvariants(cluster));
+    } else {
+      cluster.countNoBytes();
     }
     cluster.observe(this::observe);
     cluster.startJoined(options.nodes());
@@ -129,7 +128,7 @@ public final class Trial {
   private void stall(SimNode node, long untilNanos) {
     if (simulation.nowNanos() < untilNanos) {
       var anomaly = options.anomaly();
-      cluster.block(node, anomaly.blocked());
+      cluster.hold(node, SimNode.State.BLOCKED, anomaly.blocked());
       simulation.after(anomaly.blocked().plus(anomaly.runs()), () -> stall(node, untilNanos));
     }
   }

@@ -13,17 +13,7 @@ import org.jspecify.annotations.Nullable;
  * I9: rumors go only to known members, and an ack to an unknown address is no larger than the ping.
  * As an exception, an old incarnation is notified of its successor.
  */
-final class UnknownAddressCheck {
-
-  private final GossipSim cluster;
-  private final SimNode node;
-  private final MergeCheck merge;
-
-  UnknownAddressCheck(GossipSim cluster, SimNode node, MergeCheck merge) {
-    this.cluster = cluster;
-    this.node = node;
-    this.merge = merge;
-  }
+record UnknownAddressCheck(GossipSim cluster, SimNode node, MergeCheck merge) {
 
   /** Must run before {@link MergeCheck} records the step. */
   void stepped(@Nullable GossipInput input, List<GossipEffect> effects) {

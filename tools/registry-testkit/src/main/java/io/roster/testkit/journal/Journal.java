@@ -125,7 +125,7 @@ public final class Journal implements GenServer<Journal.State, Journal.Message> 
   @Override
   public void terminate(ExitReason reason, State state) {
     if (reason.equals(new ExitReason.Shutdown(PASSIVATED))) {
-      System.out.println(AgentLine.of(PASSIVATED));
+      AgentLine.print(PASSIVATED);
     }
   }
 }

@@ -9,31 +9,27 @@ import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
 import io.roster.testkit.agent.AgentLine;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 
 /** Executes a drill's commands on a node. The first word of each command is a request id. */
 final class JournalAgent {
 
   private final RosterNode node;
   private final Map<Pid, ProcessName> journals;
-  private final Consumer<AgentLine> print;
   private final Filler filler;
 
-  JournalAgent(RosterNode node, Map<Pid, ProcessName> journals, Consumer<AgentLine> print) {
+  JournalAgent(RosterNode node, Map<Pid, ProcessName> journals) {
     this.node = node;
     this.journals = journals;
-    this.print = print;
     this.filler = new Filler(node);
   }
 
   void on(AgentLine line) {
     int request = line.number(0);
     try {
-      print.accept(
+      System.out.println(
           switch (line.verb()) {
             case "start" -> start(request, line.number(1));
             case "state" -> state(request);
@@ -52,7 +48,7 @@ final class JournalAgent {
           });
     } catch (RuntimeException e) {
       // A node cannot list its workers while the database is away.
-      print.accept(AgentLine.of("failed", request, e.toString().replaceAll("\\s+", " ")));
+      AgentLine.print("failed", request, e.toString().replaceAll("\\s+", " "));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -64,15 +60,11 @@ final class JournalAgent {
       starts.put(
           name, node.fleet().startAsync(new ProcessName(name), JournalModule.typeOf(name), ""));
     }
-    var words = new ArrayList<>();
-    words.add(request);
-    starts.forEach(
-        (name, start) -> {
-          if (!(start.join() instanceof WorkerStart.Started)) {
-            words.add(name + ": " + start.join());
-          }
-        });
-    return AgentLine.of("started", words.toArray());
+    var failures =
+        starts.entrySet().stream()
+            .filter(it -> !(it.getValue().join() instanceof WorkerStart.Started))
+            .map(it -> it.getKey() + ": " + it.getValue().join());
+    return AgentLine.of("started", request).plus(failures);
   }
 
   private boolean areAllPlaced() {
@@ -101,12 +93,7 @@ final class JournalAgent {
   }
 
   private void printEntries(String journal, Journal.State state) {
-    state
-        .contents()
-        .byWriter()
-        .forEach(
-            (writer, entries) ->
-                print.accept(new WriterEntries(journal, writer, entries).toLine()));
+    WriterEntries.printAll(WriterEntries.VERB, journal, state.contents().byWriter());
   }
 
   /**
@@ -114,15 +101,12 @@ final class JournalAgent {
    * process.
    */
   private AgentLine state(int request) {
-    var words = new ArrayList<>();
-    words.add(request);
-    words.add(node.membership().members().stream().filter(Member::isUp).count());
-    words.add(
+    long nodes = node.membership().members().stream().filter(Member::isUp).count();
+    long running =
         node.fleet().workers().stream()
             .filter(worker -> worker.pid().isPresent() && isDeclared(worker))
-            .count());
+            .count();
     journals.keySet().removeIf(pid -> !node.system().isAlive(pid));
-    words.addAll(journals.values());
-    return AgentLine.of("state", words.toArray());
+    return AgentLine.of("state", request, nodes, running).plus(journals.values().stream());
   }
 }

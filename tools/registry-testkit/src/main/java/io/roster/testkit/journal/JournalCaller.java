@@ -7,7 +7,6 @@ import io.roster.core.signal.ExitReason;
 import io.roster.net.client.ClientTarget;
 import io.roster.net.client.RosterClient;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CountDownLatch;
@@ -149,18 +148,12 @@ final class JournalCaller {
     do {
       var contents = read();
       if (contents.isPresent()) {
-        print(WriterEntries.VERB, contents.get().byWriter());
-        print(WriterEntries.HANDLED, contents.get().attempts());
+        WriterEntries.printAll(WriterEntries.VERB, journal, contents.get().byWriter());
+        WriterEntries.printAll(WriterEntries.HANDLED, journal, contents.get().attempts());
         return;
       }
       LockSupport.parkNanos(RETRY_DELAY.toNanos());
     } while (System.nanoTime() - deadline < 0);
-  }
-
-  private void print(String verb, Map<String, Entries> byWriter) {
-    byWriter.forEach(
-        (author, entries) ->
-            System.out.println(new WriterEntries(journal, author, entries).toLine(verb)));
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.roster.testkit.journal;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.net.client.RosterClient;
 import io.roster.net.codec.MessageTypes;
 import io.roster.testkit.agent.AgentLine;
@@ -43,12 +44,12 @@ public final class JournalClientMain {
       case "finish" -> {
         callers.forEach(JournalCaller::finish);
         join();
-        System.out.println(AgentLine.of("finished", line.word(0)));
+        AgentLine.print("finished", line.word(0));
       }
       case "read" -> {
         forEachJournal(JournalCaller::printContents);
         join();
-        System.out.println(AgentLine.of("read", line.word(0)));
+        AgentLine.print("read", line.word(0));
       }
       default ->
           throw new IllegalArgumentException("expected write, finish or read, got: " + line.verb());
@@ -62,13 +63,7 @@ public final class JournalClientMain {
   }
 
   private void join() {
-    try {
-      for (var thread : threads) {
-        thread.join();
-      }
-      threads.clear();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    threads.forEach(Uninterruptibles::joinUninterruptibly);
+    threads.clear();
   }
 }

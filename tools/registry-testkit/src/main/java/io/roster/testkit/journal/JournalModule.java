@@ -60,8 +60,7 @@ public final class JournalModule implements NodeModule {
   @Override
   public void start(RosterNode node) {
     if (isEnabled()) {
-      AgentInput.listen(
-          "journals@" + node.id().name(), new JournalAgent(node, alive, System.out::println)::on);
+      AgentInput.listen("journals@" + node.id().name(), new JournalAgent(node, alive)::on);
     }
   }
 

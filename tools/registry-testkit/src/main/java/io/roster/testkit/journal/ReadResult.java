@@ -38,14 +38,10 @@ public record ReadResult(
   public static ReadResult parse(AgentLine line) {
     var shown = new HashMap<String, Entries>();
     for (int i = FIRST_RANGE; i < line.words().size(); i += 3) {
-      var range = new Range(Long.parseLong(line.word(i + 1)), Long.parseLong(line.word(i + 2)));
+      var range = new Range(line.longNumber(i + 1), line.longNumber(i + 2));
       shown.merge(line.word(i), Entries.of(range), Entries::merge);
     }
     return new ReadResult(
-        line.word(0),
-        line.word(1),
-        Long.parseLong(line.word(2)),
-        Long.parseLong(line.word(3)),
-        shown);
+        line.word(0), line.word(1), line.longNumber(2), line.longNumber(3), shown);
   }
 }

@@ -40,12 +40,10 @@ public record WriteResult(
     return new WriteResult(
         line.word(0),
         line.word(1),
-        Long.parseLong(line.word(2)),
-        Long.parseLong(line.word(3)),
-        Long.parseLong(line.word(4)),
-        line.word(5).isEmpty()
-            ? OptionalLong.empty()
-            : OptionalLong.of(Long.parseLong(line.word(5))),
+        line.longNumber(2),
+        line.longNumber(3),
+        line.longNumber(4),
+        line.word(5).isEmpty() ? OptionalLong.empty() : OptionalLong.of(line.longNumber(5)),
         line.word(6));
   }
 

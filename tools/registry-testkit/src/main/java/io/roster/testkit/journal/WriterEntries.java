@@ -3,6 +3,8 @@ package io.roster.testkit.journal;
 import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.journal.Entries.Range;
 import java.util.ArrayList;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /** The entries of one writer in one journal. */
 public record WriterEntries(String journal, String writer, Entries entries) {
@@ -17,31 +19,22 @@ public record WriterEntries(String journal, String writer, Entries entries) {
 
   private static final int FIRST_RANGE = 4;
 
-  AgentLine toLine() {
-    return toLine(VERB);
+  static void printAll(String verb, String journal, Map<String, Entries> byWriter) {
+    byWriter.forEach(
+        (writer, its) -> System.out.println(new WriterEntries(journal, writer, its).toLine(verb)));
   }
 
   AgentLine toLine(String verb) {
-    var words = new ArrayList<>();
-    words.add(journal);
-    words.add(writer);
-    words.add(entries.duplicated());
-    words.add(entries.outOfOrder());
-    for (var range : entries.ranges()) {
-      words.add(range.first());
-      words.add(range.last());
-    }
-    return AgentLine.of(verb, words.toArray());
+    return AgentLine.of(verb, journal, writer, entries.duplicated(), entries.outOfOrder())
+        .plus(entries.ranges().stream().flatMap(range -> Stream.of(range.first(), range.last())));
   }
 
   public static WriterEntries parse(AgentLine line) {
     var ranges = new ArrayList<Range>();
     for (int i = FIRST_RANGE; i < line.words().size(); i += 2) {
-      ranges.add(new Range(Long.parseLong(line.word(i)), Long.parseLong(line.word(i + 1))));
+      ranges.add(new Range(line.longNumber(i), line.longNumber(i + 1)));
     }
     return new WriterEntries(
-        line.word(0),
-        line.word(1),
-        new Entries(ranges, Long.parseLong(line.word(2)), Long.parseLong(line.word(3))));
+        line.word(0), line.word(1), new Entries(ranges, line.longNumber(2), line.longNumber(3)));
   }
 }

@@ -42,16 +42,12 @@ public record ReportTable(List<String> header, List<List<String>> rows) {
   /** Renders Markdown with aligned columns, which is also readable in a terminal. */
   public String text() {
     var widths = IntStream.range(0, header.size()).mapToObj(this::width).toList();
-    var lines = new ArrayList<String>();
-    lines.add(line(header, widths));
-    lines.add(
+    var rule =
         IntStream.range(0, header.size())
             .mapToObj(
-                column ->
-                    isNumeric(column)
-                        ? "-".repeat(widths.get(column) - 1) + ":"
-                        : "-".repeat(widths.get(column)))
-            .collect(Collectors.joining(" | ", "| ", " |")));
+                column -> "-".repeat(widths.get(column) - 1) + (isNumeric(column) ? ":" : "-"))
+            .toList();
+    var lines = new ArrayList<>(List.of(line(header, widths), line(rule, widths)));
     rows.forEach(row -> lines.add(line(row, widths)));
     return String.join("\n", lines) + "\n";
   }

@@ -16,7 +16,6 @@ import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.Rumor;
 import io.roster.net.membership.wire.StreamMessage;
 import io.roster.testkit.sim.LinkQuality;
-import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -95,7 +94,7 @@ class BrokenMachinesTest {
         cluster -> cluster.setDriver((node, input, now) -> answered(cluster, node, input, now)),
         cluster -> {
           cluster.crash(cluster.node("n3"));
-          cluster.converge(LATE);
+          GossipSteps.converge(cluster, LATE);
         });
   }
 
@@ -109,7 +108,7 @@ class BrokenMachinesTest {
           cluster.network().split(List.of(List.of(cluster.node("n3").address()), others()));
           cluster.simulation().runFor(LATE);
           cluster.network().heal();
-          cluster.converge(LATE);
+          GossipSteps.converge(cluster, LATE);
         });
   }
 
@@ -180,7 +179,7 @@ class BrokenMachinesTest {
                 }),
         cluster -> {
           publish(cluster);
-          cluster.converge(LATE);
+          GossipSteps.converge(cluster, LATE);
         });
   }
 
@@ -354,7 +353,7 @@ class BrokenMachinesTest {
   }
 
   private static void runScenario(GossipSim cluster, Consumer<GossipSim> what) {
-    cluster.startCold(4, 4);
+    GossipSteps.startCold(cluster, 4, 4);
     cluster.simulation().runFor(Duration.ofSeconds(2));
     what.accept(cluster);
     cluster.simulation().runFor(LATE);
@@ -362,9 +361,7 @@ class BrokenMachinesTest {
 
   private static GossipSim cluster(Consumer<GossipSim> bug) {
     var simulation = new Simulation(7);
-    var cluster =
-        new GossipSim(
-            simulation, new SimNetwork<>(simulation, LinkQuality.lan()), GossipOptions.lan());
+    var cluster = new GossipSim(simulation, LinkQuality.lan(), GossipOptions.lan());
     cluster.observe(new GossipInvariants(cluster));
     bug.accept(cluster);
     return cluster;

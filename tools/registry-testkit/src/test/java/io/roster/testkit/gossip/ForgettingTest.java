@@ -6,7 +6,6 @@ import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.Member;
 import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SeedRange;
-import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
@@ -47,12 +46,12 @@ class ForgettingTest {
   void no_down_member_remains_after_random_faults(long seed) {
     var cluster = cluster(seed);
     cluster.observe(new GossipInvariants(cluster));
-    cluster.startCold(5, 5);
+    GossipSteps.startCold(cluster, 5, 5);
     var faults = new RandomFaults(cluster);
     faults.run(RandomFaults.schedule(seed));
     faults.repair();
     cluster.calm();
-    cluster.converge(Duration.ofSeconds(40));
+    GossipSteps.converge(cluster, Duration.ofSeconds(40));
 
     cluster.simulation().runFor(RETENTION.plus(CLEANUP_DELAY));
 
@@ -72,13 +71,13 @@ class ForgettingTest {
 
     cluster.restart(gone, List.of(GossipSim.address(0)));
 
-    assertThat(cluster.converge(Duration.ofSeconds(60))).isLessThan(Duration.ofSeconds(3));
+    assertThat(GossipSteps.converge(cluster, Duration.ofSeconds(60)))
+        .isLessThan(Duration.ofSeconds(3));
   }
 
   private static GossipSim cluster(long seed) {
     var simulation = new Simulation(seed);
     var options = GossipOptions.lan().withForgetAfter(RETENTION);
-    return new GossipSim(
-        simulation, new SimNetwork<>(simulation, LinkQuality.lan().losing(0.01)), options);
+    return new GossipSim(simulation, LinkQuality.lan().losing(0.01), options);
   }
 }

@@ -13,7 +13,6 @@ import io.roster.net.membership.internal.swim.GossipEffect;
 import io.roster.net.membership.wire.Packet;
 import io.roster.net.membership.wire.Rumor;
 import io.roster.testkit.sim.LinkQuality;
-import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.util.Collections;
 import java.util.List;
@@ -130,9 +129,7 @@ class GossipInvariantsTest {
 
   private static GossipSim joined() {
     var simulation = new Simulation(1);
-    var cluster =
-        new GossipSim(
-            simulation, new SimNetwork<>(simulation, LinkQuality.lan()), GossipOptions.lan());
+    var cluster = new GossipSim(simulation, LinkQuality.lan(), GossipOptions.lan());
     cluster.startJoined(3);
     return cluster;
   }

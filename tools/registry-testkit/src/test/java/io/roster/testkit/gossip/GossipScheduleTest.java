@@ -6,7 +6,6 @@ import io.roster.net.membership.GossipOptions;
 import io.roster.testkit.sim.FaultSchedule;
 import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SeedRange;
-import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -47,19 +46,17 @@ class GossipScheduleTest {
   }
 
   private static Set<FaultKind> run(Simulation simulation, FaultSchedule<FaultKind> schedule) {
-    var cluster =
-        new GossipSim(
-            simulation, new SimNetwork<>(simulation, LinkQuality.lan()), GossipOptions.lan());
+    var cluster = new GossipSim(simulation, LinkQuality.lan(), GossipOptions.lan());
     cluster.observe(new GossipInvariants(cluster));
     int nodes = simulation.random().nextInt(2, 9);
-    cluster.startCold(nodes, nodes);
+    GossipSteps.startCold(cluster, nodes, nodes);
     var faults = new RandomFaults(cluster);
 
     faults.run(schedule);
     faults.repair();
 
     cluster.calm();
-    cluster.converge(Duration.ofSeconds(40));
+    GossipSteps.converge(cluster, Duration.ofSeconds(40));
     return faults.done().keySet();
   }
 }

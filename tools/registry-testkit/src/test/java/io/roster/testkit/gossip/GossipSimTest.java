@@ -10,7 +10,6 @@ import io.roster.net.membership.MemberState;
 import io.roster.net.membership.internal.swim.GossipEffect;
 import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SeedRange;
-import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -38,7 +37,7 @@ class GossipSimTest {
   void nodes_that_start_together_find_each_other(long seed) {
     var cluster = cluster(seed, 0.01);
 
-    cluster.startCold(5, 1);
+    GossipSteps.startCold(cluster, 5, 1);
 
     var took = converge(cluster);
     assertThat(took).isLessThan(Duration.ofSeconds(3));
@@ -146,7 +145,7 @@ class GossipSimTest {
     var cluster = joined(seed, 10);
     var lost = losses(cluster);
 
-    cluster.block(cluster.node("n3"), Duration.ofSeconds(20));
+    cluster.hold(cluster.node("n3"), SimNode.State.BLOCKED, Duration.ofSeconds(20));
     cluster.simulation().runFor(Duration.ofSeconds(25));
 
     // The others correctly declared it dead.
@@ -159,8 +158,8 @@ class GossipSimTest {
     var cluster = joined(seed, 10);
     var lost = losses(cluster);
 
-    cluster.deafen(cluster.node("n3"), Duration.ofSeconds(20));
-    cluster.mute(cluster.node("n5"), Duration.ofSeconds(20));
+    cluster.hold(cluster.node("n3"), SimNode.State.DEAF, Duration.ofSeconds(20));
+    cluster.hold(cluster.node("n5"), SimNode.State.MUTE, Duration.ofSeconds(20));
     cluster.simulation().runFor(Duration.ofSeconds(19));
     assertThat(lost)
         .isNotEmpty()
@@ -337,7 +336,7 @@ class GossipSimTest {
     var cluster = joined(seed, 1);
     var first = cluster.node("n0");
     // Makes the second process's first join fail.
-    cluster.deafen(first, Duration.ofSeconds(3));
+    cluster.hold(first, SimNode.State.DEAF, Duration.ofSeconds(3));
 
     var twin = cluster.start(first.id(), 9, addresses(0));
 
@@ -369,7 +368,7 @@ class GossipSimTest {
     for (long origin : new long[] {0, -Duration.ofDays(400).toNanos()}) {
       var cluster = cluster(seed, 0.01);
       cluster.setClock(_ -> cluster.simulation().nowNanos() + origin);
-      cluster.startCold(4, 1);
+      GossipSteps.startCold(cluster, 4, 1);
       cluster.simulation().runFor(Duration.ofSeconds(2));
       cluster.crash(cluster.node("n3"));
       cluster.simulation().runFor(Duration.ofSeconds(5));
@@ -482,9 +481,7 @@ class GossipSimTest {
 
   private static GossipSim cluster(long seed, double loss, GossipOptions options) {
     var simulation = new Simulation(seed);
-    var cluster =
-        new GossipSim(
-            simulation, new SimNetwork<>(simulation, LinkQuality.lan().losing(loss)), options);
+    var cluster = new GossipSim(simulation, LinkQuality.lan().losing(loss), options);
     cluster.observe(new GossipInvariants(cluster));
     return cluster;
   }
@@ -504,7 +501,7 @@ class GossipSimTest {
   }
 
   private static Duration converge(GossipSim cluster) {
-    return cluster.converge(LONG);
+    return GossipSteps.converge(cluster, LONG);
   }
 
   private static Duration until(

@@ -88,9 +88,9 @@ final class RandomFaults {
       case MASS_RESTART -> starts.restartMany();
       case TWIN -> starts.twin();
       case PAUSE -> any(node -> cluster.pause(node, length));
-      case BLOCK -> any(node -> cluster.block(node, length));
-      case DEAFEN -> any(node -> cluster.deafen(node, length));
-      case MUTE -> any(node -> cluster.mute(node, length));
+      case BLOCK -> any(node -> cluster.hold(node, SimNode.State.BLOCKED, length));
+      case DEAFEN -> any(node -> cluster.hold(node, SimNode.State.DEAF, length));
+      case MUTE -> any(node -> cluster.hold(node, SimNode.State.MUTE, length));
       case SPLIT -> links.split();
       case HEAL -> links.heal();
       case CUT_ONE_WAY -> links.cutOneWay();

@@ -48,7 +48,9 @@ class EntriesTest {
   void journal_contents_survive_a_round_trip() {
     var held = new WriterEntries("journal-1", "client1", entries(1, 2, 2, 7, 5));
 
-    assertThat(AgentLine.parse(held.toLine().toString()).map(WriterEntries::parse)).contains(held);
+    assertThat(
+            AgentLine.parse(held.toLine(WriterEntries.VERB).toString()).map(WriterEntries::parse))
+        .contains(held);
   }
 
   @Test

@@ -16,7 +16,6 @@ import io.roster.testkit.gossip.SimDisks;
 import io.roster.testkit.gossip.SimNode;
 import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SeedRange;
-import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,11 +101,7 @@ class ClusterSimTest {
     Run(long seed, int nodes, double loss) {
       var simulation = new Simulation(seed, Long.getLong("sim.seed") != null);
       random = simulation.fork();
-      gossip =
-          new GossipSim(
-              simulation,
-              new SimNetwork<>(simulation, LinkQuality.lan().losing(loss)),
-              GossipOptions.lan());
+      gossip = new GossipSim(simulation, LinkQuality.lan().losing(loss), GossipOptions.lan());
       gossip.countNoBytes();
       names = new NamesSim(simulation, _ -> Resolver.KEEP_OLDER);
       names.usesGossip = true;

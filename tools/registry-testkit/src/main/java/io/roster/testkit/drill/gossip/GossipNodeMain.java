@@ -62,8 +62,7 @@ public final class GossipNodeMain {
       var _ = membership.pulse(); // waits for the gossip thread
       long now = System.nanoTime();
       if (now - before > STALL.plus(STALL_POLL).toNanos()) {
-        System.out.println(
-            AgentLine.of(Sighting.Kind.STALLED.name(), membership.self().id().name(), before));
+        AgentLine.print(Sighting.Kind.STALLED.name(), membership.self().id().name(), before);
       }
       before = now;
     }
@@ -81,6 +80,6 @@ public final class GossipNodeMain {
   }
 
   private static void print(Sighting.Kind kind, MemberEvent event, long nanos) {
-    System.out.println(AgentLine.of(kind.name(), event.member().id().name(), nanos));
+    AgentLine.print(kind.name(), event.member().id().name(), nanos);
   }
 }

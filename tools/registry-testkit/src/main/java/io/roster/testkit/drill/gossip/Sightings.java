@@ -19,7 +19,7 @@ final class Sightings {
     int subject = NetnsHosts.number(line.word(0));
     var kind = Kind.valueOf(line.verb());
     if (subject != observer || kind == Kind.STALLED) {
-      all.add(new Sighting(observer, subject, kind, Long.parseLong(line.word(1))));
+      all.add(new Sighting(observer, subject, kind, line.longNumber(1)));
     }
   }
 

@@ -1,7 +1,6 @@
 package io.roster.testkit.drill.intruder;
 
 import io.roster.net.client.RosterClient;
-import io.roster.net.codec.MessageTypes;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.CertificateAuthority;
@@ -35,7 +34,7 @@ final class IntruderCluster implements AutoCloseable {
   /** How long a JVM may take to start, also that of an attacker. */
   static final Duration READY_WITHIN = Duration.ofMinutes(2);
 
-  private static final List<String> NODES = List.of("a", "b", "c");
+  static final List<String> NODES = List.of("a", "b", "c");
 
   /** With the small heap, a node that allocates memory for an attacker exits. */
   private static final List<String> JVM_OPTIONS =
@@ -113,10 +112,6 @@ final class IntruderCluster implements AutoCloseable {
     return encrypted;
   }
 
-  List<String> names() {
-    return NODES;
-  }
-
   /** The node that is attacked. */
   ReadyLine target() {
     return addresses.getFirst();
@@ -143,10 +138,8 @@ final class IntruderCluster implements AutoCloseable {
         : LinkOptions.of(NAME, Cookie.of(clientSecret.text()));
   }
 
-  RosterClient client(LinkOptions options) {
-    var types =
-        MessageTypes.builder().register(AgentEchoServer.ALIAS, AgentEchoServer.Ask.class).build();
-    var builder = RosterClient.builder(options).types(types);
+  RosterClient client() throws IOException {
+    var builder = RosterClient.builder(clientOptions()).types(AgentEchoServer.types());
     addresses.forEach(ready -> builder.address(ready.link().host(), ready.link().port()));
     return builder.open();
   }

@@ -64,8 +64,8 @@ public final class IntruderDrill {
     if (!unready.isEmpty()) {
       throw new IllegalStateException("expected ready nodes before the attacks, got: " + unready);
     }
-    try (var client = cluster.client(cluster.clientOptions());
-        var callers = Callers.start(echoThrough(client), cluster.names(), progress)) {
+    try (var client = cluster.client();
+        var callers = Callers.start(echoThrough(client), IntruderCluster.NODES, progress)) {
       var attempts = new ArrayList<Attempted>();
       for (var attack : Attacks.on(cluster)) {
         attempts.add(attempt(attack));
@@ -100,26 +100,21 @@ public final class IntruderDrill {
   }
 
   private Attempted attempt(Attack attack) throws InterruptedException {
-    Attempted attempted;
+    String outcome;
+    boolean isRefused = false;
     try {
-      var outcome = attack.attempt().run();
-      attempted = new Attempted(attack.port(), attack.what(), true, outcome);
+      outcome = attack.attempt().run();
+      isRefused = true;
     } catch (InterruptedException e) {
       throw e;
     } catch (NotRefusedException e) {
-      attempted =
-          new Attempted(attack.port(), attack.what(), false, String.valueOf(e.getMessage()));
+      outcome = String.valueOf(e.getMessage());
     } catch (Exception e) {
-      attempted = new Attempted(attack.port(), attack.what(), false, "the attack failed: " + e);
+      outcome = "the attack failed: " + e;
     }
-    progress.accept(
-        "%-10s %-42s %s: %s"
-            .formatted(
-                attempted.port(),
-                attempted.what(),
-                attempted.refused() ? "refused" : "NOT REFUSED",
-                attempted.outcome()));
-    return attempted;
+    String result = isRefused ? "refused" : "NOT REFUSED";
+    progress.accept("%-10s %-42s %s: %s".formatted(attack.port(), attack.what(), result, outcome));
+    return new Attempted(attack.port(), attack.what(), isRefused, outcome);
   }
 
   private List<String> complaints(Duration patience) throws InterruptedException {
@@ -150,7 +145,7 @@ public final class IntruderDrill {
 
   private Map<String, Long> liveHeaps() throws IOException, InterruptedException {
     var heaps = new LinkedHashMap<String, Long>();
-    for (var name : cluster.names()) {
+    for (var name : IntruderCluster.NODES) {
       heaps.put(name, cluster.liveHeapBytes(name));
     }
     return heaps;

@@ -112,20 +112,12 @@ public final class AgentDrillCluster implements DrillCluster {
 
   private <T> Map<Integer, T> askAll(String verb, Function<AgentLine, T> read)
       throws InterruptedException {
-    var questions = new ArrayList<NodeReplies.Question>();
-    for (int node = 1; node <= nodes.size(); node++) {
-      var question = replies.ask();
-      questions.add(question);
-      write(node, AgentLine.of(verb, question.id()));
-    }
+    var questions = nodes.stream().map(node -> replies.ask(node, verb)).toList();
     var answers = new TreeMap<Integer, T>();
     for (int node = 1; node <= nodes.size(); node++) {
       var who = nodes.get(node - 1);
-      if (!who.isAlive()) {
-        throw new IllegalStateException(
-            "node %s: has exited%n%s".formatted(who.name(), who.logTail()));
-      }
-      var answer = replies.await(questions.get(node - 1), REPLY_TIMEOUT, "node " + who.name());
+      who.requireAlive();
+      var answer = questions.get(node - 1).await(REPLY_TIMEOUT, "node " + who.name());
       answers.put(node, read.apply(answer));
     }
     return answers;

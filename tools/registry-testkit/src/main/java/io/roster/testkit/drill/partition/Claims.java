@@ -21,7 +21,7 @@ final class Claims {
   private final Map<Integer, String> exitReasons = new HashMap<>();
   private final Set<Integer> removed = new HashSet<>();
   private final Set<String> removedNames = new LinkedHashSet<>();
-  private final List<ObservedClaim> undecided = new ArrayList<>();
+  private final Set<String> undecidedNames = new HashSet<>();
 
   Claims(List<History.Entry> history) {
     history.forEach(entry -> add(entry.event()));
@@ -41,7 +41,7 @@ final class Claims {
       case Event.Lost(ObservedClaim claim, String _) ->
           lossCount.merge(claim.id(), 1, Integer::sum);
       case Event.Exited(ObservedClaim claim, String reason) -> exitReasons.put(claim.id(), reason);
-      case Event.Undecided(ObservedClaim claim, String _) -> undecided.add(claim);
+      case Event.Undecided(ObservedClaim claim, String _) -> undecidedNames.add(claim.name());
       case Event.Denied _,
           Event.SawDown _,
           Event.SawUp _,
@@ -78,7 +78,7 @@ final class Claims {
         : exitReasons.getOrDefault(claim.id(), "");
   }
 
-  List<ObservedClaim> undecided() {
-    return List.copyOf(undecided);
+  Set<String> undecidedNames() {
+    return Set.copyOf(undecidedNames);
   }
 }

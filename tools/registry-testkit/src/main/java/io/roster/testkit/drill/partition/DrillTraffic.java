@@ -6,6 +6,7 @@ import io.roster.testkit.drill.Split;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -27,6 +28,11 @@ public final class DrillTraffic {
   private final List<String> complaints = new ArrayList<>();
   private long phaseNanos;
   private long resumedMillis;
+
+  /** The counts by JSON key, and the violations. */
+  record Result(Map<String, Long> figures, List<String> complaints) {
+    static final Result NONE = new Result(Map.of(), List.of());
+  }
 
   public DrillTraffic(AgentDrillCluster cluster, Split split, Consumer<String> progress) {
     this.cluster = cluster;
@@ -51,8 +57,8 @@ public final class DrillTraffic {
     resumedMillis = Duration.ofNanos(System.nanoTime() - phaseNanos).toMillis();
   }
 
-  /** Stops the traffic and adds its counts and violations to {@code verdict}. */
-  PartitionVerdict finish(PartitionVerdict verdict) throws InterruptedException {
+  /** Stops the traffic. */
+  Result finish() throws InterruptedException {
     beginPhase();
     awaitWorking("after the heal", false);
     order("stop");
@@ -66,7 +72,7 @@ public final class DrillTraffic {
     complain("traffic", checker.faults());
     var figures = checker.counts();
     figures.put("resumedMs", resumedMillis);
-    return verdict.withTraffic(figures, complaints);
+    return new Result(figures, complaints);
   }
 
   private void awaitWorking(String phase, boolean isCut) throws InterruptedException {

@@ -4,7 +4,6 @@ import io.roster.testkit.drill.Split;
 import io.roster.testkit.network.NetnsNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -44,9 +43,13 @@ public final class PartitionChecker {
    * Also fails with fewer than {@code conflictsMin} contested names, because such a drill proves
    * nothing.
    */
-  public static PartitionVerdict check(
-      Split split, List<History.Entry> history, FinalState end, int conflictsMin) {
-    return new PartitionChecker(split, history, end).check(conflictsMin);
+  static PartitionVerdict check(
+      Split split,
+      List<History.Entry> history,
+      FinalState end,
+      int conflictsMin,
+      DrillTraffic.Result traffic) {
+    return new PartitionChecker(split, history, end).check(conflictsMin, traffic);
   }
 
   /** Whether all replicas are equal, with every expected name and no released one. */
@@ -62,7 +65,7 @@ public final class PartitionChecker {
                         && claims.gone().stream().noneMatch(replica::containsKey));
   }
 
-  private PartitionVerdict check(int conflictsMin) {
+  private PartitionVerdict check(int conflictsMin, DrillTraffic.Result traffic) {
     var active = claims.active();
     var one = new TreeSet<String>();
     var none = new TreeSet<String>();
@@ -90,6 +93,7 @@ public final class PartitionChecker {
     }
     var detectMs = detectMs();
     var healMs = healMs();
+    complaints.addAll(traffic.complaints());
     return new PartitionVerdict(
         split.nodes(),
         active.size(),
@@ -103,23 +107,16 @@ public final class PartitionChecker {
         end.replicasEqual(),
         detectMs,
         healMs,
-        Map.of(),
+        traffic.figures(),
         complaints);
   }
 
   private void ownership(
       String name, List<ObservedClaim> list, Set<String> one, Set<String> none, Set<String> many) {
     var alive = list.stream().filter(claim -> end.alive().contains(claim.id())).toList();
-    var owners = new HashSet<String>();
-    boolean missing = false;
-    for (var replica : end.replicas().values()) {
-      var owner = replica.get(name);
-      if (owner == null) {
-        missing = true;
-      } else {
-        owners.add(owner);
-      }
-    }
+    var listing = end.replicas().values().stream().filter(it -> it.containsKey(name)).toList();
+    var owners = listing.stream().map(replica -> replica.get(name)).collect(Collectors.toSet());
+    boolean missing = listing.size() < end.replicas().size();
     if (alive.size() > 1 || owners.size() > 1) {
       many.add(name);
     } else if (missing || alive.isEmpty() || !owners.contains(claims.pid(alive.getFirst()))) {
@@ -157,11 +154,7 @@ public final class PartitionChecker {
     complainIf(tooOften, "whose loser was notified more than once");
     complainIf(wrongly, "whose owner got a loss notification");
     complainIf(dead, "whose owner exited without a notification");
-    complainIf(
-        claims.undecided().stream()
-            .map(ObservedClaim::name)
-            .collect(Collectors.toCollection(TreeSet::new)),
-        "with a claim that got no reply");
+    complainIf(claims.undecidedNames(), "with a claim that got no reply");
   }
 
   private void checkSides(Map<String, List<ObservedClaim>> active) {

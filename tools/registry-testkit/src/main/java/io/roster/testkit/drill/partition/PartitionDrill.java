@@ -39,10 +39,6 @@ public final class PartitionDrill {
     this.progress = progress;
   }
 
-  public PartitionVerdict run() throws InterruptedException {
-    return run(null);
-  }
-
   public PartitionVerdict run(@Nullable DrillTraffic traffic) throws InterruptedException {
     progress.accept("waiting for %d nodes to see each other".formatted(options.split().nodes()));
     cluster.awaitWhole(START_TIMEOUT);
@@ -62,11 +58,10 @@ public final class PartitionDrill {
     flap();
     heal();
     var end = new FinalState(cluster.replicas(), cluster.alive());
+    var entries = history.entries();
+    var result = traffic == null ? DrillTraffic.Result.NONE : traffic.finish();
     var verdict =
-        PartitionChecker.check(options.split(), history.entries(), end, options.conflictsMin());
-    if (traffic != null) {
-      verdict = traffic.finish(verdict);
-    }
+        PartitionChecker.check(options.split(), entries, end, options.conflictsMin(), result);
     verdict.complaints().forEach(complaint -> progress.accept("complaint: " + complaint));
     return verdict;
   }

@@ -25,10 +25,6 @@ public record PartitionOptions(Split split, int names, Duration hold, Duration f
     }
   }
 
-  public PartitionOptions(Split split, int names, Duration hold) {
-    this(split, names, hold, Duration.ZERO);
-  }
-
   int conflictsMin() {
     return split.sides().size() == 1 ? 0 : (names + 3) / 4;
   }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /** The result of a partition drill. The command's help explains the components as JSON keys. */
 public record PartitionVerdict(
@@ -24,24 +23,6 @@ public record PartitionVerdict(
     OptionalLong healMs,
     Map<String, Long> traffic,
     List<String> complaints) {
-
-  PartitionVerdict withTraffic(Map<String, Long> figures, List<String> more) {
-    return new PartitionVerdict(
-        nodes,
-        names,
-        conflicts,
-        losers,
-        losersTold,
-        one,
-        none,
-        many,
-        removedBack,
-        replicasEqual,
-        detectMs,
-        healMs,
-        figures,
-        Stream.concat(complaints.stream(), more.stream()).toList());
-  }
 
   public boolean isPass() {
     return complaints.isEmpty();

@@ -55,9 +55,9 @@ final class TrafficChecker {
       }
       case "locked" -> {
         succeeded.add(new Activity(node, "locks", node));
-        holds.add(new LockHold(node, number(line, 1), number(line, 2), number(line, 3)));
+        holds.add(new LockHold(node, line.longNumber(1), line.longNumber(2), line.longNumber(3)));
       }
-      case "heard" -> heard(activity(node, "hears", line), number(line, 2));
+      case "heard" -> heard(activity(node, "hears", line), line.longNumber(2));
       case "down" -> lastHeard.remove(activity(node, "hears", line));
       case "wrong" ->
           faults.add("n%d got a wrong reply or event about %s".formatted(node, line.word(1)));
@@ -108,13 +108,10 @@ final class TrafficChecker {
     }
     Multiset<String> owners = HashMultiset.create();
     Multiset<String> members = HashMultiset.create();
-    states
-        .values()
-        .forEach(
-            state -> {
-              owners.addAll(words(state, 1));
-              members.addAll(words(state, 3));
-            });
+    for (var state : states.values()) {
+      owners.addAll(words(state, 1));
+      members.addAll(words(state, 3));
+    }
     var wrong = new ArrayList<String>();
     if (owners.size() != granted.size()) {
       wrong.add(
@@ -165,10 +162,6 @@ final class TrafficChecker {
 
   private static Activity activity(int node, String kind, AgentLine line) {
     return new Activity(node, kind, NetnsHosts.number(line.word(1)));
-  }
-
-  private static long number(AgentLine line, int index) {
-    return Long.parseLong(line.word(index));
   }
 
   private static Multiset<String> words(AgentLine line, int index) {

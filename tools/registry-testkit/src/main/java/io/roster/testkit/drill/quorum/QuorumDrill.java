@@ -11,8 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /**
  * Cuts and heals the network of a cluster with a quorum, while all nodes compete for names, locks
@@ -63,10 +61,7 @@ public final class QuorumDrill {
   }
 
   private void startNodes() throws InterruptedException {
-    var voters =
-        IntStream.rangeClosed(1, options.voters())
-            .mapToObj(number -> "n" + number)
-            .collect(Collectors.joining(","));
+    var voters = NetnsHosts.firstNames(options.voters());
     progress.accept(
         "starting %d nodes with the voters %s".formatted(options.nodes().size(), voters));
     for (int node : options.nodes()) {
@@ -148,20 +143,13 @@ public final class QuorumDrill {
   }
 
   private List<String> missing(Stage.Kind kind, long since) {
-    for (var node : nodes) {
-      if (!node.isAlive()) {
-        throw new IllegalStateException(
-            "node %s: has exited%n%s".formatted(node.name(), node.logTail()));
-      }
-    }
+    nodes.forEach(JvmNode::requireAlive);
     return StageGoals.missing(options, history, kind, since);
   }
 
   private void flush() throws InterruptedException {
     for (var node : nodes) {
-      var question = replies.ask();
-      node.writeLine(AgentLine.of("flush", question.id()).toString());
-      replies.await(question, GOAL_TIMEOUT, "node " + node.name());
+      replies.ask(node, "flush").await(GOAL_TIMEOUT, "node " + node.name());
     }
   }
 

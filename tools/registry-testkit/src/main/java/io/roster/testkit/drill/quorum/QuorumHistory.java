@@ -15,15 +15,16 @@ final class QuorumHistory {
   private record Key(int node, int id) {}
 
   private final Map<Key, Ownership> ownerships = new HashMap<>();
-  private final List<Observation> others = new ArrayList<>();
+  private final List<Observation.Request> requests = new ArrayList<>();
+  private final List<Observation.Stall> stalls = new ArrayList<>();
   private final List<Stage> stages = new ArrayList<>();
 
   /** A later report of an ownership replaces the earlier one. */
   synchronized void add(Observation seen) {
-    if (seen instanceof Ownership owned) {
-      ownerships.put(new Key(owned.node(), owned.id()), owned);
-    } else {
-      others.add(seen);
+    switch (seen) {
+      case Ownership owned -> ownerships.put(new Key(owned.node(), owned.id()), owned);
+      case Observation.Request request -> requests.add(request);
+      case Observation.Stall stall -> stalls.add(stall);
     }
   }
 
@@ -37,11 +38,11 @@ final class QuorumHistory {
   }
 
   synchronized List<Observation.Request> requests() {
-    return all(Observation.Request.class);
+    return List.copyOf(requests);
   }
 
   synchronized List<Observation.Stall> stalls() {
-    return all(Observation.Stall.class);
+    return List.copyOf(stalls);
   }
 
   synchronized List<Stage> stages() {
@@ -50,9 +51,5 @@ final class QuorumHistory {
 
   Optional<Stage> stage(Stage.Kind kind) {
     return stages().stream().filter(stage -> stage.kind() == kind).findFirst();
-  }
-
-  private <T> List<T> all(Class<T> type) {
-    return others.stream().filter(type::isInstance).map(type::cast).toList();
   }
 }

@@ -57,15 +57,10 @@ final class CostLoads {
   void keys() throws InterruptedException {
     try (var _ = stage.bystander()) {
       var sent = stage.offer(100_000, 500, 1, turn -> keyedCall(turn, "keys"));
-      var status =
-          stage
-              .client(0)
-              .worker(LoadWorker.KEYED, "keys")
-              .call(LoadWorker.Read::new, OverloadStage.PATIENCE);
+      var status = stage.keyed(0, "keys").call(LoadWorker.Read::new, OverloadStage.PATIENCE);
       verdict.account(sent, status.orElseThrow().handled(), 0);
       stage
-          .client(0)
-          .worker(LoadWorker.KEYED, "timers")
+          .keyed(0, "timers")
           .<Boolean>call(reply -> new LoadWorker.Schedule(10_000, reply), OverloadStage.PATIENCE)
           .orElseThrow();
       var _ = stage.offer(10 * CALLS, CALLS, 1, turn -> keyedCall(turn, "few-" + turn % CALLS));
@@ -88,8 +83,7 @@ final class CostLoads {
 
   private CallResult<Boolean> keyedCall(int turn, String id) {
     return stage
-        .client(turn)
-        .worker(LoadWorker.KEYED, id)
+        .keyed(turn, id)
         .withKey(UUID.randomUUID().toString())
         .call(OverloadStage.SMALL, OverloadStage.PATIENCE);
   }

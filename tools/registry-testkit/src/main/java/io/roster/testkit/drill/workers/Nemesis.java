@@ -1,6 +1,5 @@
 package io.roster.testkit.drill.workers;
 
-import com.google.common.collect.Range;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.drill.internal.workers.WorkerCluster;
 import io.roster.testkit.drill.workers.Step.Kind;
@@ -22,10 +21,7 @@ final class Nemesis {
 
   private final WorkerCluster cluster;
   private final DrillDatabase database;
-  private final int joiner;
-  private final int storeHost;
-  private final List<Integer> clientHosts;
-  private final Range<Duration> hold;
+  private final WorkerDrillOptions options;
   private final Random random;
   private final Consumer<String> progress;
   private final List<Step> steps = new ArrayList<>();
@@ -38,10 +34,7 @@ final class Nemesis {
       Consumer<String> progress) {
     this.cluster = cluster;
     this.database = database;
-    this.storeHost = options.storeHost();
-    this.joiner = options.joiner();
-    this.clientHosts = options.clientHosts();
-    this.hold = options.hold();
+    this.options = options;
     this.random = random;
     this.progress = progress;
   }
@@ -70,8 +63,8 @@ final class Nemesis {
       }
       case DRAIN_KILL -> drainAndKill(victim, nodes.get(1));
       case JOIN -> {
-        replace(List.of(joiner));
-        leave(joiner);
+        replace(List.of(options.joiner()));
+        leave(options.joiner());
       }
       case ROLLING -> restartEach(nodes);
       case SPLIT -> split(nodes);
@@ -154,7 +147,7 @@ final class Nemesis {
       var all = new ArrayList<>(sides.get(side));
       // With a database, the first client reaches both sides and must find the one that works.
       if (side > 0 || database.url().isEmpty()) {
-        all.add(clientHosts.get(side));
+        all.add(options.clientHosts().get(side));
       }
       hosts.add(all);
     }
@@ -200,7 +193,7 @@ final class Nemesis {
 
   private void cutStore(int victim) throws InterruptedException {
     step(Kind.STORE_CUT, "cutting the network between n%d and the database".formatted(victim));
-    cutAndHeal(List.of(List.of(victim), List.of(storeHost)), Kind.STORE_HEAL);
+    cutAndHeal(List.of(List.of(victim), List.of(options.storeHost())), Kind.STORE_HEAL);
   }
 
   /** The kill is not a step with a time limit, because a full store refuses the clients too. */
@@ -229,7 +222,7 @@ final class Nemesis {
   }
 
   private void hold() throws InterruptedException {
-    Thread.sleep(between(hold.lowerEndpoint(), hold.upperEndpoint()));
+    Thread.sleep(between(options.hold().lowerEndpoint(), options.hold().upperEndpoint()));
   }
 
   private Duration between(Duration min, Duration max) {

@@ -81,12 +81,16 @@ final class OverloadStage implements AutoCloseable {
   }
 
   /** Successive turns enter through different nodes. */
-  RosterClient client(int turn) {
+  private RosterClient client(int turn) {
     return clients.get(turn % clients.size());
   }
 
   WorkerRef<LoadWorker.Message> worker(int turn, String id) {
     return client(turn).worker(LoadWorker.TYPE, id);
+  }
+
+  WorkerRef<LoadWorker.Message> keyed(int turn, String id) {
+    return client(turn).worker(LoadWorker.KEYED, id);
   }
 
   <R> CallResult<R> call(int turn, String id, Function<ReplyTo<R>, LoadWorker.Message> request) {

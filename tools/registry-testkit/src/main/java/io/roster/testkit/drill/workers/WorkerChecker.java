@@ -1,5 +1,6 @@
 package io.roster.testkit.drill.workers;
 
+import com.google.common.collect.Iterables;
 import io.roster.testkit.drill.workers.WorkerVerdict.Found;
 import io.roster.testkit.drill.workers.WorkerVerdict.Period;
 import io.roster.testkit.drill.workers.WorkerVerdict.Reads;
@@ -13,7 +14,6 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -128,10 +128,10 @@ public final class WorkerChecker {
         }
       }
     }
-    complaint("replies that took too long", late).ifPresent(delays::add);
-    complaint("calls that timed out during a rolling restart", timedOut).ifPresent(delays::add);
-    report("calls that failed during a rolling restart", failed);
-    report("replies that lacked acknowledged writes", incomplete);
+    report(delays, "replies that took too long", late);
+    report(delays, "calls that timed out during a rolling restart", timedOut);
+    report(complaints, "calls that failed during a rolling restart", failed);
+    report(complaints, "replies that lacked acknowledged writes", incomplete);
   }
 
   /** With a database, a client on the smaller side may have to wait until the split ends. */
@@ -183,7 +183,7 @@ public final class WorkerChecker {
         lost.add("%s lost %d of %s".formatted(part.journal(), missing, part.writer()));
       }
     }
-    report("journals that lost acknowledged writes", lost);
+    report(complaints, "journals that lost acknowledged writes", lost);
     long duplicated = held.values().stream().mapToLong(Entries::duplicated).sum();
     long outOfOrder = held.values().stream().mapToLong(Entries::outOfOrder).sum();
     if (duplicated > 0) {
@@ -206,6 +206,7 @@ public final class WorkerChecker {
             .orElse(Long.MAX_VALUE);
     var stale = StaleReads.find(history.writes(), history.reads());
     report(
+        complaints,
         "stale reads",
         stale.stream()
             .filter(it -> it.read().endedNanos() < strictUntilNanos)
@@ -231,7 +232,7 @@ public final class WorkerChecker {
         examples.add("%s ran %d of %s".formatted(part.journal(), run, part.writer()));
       }
     }
-    report("journals that ran calls which had failed as certainly not run", examples);
+    report(complaints, "journals that ran calls which had failed as certainly not run", examples);
     return sum;
   }
 
@@ -250,24 +251,16 @@ public final class WorkerChecker {
                 .filter(entry -> entry.getValue() != 1)
                 .map(entry -> "%s has %d".formatted(entry.getKey(), entry.getValue()))
                 .toList();
-    report("journals that do not have one process", wrong);
+    report(complaints, "journals that do not have one process", wrong);
     return wrong.size();
   }
 
-  private void report(String what, List<String> examples) {
-    complaint(what, examples).ifPresent(complaints::add);
-  }
-
-  private static Optional<String> complaint(String what, List<String> examples) {
-    return examples.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "%d %s: %s%s"
-                .formatted(
-                    examples.size(),
-                    what,
-                    String.join("; ", examples.subList(0, Math.min(EXAMPLES, examples.size()))),
-                    examples.size() > EXAMPLES ? "; …" : ""));
+  private static void report(List<String> to, String what, List<String> examples) {
+    if (!examples.isEmpty()) {
+      String shown = String.join("; ", Iterables.limit(examples, EXAMPLES));
+      String more = examples.size() > EXAMPLES ? "; …" : "";
+      to.add("%d %s: %s%s".formatted(examples.size(), what, shown, more));
+    }
   }
 
   private List<Period> periods() {

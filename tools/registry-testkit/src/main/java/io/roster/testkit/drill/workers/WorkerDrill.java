@@ -1,5 +1,6 @@
 package io.roster.testkit.drill.workers;
 
+import io.roster.testkit.drill.Poll;
 import io.roster.testkit.drill.internal.workers.JournalClient;
 import io.roster.testkit.drill.internal.workers.WorkerCluster;
 import io.roster.testkit.drill.workers.WorkerHistory.Attempts;
@@ -21,7 +22,7 @@ public final class WorkerDrill {
 
   private static final int JOURNALS = 40;
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration POLL = Duration.ofMillis(50);
+  private static final Poll POLL = Poll.everyMillis(50);
 
   private final WorkerDrillOptions options;
   private final WorkerCluster cluster;
@@ -58,11 +59,7 @@ public final class WorkerDrill {
     start();
     stage.warmUp(() -> clients.forEach(JournalClient::write));
     try {
-      stage.injectFaults(
-          faultNanos -> {
-            awaitAnswers();
-            return summarySince(faultNanos);
-          });
+      stage.injectFaults(this::awaitAnswers);
       // A journal has two processes while it moves, and the final count expects one.
       cluster.awaitPlacement();
     } catch (IllegalStateException e) {
@@ -81,24 +78,23 @@ public final class WorkerDrill {
   }
 
   /** Ensures that no call is delayed by two faults in a row. */
-  private void awaitAnswers() throws InterruptedException {
+  private String awaitAnswers(long faultNanos) throws InterruptedException {
     long nowNanos = System.nanoTime();
     var busy =
         JournalModule.allNames(JOURNALS).stream()
             .filter(Predicate.not(JournalModule::fallsIdle))
             .toList();
     for (var client : clients) {
-      while (!client.answering(nowNanos).containsAll(busy)) {
-        if (System.nanoTime() - nowNanos > REPLY_TIMEOUT.toNanos()) {
-          var silent = new ArrayList<>(busy);
-          silent.removeAll(client.answering(nowNanos));
-          throw new IllegalStateException(
-              "the cluster has not recovered after %d s: client%d has no reply from %s"
-                  .formatted(REPLY_TIMEOUT.toSeconds(), clients.indexOf(client) + 1, silent));
-        }
-        Thread.sleep(POLL);
+      var left = REPLY_TIMEOUT.minusNanos(System.nanoTime() - nowNanos);
+      if (!POLL.until(left, () -> client.answering(nowNanos).containsAll(busy))) {
+        var silent = new ArrayList<>(busy);
+        silent.removeAll(client.answering(nowNanos));
+        throw new IllegalStateException(
+            "the cluster has not recovered after %d s: client%d has no reply from %s"
+                .formatted(REPLY_TIMEOUT.toSeconds(), clients.indexOf(client) + 1, silent));
       }
     }
+    return summarySince(faultNanos);
   }
 
   private String summarySince(long nanos) {

@@ -1,5 +1,7 @@
 package io.roster.testkit.drill.workers;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.collect.Range;
 import java.time.Duration;
 import java.util.List;
@@ -20,13 +22,8 @@ public record WorkerDrillOptions(
   private static final int NODES_MIN = 3;
 
   public WorkerDrillOptions {
-    if (nodes < NODES_MIN) {
-      throw new IllegalArgumentException(
-          "expected %d nodes or more, got: %d".formatted(NODES_MIN, nodes));
-    }
-    if (faults.isEmpty()) {
-      throw new IllegalArgumentException("expected a fault, got: none");
-    }
+    checkArgument(nodes >= NODES_MIN, "expected %s nodes or more, got: %s", NODES_MIN, nodes);
+    checkArgument(!faults.isEmpty(), "expected a fault, got: none");
     for (var fault : faults) {
       var obstacle = store.obstacle(fault);
       if (obstacle.isPresent()) {

@@ -222,7 +222,9 @@ class PartitionCheckerTest {
 
   @Test
   void fails_with_too_few_conflicts() {
-    var verdict = PartitionChecker.check(SPLIT, history, new FinalState(replicas, alive), 2);
+    var verdict =
+        PartitionChecker.check(
+            SPLIT, history, new FinalState(replicas, alive), 2, DrillTraffic.Result.NONE);
 
     assertThat(verdict.complaints()).contains("1 contested names, expected at least 2");
     assertThat(verdict.toJson()).startsWith("{\"verdict\":\"fail\"");
@@ -241,7 +243,8 @@ class PartitionCheckerTest {
   }
 
   private PartitionVerdict check() {
-    return PartitionChecker.check(SPLIT, history, new FinalState(replicas, alive), 1);
+    return PartitionChecker.check(
+        SPLIT, history, new FinalState(replicas, alive), 1, DrillTraffic.Result.NONE);
   }
 
   private void assertComplaint(String complaint) {

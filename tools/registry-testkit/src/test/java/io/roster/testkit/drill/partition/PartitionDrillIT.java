@@ -26,7 +26,7 @@ class PartitionDrillIT {
   private static final int LINK_PORT = NetnsHosts.GOSSIP_PORT + 100;
   private static final Split SPLIT = Split.parse("2,1", 3);
   private static final PartitionOptions SHORT =
-      new PartitionOptions(SPLIT, 40, Duration.ofSeconds(6));
+      new PartitionOptions(SPLIT, 40, Duration.ofSeconds(6), Duration.ZERO);
 
   @TempDir Path logs;
 
@@ -76,7 +76,7 @@ class PartitionDrillIT {
     try (var cluster = AgentDrillCluster.start(new NetnsHosts(3, logs, false), 3, history)) {
       var verdict =
           new PartitionDrill(
-                  new PartitionOptions(cut, 40, SHORT.hold()),
+                  new PartitionOptions(cut, 40, SHORT.hold(), Duration.ZERO),
                   cluster,
                   history,
                   System.err::println)
@@ -97,7 +97,7 @@ class PartitionDrillIT {
           }
         };
     try (var cluster = AgentDrillCluster.start(hosts, 3, history)) {
-      return new PartitionDrill(SHORT, cluster, history, System.err::println).run();
+      return new PartitionDrill(SHORT, cluster, history, System.err::println).run(null);
     }
   }
 

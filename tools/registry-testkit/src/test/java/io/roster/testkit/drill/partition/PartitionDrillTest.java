@@ -77,21 +77,23 @@ class PartitionDrillTest {
   void options_are_checked() {
     var split = Split.parse("2,1", 3);
 
-    assertThatThrownBy(() -> new PartitionOptions(split, 0, Duration.ZERO))
+    assertThatThrownBy(() -> new PartitionOptions(split, 0, Duration.ZERO, Duration.ZERO))
         .hasMessage("expected 1 to 100000 names, got: 0");
-    assertThatThrownBy(() -> new PartitionOptions(split, 1, Duration.ofSeconds(-1)))
+    assertThatThrownBy(() -> new PartitionOptions(split, 1, Duration.ofSeconds(-1), Duration.ZERO))
         .hasMessage("expected hold to be zero or more, got: PT-1S");
-    assertThat(Stream.of(1, 2, 3, 4, 5).map(n -> new PartitionOptions(split, n, Duration.ZERO)))
+    assertThat(
+            Stream.of(1, 2, 3, 4, 5)
+                .map(n -> new PartitionOptions(split, n, Duration.ZERO, Duration.ZERO)))
         .extracting(PartitionOptions::conflictsMin)
         .containsExactly(1, 1, 1, 1, 2);
   }
 
   private PartitionVerdict run(Split split, Fault fault) throws InterruptedException {
     var cluster = new FakeDrillCluster(split, history, fault);
-    return new PartitionDrill(options(split), cluster, history, progress::add).run();
+    return new PartitionDrill(options(split), cluster, history, progress::add).run(null);
   }
 
   private static PartitionOptions options(Split split) {
-    return new PartitionOptions(split, 40, Duration.ofMillis(100));
+    return new PartitionOptions(split, 40, Duration.ofMillis(100), Duration.ZERO);
   }
 }

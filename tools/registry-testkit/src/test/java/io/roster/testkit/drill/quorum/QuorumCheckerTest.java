@@ -180,7 +180,7 @@ class QuorumCheckerTest {
 
   private static QuorumDrillOptions options(String split, int nodes, int voters) {
     return new QuorumDrillOptions(
-        new PartitionOptions(Split.parse(split, nodes), 1, Duration.ZERO), voters);
+        new PartitionOptions(Split.parse(split, nodes), 1, Duration.ZERO, Duration.ZERO), voters);
   }
 
   private void own(int node, Prize prize, long from, long to, String ending) {

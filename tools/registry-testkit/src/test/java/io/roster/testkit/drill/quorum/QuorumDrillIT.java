@@ -23,7 +23,7 @@ class QuorumDrillIT {
 
   @Test
   void the_majority_takes_over_only_after_the_owners_of_the_minority_have_ended() throws Exception {
-    var partition = new PartitionOptions(Split.parse("2,1", 3), 30, Duration.ZERO);
+    var partition = new PartitionOptions(Split.parse("2,1", 3), 30, Duration.ZERO, Duration.ZERO);
     try (var hosts = new NetnsHosts(3, logs, false)) {
       var verdict =
           new QuorumDrill(new QuorumDrillOptions(partition, 3), hosts, System.err::println).run();

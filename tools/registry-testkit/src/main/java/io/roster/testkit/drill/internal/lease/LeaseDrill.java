@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -106,10 +105,7 @@ public record LeaseDrill(Fault fault, Split split, int voters, Duration hold) {
                 "--http-port=" + PortCaller.PORT,
                 "--http-tokens-file=" + tokens));
     if (voters > 0) {
-      arguments.add(
-          IntStream.rangeClosed(1, voters)
-              .mapToObj(number -> "n" + number)
-              .collect(Collectors.joining(",", "--quorum=", "")));
+      arguments.add("--quorum=" + NetnsHosts.firstNames(voters));
     }
     return hosts.start(node, hosts.launch(node, arguments), _ -> {});
   }

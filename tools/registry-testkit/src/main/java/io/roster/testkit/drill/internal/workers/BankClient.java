@@ -59,9 +59,7 @@ public final class BankClient {
   }
 
   private <T> List<T> ask(String verb, long number, Class<T[]> type) throws InterruptedException {
-    var question = replies.ask();
-    program.writeLine(AgentLine.of(verb, question.id(), number).toString());
-    var answer = replies.await(question, BankClientMain.COMMAND_MAX, name());
+    var answer = replies.ask(program, verb, number).await(BankClientMain.COMMAND_MAX, name());
     if (answer.verb().equals(BankClientMain.FAILED)) {
       throw new IllegalStateException("%s: %s failed: %s".formatted(name(), verb, answer.word(1)));
     }

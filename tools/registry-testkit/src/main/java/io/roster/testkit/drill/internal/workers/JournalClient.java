@@ -100,8 +100,6 @@ public final class JournalClient {
   }
 
   private void ask(String verb) throws InterruptedException {
-    var question = replies.ask();
-    program.writeLine(AgentLine.of(verb, question.id()).toString());
-    var _ = replies.await(question, REPLY_TIMEOUT, "client " + program.name());
+    var _ = replies.ask(program, verb).await(REPLY_TIMEOUT, "client " + program.name());
   }
 }

@@ -1,6 +1,8 @@
 package io.roster.testkit.drill.internal.workers;
 
+import com.google.common.base.Joiner;
 import io.roster.net.client.RosterClient;
+import io.roster.node.config.HostPort;
 import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.agent.ClientAgent;
 import io.roster.testkit.cluster.JvmCluster;
@@ -29,7 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 
 /** The node JVMs of a drill, on loopback or in network namespaces. Not thread-safe. */
 public final class WorkerCluster implements AutoCloseable {
@@ -39,18 +41,14 @@ public final class WorkerCluster implements AutoCloseable {
   private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(100);
 
-  /** The JVMs share few cores, so each gets one GC thread and one compiler. */
   private static final List<String> JVM_OPTIONS =
       List.of(
-          "-Xmx256m",
           "-XX:+ExitOnOutOfMemoryError",
           // Avoid pauses from page faults, metaspace collections and the JVM's statistics file.
           "-Xms256m",
           "-XX:+AlwaysPreTouch",
           "-XX:MetaspaceSize=128m",
           "-XX:+PerfDisableSharedMem",
-          "-XX:+UseSerialGC",
-          "-XX:TieredStopAtLevel=1",
           "-D" + JournalModule.PROPERTY + "=on");
 
   /** New for each drill, because a database keeps the workers of earlier ones. */
@@ -113,9 +111,6 @@ public final class WorkerCluster implements AutoCloseable {
     var arguments =
         new ArrayList<>(
             List.of(
-                "node",
-                "--json",
-                "--name=n" + number,
                 "--cluster=" + clusterName,
                 "--bind=" + address,
                 "--port=0",
@@ -127,18 +122,19 @@ public final class WorkerCluster implements AutoCloseable {
       arguments.add("--store=" + store.get());
       arguments.addAll(lastPorts(number));
     } else if (!addresses.isEmpty()) {
-      arguments.add(
-          addresses.values().stream()
-              .map(ready -> ready.gossip().toString())
-              .collect(Collectors.joining(",", "--seeds=", "")));
+      arguments.add("--seeds=" + joined(ReadyLine::gossip));
     }
     var launch =
-        JvmLaunch.of("n" + number, "io.roster.node.cli.Main", arguments)
+        JvmLaunch.node("n" + number, arguments)
             .withJvmOptions(JVM_OPTIONS)
             .withJvmOptions(properties)
-            .withJvmOptions(JvmLaunch.classCache())
             .withPlace(place(number));
     running.put(number, jvms.start(launch, line -> AgentLine.parse(line).ifPresent(this::on)));
+  }
+
+  /** One address of each ready node, separated by commas. */
+  private String joined(Function<ReadyLine, HostPort> port) {
+    return Joiner.on(',').join(addresses.values().stream().map(port).toList());
   }
 
   /** After all nodes were killed, clients know only their earlier addresses. */
@@ -215,81 +211,73 @@ public final class WorkerCluster implements AutoCloseable {
    * must be replicated or, with a database, all nodes must be ready.
    */
   public void awaitRecovery() throws InterruptedException {
-    await(this::findProblem);
+    await(this::requireRecovered);
   }
 
   /** Also waits until every journal has moved to the node that it belongs on. */
   public void awaitPlacement() throws InterruptedException {
-    await(this::findMisplaced);
+    await(this::requirePlaced);
   }
 
-  private Optional<String> findMisplaced() throws InterruptedException {
-    for (int number : running()) {
-      if (!Boolean.parseBoolean(ask(number, "placed").word(1))) {
-        return Optional.of("n%d sees journals that have yet to move".formatted(number));
-      }
-    }
-    return findProblem();
+  private void requirePlaced() throws InterruptedException {
+    requireOfAll("placed", "sees journals that have yet to move");
+    requireRecovered();
   }
 
   @FunctionalInterface
   private interface Check {
-    Optional<String> problem() throws InterruptedException;
+    void run() throws InterruptedException;
   }
 
+  /** Repeats a check while it throws {@link NotYet}. */
   private static void await(Check check) throws InterruptedException {
     long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
-    var wrong = problemOf(check);
-    while (wrong.isPresent()) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new IllegalStateException(
-            "the cluster has not recovered after %d s: %s"
-                .formatted(RECOVERY_TIMEOUT.toSeconds(), wrong.get()));
+    while (true) {
+      try {
+        check.run();
+        return;
+      } catch (NotYet e) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new IllegalStateException(
+              "the cluster has not recovered after %d s: %s"
+                  .formatted(RECOVERY_TIMEOUT.toSeconds(), e.getMessage()));
+        }
       }
       Thread.sleep(POLL);
-      wrong = problemOf(check);
     }
   }
 
-  private static Optional<String> problemOf(Check check) throws InterruptedException {
-    try {
-      return check.problem();
-    } catch (CommandFailed e) {
-      return Optional.of(String.valueOf(e.getMessage()));
-    }
-  }
-
-  private Optional<String> findProblem() throws InterruptedException {
+  private void requireRecovered() throws InterruptedException {
     var views = views();
-    for (var view : views.entrySet()) {
-      if (view.getValue().nodes() != running.size()) {
-        return Optional.of(
-            "n%d sees %d of %d nodes"
-                .formatted(view.getKey(), view.getValue().nodes(), running.size()));
-      }
-      if (view.getValue().journalsRunning() != journals.size()) {
-        return Optional.of(
-            "n%d sees %d of %d journals"
-                .formatted(view.getKey(), view.getValue().journalsRunning(), journals.size()));
+    views.forEach(
+        (number, view) -> {
+          requireSeen(number, view.nodes(), running.size(), "nodes");
+          requireSeen(number, view.journalsRunning(), journals.size(), "journals");
+        });
+    for (var journal : processes(views.values()).entrySet()) {
+      if (journal.getValue() != 1) {
+        throw new NotYet("%s has %d processes".formatted(journal.getKey(), journal.getValue()));
       }
     }
-    var wrong =
-        processes(views.values()).entrySet().stream()
-            .filter(journal -> journal.getValue() != 1)
-            .map(journal -> "%s has %d processes".formatted(journal.getKey(), journal.getValue()))
-            .findFirst();
-    if (wrong.isPresent()) {
-      return wrong;
+    if (store.isPresent()) {
+      requireOfAll("ready", "is not ready");
+    } else {
+      requireOfAll("copies", "reports records without backups");
     }
+  }
+
+  private static void requireSeen(int number, int seen, int expected, String what) {
+    if (seen != expected) {
+      throw new NotYet("n%d sees %d of %d %s".formatted(number, seen, expected, what));
+    }
+  }
+
+  private void requireOfAll(String verb, String otherwise) throws InterruptedException {
     for (int number : running()) {
-      if (store.isPresent() && !Boolean.parseBoolean(ask(number, "ready").word(1))) {
-        return Optional.of("n%d is not ready".formatted(number));
-      }
-      if (store.isEmpty() && !Boolean.parseBoolean(ask(number, "copies").word(1))) {
-        return Optional.of("n%d reports records without backups".formatted(number));
+      if (!Boolean.parseBoolean(ask(number, verb).word(1))) {
+        throw new NotYet("n" + number + " " + otherwise);
       }
     }
-    return Optional.empty();
   }
 
   /** The number of processes of each declared journal, and of each other one that runs. */
@@ -349,19 +337,15 @@ public final class WorkerCluster implements AutoCloseable {
   private AgentLine ask(Duration within, int number, String verb, Object... words)
       throws InterruptedException {
     requireAllAlive();
-    var question = replies.ask();
-    var all = new ArrayList<>(List.of(words));
-    all.addFirst(question.id());
-    node(number).writeLine(AgentLine.of(verb, all.toArray()).toString());
     AgentLine answer;
     try {
-      answer = replies.await(question, within, "node n" + number);
+      answer = replies.ask(node(number), verb, words).await(within, "node n" + number);
     } finally {
       // The exit of a node explains more than the missing reply.
       requireAllAlive();
     }
     if (answer.verb().equals("failed")) {
-      throw new CommandFailed("node n%d: %s".formatted(number, answer.word(1)));
+      throw new NotYet("node n%d: %s".formatted(number, answer.word(1)));
     }
     return answer;
   }
@@ -374,11 +358,11 @@ public final class WorkerCluster implements AutoCloseable {
     }
   }
 
-  /** A node has replied with an error. It may succeed later. */
-  private static final class CommandFailed extends IllegalStateException {
+  /** A check or a node's command has failed. It may succeed later. */
+  private static final class NotYet extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    CommandFailed(String message) {
+    NotYet(String message) {
       super(message);
     }
   }
@@ -386,16 +370,12 @@ public final class WorkerCluster implements AutoCloseable {
   /** Starts a client on a host without a node, and waits until it is connected. */
   public JvmNode startClient(String name, int host, Class<?> main, Consumer<AgentLine> output)
       throws InterruptedException {
-    String links =
-        addresses.values().stream()
-            .map(ready -> ready.link().toString())
-            .collect(Collectors.joining(","));
     var arguments =
         List.of(
             name,
             clusterName,
             clientSecret.path().toString(),
-            links,
+            joined(ReadyLine::link),
             String.valueOf(journals.size()));
     var launch =
         JvmLaunch.of(name, main.getName(), arguments)
