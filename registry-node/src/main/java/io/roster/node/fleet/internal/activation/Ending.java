@@ -61,8 +61,9 @@ public record Ending(
   }
 
   /** A kill, or an exception in {@code terminate}, overrides the planned cause. */
+  @SuppressWarnings("ReferenceEquality") // other code can exit with the same text
   Ending afterExit(ExitReason actual) {
-    return actual.equals(reason) ? this : of(actual);
+    return actual == reason ? this : of(actual);
   }
 
   Ending deletingIf(boolean isFinal) {
