@@ -19,6 +19,7 @@ import io.roster.node.admin.RouteTable;
 import io.roster.node.cluster.internal.MemberLinks;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.FleetStorage;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
@@ -95,21 +96,23 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             store,
             modules.provided(),
             InstantSource.system(),
-            new NodePorts.Storage(database, arbiter.partitions(), this::storeThread, upgrade));
+            new FleetStorage(database, arbiter.partitions(), this::storeThread, upgrade));
     var services = NodeServices.start(ports, modules, options, stops);
 
     // clients
+    var fleet = services.fleet();
     var clients =
-        ClientAcceptor.start(
+        new ClientAcceptor(
             system,
-            transport,
+            services.listeners(),
             services.types(),
-            new WorkerResolver(services.registry().directory(), services.fleet()),
+            new WorkerResolver(services.registry().directory(), fleet.refs(), fleet.search()),
             address ->
                 new ClientRegistrySession(
                     services.registry(), options.clientOwns(), system.timers(), address));
-    arbiter.looking(services.fleet()::isLooking);
-    services.fleet().whileOutside(side -> clients.sendAway(links.addressesOf(side)));
+    clients.serve(transport);
+    arbiter.looking(fleet.admin().side()::hasStrangers);
+    fleet.admin().standingWatch().whileOutside(side -> clients.sendAway(links.addressesOf(side)));
     links.open(clients::members);
     Optional<HttpPort> http =
         options.http().isEmpty() ? Optional.empty() : Optional.of(openHttp(services));
@@ -143,7 +146,13 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             new JsonMessages(modules.messageClasses(), services.types()));
     return stops.push(
         "HTTP port",
-        new HttpPort(options, ports.system(), services.registry(), services.meters(), messages));
+        new HttpPort(
+            options,
+            ports.system(),
+            services.budget(),
+            services.registry(),
+            services.meters(),
+            messages));
   }
 
   private Upgrade.Setup upgrade(

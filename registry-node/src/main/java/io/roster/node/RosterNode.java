@@ -149,7 +149,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
       Thread.currentThread().interrupt();
     }
     String failing = node.refused.getNow(node.view().readiness().failing());
-    String reason = node.services.fleet().refusal().getNow(failing);
+    String reason = node.services.fleet().admin().refusal().getNow(failing);
     node.leave();
     throw new NodeStartException(
         "node " + options.name() + " did not become ready: " + reason, null);
@@ -375,7 +375,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
 
   /** Worker states that could not be merged after a split. */
   public KeptStates keptStates() {
-    return services.fleet().keptStates();
+    return services.fleet().admin().keptStates();
   }
 
   public Membership membership() {
@@ -547,7 +547,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
     var _ = network().parts.replacedBy().thenAcceptAsync(this::onReplaced, thread);
     system().whenExited(Part.supervisor(system()), why -> thread.execute(() -> onFailed(why)));
     thread.execute(this::stopIfRefused);
-    var _ = services.fleet().refusal().thenAcceptAsync(this::onRefused, thread);
+    var _ = services.fleet().admin().refusal().thenAcceptAsync(this::onRefused, thread);
   }
 
   /** The other nodes now ignore this one, so it can neither move workers nor leave. */

@@ -519,7 +519,7 @@ public final class TestCluster implements AutoCloseable {
     if (fleet.stats().movesRunning() > 0) {
       return Optional.of("no moves on node %s, got: %s".formatted(node.name(), fleet.moves()));
     }
-    return fleet.activeWorkers().stream()
+    return fleet.stored().active(_ -> true).stream()
         .filter(worker -> !isSettled(worker, node))
         .findFirst()
         .map(
@@ -529,7 +529,9 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private Standing standing(TestNode node) {
-    return Optional.ofNullable(fleets.get(node)).map(NodeFleet::standing).orElse(Standing.WORKING);
+    return Optional.ofNullable(fleets.get(node))
+        .map(it -> it.admin().standing())
+        .orElse(Standing.WORKING);
   }
 
   private boolean isSettled(WorkerView worker, TestNode observer) {

@@ -13,6 +13,7 @@ import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.internal.FleetStorage;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
@@ -97,7 +98,7 @@ final class TestNode {
             stores,
             provided,
             clock,
-            new NodePorts.Storage(database, stores, _ -> inbox, Optional.empty()));
+            new FleetStorage(database, stores, _ -> inbox, Optional.empty()));
     var services = NodeServices.start(ports, modules, options, stops);
     view.onStarted(system);
     return services;

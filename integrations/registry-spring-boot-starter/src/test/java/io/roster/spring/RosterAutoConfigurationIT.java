@@ -178,7 +178,7 @@ class RosterAutoConfigurationIT {
   }
 
   private static Optional<StoreStatus> storeOf(RosterNode node) {
-    return ((NodeFleet) node.fleet()).storeStatus();
+    return ((NodeFleet) node.fleet()).admin().storeStatus();
   }
 
   private ApplicationContextRunner nodeWithDataSource(String url) {

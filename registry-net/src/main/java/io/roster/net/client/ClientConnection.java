@@ -106,6 +106,7 @@ final class ClientConnection implements AutoCloseable {
 
   ClientConnection(
       ProcessSystem system,
+      TopicListeners listeners,
       NodeAddresses addresses,
       HostLookups.Source<InetSocketAddress> dns,
       ClientDialer dialer,
@@ -116,7 +117,7 @@ final class ClientConnection implements AutoCloseable {
     this.search =
         new NodeSearch(
             addresses, new HostLookups<>("dns@" + label, dns), options.times(), new Dials());
-    this.topics = new ClientTopics(this, TopicListeners.of(system));
+    this.topics = new ClientTopics(this, listeners);
     locked(search::findAny);
   }
 

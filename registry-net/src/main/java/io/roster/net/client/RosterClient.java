@@ -88,6 +88,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
 
   private final MessageTypes types;
   private final ProcessSystem handles;
+  private final TopicListeners listeners;
   private final OnceCalls once;
   private final ClientDialer dialer;
   private final ClientConnection connection;
@@ -104,11 +105,13 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
     this.traceparent = builder.traceparent.orElse(tracing::current);
     // A ReplyTo needs a process system. No process runs in this one.
     this.handles = ProcessSystem.builder(new NodeId(new NodeName(builder.label), 1)).build();
+    this.listeners = TopicListeners.of(handles);
     this.once = new OnceCalls(handles, types, InstantSource.system(), true);
     this.dialer = new NettyClientDialer(builder.label, builder.options);
     this.connection =
         new ClientConnection(
             handles,
+            listeners,
             new NodeAddresses(builder.addresses, builder.discovers),
             HostLookups::ofSystem,
             dialer,
@@ -246,8 +249,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
   @Override
   public <T> TopicSubscription subscribe(
       String topic, Class<T> type, Consumer<? super T> callback) {
-    return connection.topics.subscribe(
-        topic, TopicListeners.of(handles).subscribe(topic, types, type, callback));
+    return connection.topics.subscribe(topic, listeners.subscribe(topic, types, type, callback));
   }
 
   /** Explains the response to a search or a subscription that has failed. */
@@ -451,7 +453,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
 
   private void finishClose(CompletableFuture<?> released) {
     RegistryCalls.awaitClose(released);
-    TopicListeners.of(handles).close();
+    listeners.close();
     once.close();
     connection.close();
     dialer.close();

@@ -6,6 +6,7 @@ import com.google.common.collect.Maps;
 import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
@@ -59,7 +60,7 @@ public final class Rpc {
     if (!exports.functions.isEmpty() || !exports.processes.isEmpty()) {
       var unused =
           system.start(
-              new RpcServer(system, rpc.payloads, exports),
+              new RpcServer(system, ByteBudget.of(system), rpc.payloads, exports),
               StartOptions.DEFAULT.withName(RpcServer.NAME));
     }
     return rpc;

@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Starts a process for each remote call. It runs no user code, so it neither blocks nor fails. */
-record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
+record RpcServer(ProcessSystem system, ByteBudget budget, Payloads payloads, Exports exports)
     implements GenServer<Boolean, RpcMessage> {
 
   static final ProcessName NAME = new ProcessName("$rpc");
@@ -60,7 +60,7 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
       }
       case RpcMessage.Cast cast -> {
         if (!run(cast.name(), cast.argument(), answer -> log(cast, answer))) {
-          ByteBudget.of(system).onDropped("function " + cast.name());
+          budget.onDropped("function " + cast.name());
         }
       }
       // Started outside any process, so it has no local parent and a node shutdown stops it.
@@ -75,7 +75,7 @@ record RpcServer(ProcessSystem system, Payloads payloads, Exports exports)
   @SuppressWarnings("try") // the scope only needs closing
   private boolean run(String name, byte[] argument, Consumer<Answer> reply) {
     Charge charge =
-        ByteBudget.of(system)
+        budget
             .named("function", name)
             .tryCharge(Weight.ofBytes(PROCESS_BYTES + 2L * argument.length));
     if (charge == null) {

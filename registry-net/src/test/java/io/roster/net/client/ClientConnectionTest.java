@@ -351,6 +351,7 @@ class ClientConnectionTest {
   private ClientConnection connection(List<InetSocketAddress> seeds) {
     return new ClientConnection(
         system,
+        TopicListeners.of(system),
         new NodeAddresses(seeds, true),
         _ -> dns.join(),
         new Dialer(),

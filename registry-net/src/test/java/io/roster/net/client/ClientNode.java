@@ -4,11 +4,13 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.entry.ClientAcceptor;
 import io.roster.net.internal.entry.NameResolver;
 import io.roster.net.internal.remote.RemoteSignals;
+import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.options.LinkTimes;
@@ -56,8 +58,10 @@ final class ClientNode implements AutoCloseable {
     links =
         OpenTransport.start(
             id, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), OPTIONS);
-    RemoteSignals.connect(system, links, types);
-    acceptor = ClientAcceptor.start(system, links, types, names, _ -> (_, _) -> {});
+    RemoteSignals.connect(system, ByteBudget.of(system), links, types);
+    acceptor =
+        new ClientAcceptor(system, TopicListeners.of(system), types, names, _ -> (_, _) -> {});
+    acceptor.serve(links);
   }
 
   InetSocketAddress address() {

@@ -77,8 +77,8 @@ public final class Admin implements AutoCloseable {
   public synchronized void start(Map<String, Class<?>> messageTypes) throws BindException {
     routes.endModules();
     var messages = new JsonMessages(messageTypes, parts.services().types());
-    var failures = parts.fleet().failures();
-    var adapted = new StoreRoutes(routes, parts.fleet());
+    var failures = parts.fleet().admin().failures();
+    var adapted = new StoreRoutes(routes, parts.fleet().admin());
     StandardRoutes.install(adapted, view, name -> failures.find(new ProcessName(name)));
     routes.get("/quorum", _ -> parts.quorum());
     new ProcessRoutes(view).install(routes);
@@ -86,8 +86,9 @@ public final class Admin implements AutoCloseable {
     metrics.install(parts.system()::stats);
     metrics.install(parts, scans);
     GossipMetrics.install(metrics.registry(), parts.membership()::stats, Ticker.SYSTEM);
-    new OperatorRoutes(parts, parts.fleet(), messages).install(adapted, view, scans);
-    var reports = new WorkerReports(parts.fleet().inspector(), messages);
+    new OperatorRoutes(parts, parts.fleet(), parts.fleet().admin(), messages)
+        .install(adapted, view, scans);
+    var reports = new WorkerReports(parts.fleet().admin().inspector(), messages);
     new InspectionRoutes(parts.fleet(), reports).install(adapted);
     var peers = new PeerChannel(parts.transport());
     new ExportRoutes(parts, options.cluster(), peers).install(routes);

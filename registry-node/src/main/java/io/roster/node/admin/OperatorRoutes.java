@@ -20,6 +20,7 @@ import io.roster.node.common.internal.Words;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.WorkerStart;
+import io.roster.node.fleet.internal.FleetAdmin;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.host.job.JobCounts;
 import io.roster.node.fleet.internal.host.limit.ImportHolds;
@@ -49,7 +50,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** HTTP routes that act on the processes and workers of a node. */
-record OperatorRoutes(NodeParts parts, NodeFleet fleet, JsonMessages messages) {
+record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMessages messages) {
 
   private static final Duration DRAIN_MAX = Duration.ofMinutes(2);
   private static final Duration WAIT_MAX = Duration.ofSeconds(15);
@@ -74,7 +75,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, JsonMessages messages) {
   }
 
   private AdminRoutes.Handler unlessFrozen(AdminRoutes.Handler handler) {
-    return it -> fleet.isFrozen() ? Answer.conflict(InspectionRoutes.FROZEN) : handler.answer(it);
+    return it -> admin.isFrozen() ? Answer.conflict(InspectionRoutes.FROZEN) : handler.answer(it);
   }
 
   private List<NodeView.Check> examine(LiveView view, NodeScans scans, Request request) {
@@ -86,24 +87,24 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, JsonMessages messages) {
     checks.add(new NodeView.Check("budget", true, view.picture().describeBudget(Doctor.WARNING)));
     checks.addAll(new HazelcastChecks(parts).examine());
     scans.store().map(Doctor::examineStore).ifPresent(checks::addAll);
-    if (fleet.storeStatus().isEmpty()) {
+    if (admin.storeStatus().isEmpty()) {
       scans.states().map(Doctor::examineMemory).ifPresent(checks::addAll);
     }
-    fleet.inspector().countDeadLetters().map(Doctor::examineLetters).ifPresent(checks::add);
-    List<JobCounts> jobs = fleet.jobCounts();
+    admin.inspector().countDeadLetters().map(Doctor::examineLetters).ifPresent(checks::add);
+    List<JobCounts> jobs = admin.jobCounts();
     checks.addAll(StoredWorkChecks.examineAttempts(jobs));
-    fleet.auditStore().ifPresent(it -> checks.addAll(StoredWorkChecks.examineStore(it, jobs)));
-    for (String hold : fleet.exportAccess().map(ExportAccess::holds).orElse(List.of())) {
+    admin.auditStore().ifPresent(it -> checks.addAll(StoredWorkChecks.examineStore(it, jobs)));
+    for (String hold : admin.exportAccess().map(ExportAccess::holds).orElse(List.of())) {
       checks.add(new NodeView.Check(hold, false, ImportHolds.describe(hold)));
     }
-    fleet
+    admin
         .warnings()
         .byTitle()
         .forEach((title, it) -> checks.add(new NodeView.Check(title, true, Doctor.WARNING + it)));
-    if (fleet.isFrozen()) {
+    if (admin.isFrozen()) {
       checks.add(new NodeView.Check("not frozen", false, InspectionRoutes.FROZEN));
     }
-    fleet
+    admin
         .standIn()
         .status()
         .ifPresent(it -> checks.add(new NodeView.Check("upgrade", it.isServing(), it.detail())));
@@ -112,7 +113,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, JsonMessages messages) {
   }
 
   private Optional<Database> oldDatabase() {
-    return fleet.database().filter(Database::awaitsUpgrade);
+    return admin.database().filter(Database::awaitsUpgrade);
   }
 
   private Object finishUpgrade() {
@@ -122,12 +123,12 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, JsonMessages messages) {
         new SchemaUpgrade(database.get(), parts.membership().members()).finish();
         return Map.of("finishing", true, "migrated", true);
       }
-      Optional<Database> current = fleet.database();
+      Optional<Database> current = admin.database();
       if (current.isPresent() && current.get().hasOldView()) {
         current.get().finishUpgrade();
         return Map.of("finishing", true, "viewReplaced", true);
       }
-      fleet.standIn().finish();
+      admin.standIn().finish();
       return Map.of("finishing", true);
     } catch (IllegalStateException | StoreException e) {
       return Answer.conflict(String.valueOf(e.getMessage()));
@@ -139,8 +140,8 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, JsonMessages messages) {
     var name = new ProcessName(request.segment("name"));
     var call = JsonCall.read(parts.system(), messages, request.required("type"), request.body());
     Optional<WorkerType<?, ?, ?>> once =
-        fleet.typeOf(name).filter(it -> !key.isEmpty() && it.traits().isExactlyOnce());
-    WorkerRef<Object> to = fleet.ref(name);
+        fleet.refs().typeOf(name).filter(it -> !key.isEmpty() && it.traits().isExactlyOnce());
+    WorkerRef<Object> to = fleet.refs().ref(name);
     if (once.isPresent()) {
       // Without strict keys, another message with the same key is another call.
       String scope = once.get().traits().hasStrictKeys() ? "$admin" : "$admin" + call.fingerprint();
@@ -169,7 +170,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, JsonMessages messages) {
   private Object send(Request request) {
     var name = new ProcessName(request.segment("name"));
     var message = messages.read(request.required("type"), request.body(), Optional.empty());
-    var to = fleet.<Object>ref(name);
+    var to = fleet.refs().<Object>ref(name);
     if (!(to.cast(message, CallTimeout.of(request)) instanceof CallResult.Failed<?>(var failure))) {
       return Map.of("sent", true);
     }
@@ -189,7 +190,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, JsonMessages messages) {
   }
 
   private Object readState(Request request) throws Exception {
-    return fleet
+    return admin
         .keptStates()
         .read(new ProcessName(request.segment("worker")), request.segment("id"))
         .<Object>map(state -> Map.of("state", messages.write(state)))
@@ -198,7 +199,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, JsonMessages messages) {
 
   private Object discardState(Request request) throws Exception {
     boolean wasKept =
-        fleet
+        admin
             .keptStates()
             .discard(new ProcessName(request.segment("worker")), request.segment("id"));
     return wasKept ? Map.of("discarded", true) : noState(request);
@@ -295,14 +296,14 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, JsonMessages messages) {
   }
 
   private Object acceptLoss() {
-    if (fleet.storeStatus().isPresent()) {
+    if (admin.storeStatus().isPresent()) {
       return Answer.conflict("expected the memory store, got: a database");
     }
     var before =
-        fleet
+        admin
             .memoryStatus()
             .orElseThrow(() -> new IllegalStateException("the memory store has not replied yet"));
-    fleet.acceptLoss();
+    admin.acceptLoss();
     return Map.of("lostPercent", before.lostPercent(), "lostAtStop", before.lostAtStop());
   }
 

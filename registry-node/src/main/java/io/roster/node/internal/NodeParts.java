@@ -41,6 +41,10 @@ public record NodeParts(
     return services.fleet();
   }
 
+  public boolean hasDatabase() {
+    return services.ports().storage().database().isPresent();
+  }
+
   public QuorumHealth quorum() {
     return QuorumHealth.of(services.quorum());
   }

@@ -4,15 +4,10 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.net.membership.Membership;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.transport.Transport;
-import io.roster.node.fleet.internal.memory.MemoryPartitions;
-import io.roster.node.fleet.internal.store.Database;
-import io.roster.node.fleet.internal.upgrade.Upgrade;
+import io.roster.node.fleet.internal.FleetStorage;
 import io.roster.node.names.internal.NameStore;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.function.Function;
 
 /**
  * What the {@link NodeServices} run on: sockets and Hazelcast in production, memory in a test.
@@ -31,17 +26,4 @@ public record NodePorts(
     NameStore names,
     Map<Class<?>, Object> provided,
     InstantSource clock,
-    Storage storage) {
-
-  /**
-   * Where workers are: in the database if there is one, and otherwise in the partitions.
-   *
-   * @param threads creates the named threads that may block on the store
-   * @param upgrade present if the cluster may have nodes from before the memory store had shards
-   */
-  public record Storage(
-      Optional<Database> database,
-      MemoryPartitions partitions,
-      Function<String, Executor> threads,
-      Optional<Upgrade.Setup> upgrade) {}
-}
+    FleetStorage storage) {}

@@ -18,11 +18,11 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.FleetOptions;
 import io.roster.node.fleet.internal.FleetPorts;
 import io.roster.node.fleet.internal.NodeFleet;
-import io.roster.node.fleet.internal.ShardSetup;
 import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.mail.JobMessage;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
+import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.leases.internal.OwnSession;
 import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.locks.Locks;
@@ -38,6 +38,8 @@ import java.util.Set;
 /** What applications use of a node. It is the same in production and in a test cluster. */
 public record NodeServices(
     NodePorts ports,
+    ByteBudget budget,
+    TopicListeners listeners,
     MessageTypes types,
     GlobalNames names,
     Toolbox toolbox,
@@ -59,7 +61,8 @@ public record NodeServices(
     }
     MessageTypes types = modules.messageTypes();
     var quorum = QuorumLease.create(system, options.quorumVoters());
-    RemoteSignals.connect(system, transport, types);
+    var budget = ByteBudget.of(system);
+    RemoteSignals.connect(system, budget, transport, types);
 
     var names =
         stops.push(
@@ -75,57 +78,52 @@ public record NodeServices(
             Topics.start(system, transport, types),
             new Locks(system, names));
     var _ = system.extension(Toolbox.class, () -> toolbox);
-    stops.push("callbacks", TopicListeners.of(system));
+    var listeners = stops.push("callbacks", TopicListeners.of(system));
 
     var meters = new NodeMeters(system.node().name().value());
-    var messages = MessageCodec.of(types, system);
+    var messages = new MessageCodec(types, system);
+    var table = LeasedNames.of(system);
+    Replica replica = table.replica();
     var fleetPorts =
         new FleetPorts(
             system,
+            budget,
             transport,
+            ports.network(),
             ports.membership(),
+            ports.beforeMonitors(),
             names,
+            replica.workers,
             toolbox.topics(),
+            PublicationTap.of(system),
             messages,
             meters,
             quorum,
             ports.provided(),
             ports.clock());
 
-    NodeFleet fleet = stops.push("workers", startFleet(ports, fleetPorts, options));
-    // First, because a worker may start a job at once.
-    modules.jobTypes().forEach(fleet::register);
-    modules.workerTypes().forEach(fleet::register);
-    var budget = ByteBudget.of(system);
-    var table = LeasedNames.of(system);
-    var registryPorts =
-        new RegistryService.Ports(
-            system, transport, ports.membership(), names, table, quorum, toolbox.groups(), budget);
-    var registry = stops.push("registry", RegistryService.start(registryPorts, fleet::isWorker));
-    var own = stops.push("own session", new OwnSession(system.node().name(), registry));
-    var locks = LockHolders.of(system);
-    return new NodeServices(
-        ports, types, names, toolbox, fleet, meters, quorum, table.replica(), locks, registry, own);
-  }
-
-  private static NodeFleet startFleet(NodePorts ports, FleetPorts fleetPorts, NodeOptions options) {
-    var setup =
-        new ShardSetup(
-            ports.storage().database(),
-            ports.storage().partitions(),
-            ports.storage().threads(),
-            ports.beforeMonitors(),
-            ports.network(),
-            !options.seeds().isEmpty() || !options.srvNames().isEmpty(),
-            options.limits().processesMax(),
-            ports.storage().upgrade());
     var settings =
         new FleetOptions(
             FleetOptions.START_TIMEOUT,
             options.dataDirectory(),
             options.messageBytesMax(),
-            options.drainTimeout());
-    return NodeFleet.start(fleetPorts, setup, settings);
+            options.drainTimeout(),
+            !options.seeds().isEmpty() || !options.srvNames().isEmpty(),
+            options.limits().processesMax());
+    NodeFleet fleet = stops.push("workers", NodeFleet.start(fleetPorts, ports.storage(), settings));
+    // First, because a worker may start a job at once.
+    modules.jobTypes().forEach(fleet::register);
+    modules.workerTypes().forEach(fleet::register);
+    var registryPorts =
+        new RegistryService.Ports(
+            system, transport, ports.membership(), names, table, quorum, toolbox.groups(), budget);
+    var registry =
+        stops.push("registry", RegistryService.start(registryPorts, fleet.refs()::isWorker));
+    var own = stops.push("own session", new OwnSession(system.node().name(), registry));
+    var locks = LockHolders.of(system);
+    return new NodeServices(
+        ports, budget, listeners, types, names, toolbox, fleet, meters, quorum, replica, locks,
+        registry, own);
   }
 
   /** The current process or thread, and the top-level processes that wait for it. */

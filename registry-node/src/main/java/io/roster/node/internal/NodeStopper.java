@@ -124,12 +124,12 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
 
   /** Why states may have been lost by the leave, if that is so. A database loses none. */
   public Optional<String> leaveFailure() {
-    return parts.arbiter().leaveFailure().filter(_ -> parts.fleet().storeStatus().isEmpty());
+    return parts.arbiter().leaveFailure().filter(_ -> !parts.hasDatabase());
   }
 
   private void handOverCopies() {
     var node = parts.system().node();
-    if (parts.fleet().memoryStatus().filter(store -> store.bytes() > 0).isPresent()) {
+    if (parts.fleet().admin().memoryStatus().filter(store -> store.bytes() > 0).isPresent()) {
       parts.arbiter().awaitHeir();
       if (parts.arbiter().members().size() == 1
           && parts.membership().members().stream().anyMatch(it -> it.state() == MemberState.DEAD)) {

@@ -9,7 +9,8 @@ import io.roster.core.server.CallResult;
 import io.roster.net.internal.entry.NameResolver;
 import io.roster.net.internal.entry.WorkerRoute;
 import io.roster.net.wire.ClientMessage.Operation;
-import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.fleet.internal.WorkerRefs;
+import io.roster.node.fleet.internal.query.WorkerSearch;
 import io.roster.node.leases.internal.CannotKnowException;
 import io.roster.node.leases.internal.NameDirectory;
 import java.time.Duration;
@@ -22,21 +23,22 @@ import java.util.concurrent.CompletionStage;
  * Resolves names for clients; only {@link #find} blocks. An unregistered name fails at once, unless
  * it is the name of a worker: then the client waits for it to start. Thread-safe.
  */
-public record WorkerResolver(NameDirectory names, NodeFleet fleet) implements NameResolver {
+public record WorkerResolver(NameDirectory names, WorkerRefs refs, WorkerSearch stored)
+    implements NameResolver {
 
   @Override
   public CompletionStage<Optional<Pid>> resolve(
       ProcessName name, String workerType, Optional<Pid> gone, Duration timeout) {
     var located =
         workerType.isEmpty()
-            ? fleet.locate(name, gone, timeout)
-            : fleet.locateDeclared(name, workerType, gone, timeout);
+            ? refs.locate(name, gone, timeout)
+            : refs.locateDeclared(name, workerType, gone, timeout);
     return located.thenApply(WorkerResolver::owner);
   }
 
   @Override
   public Optional<WorkerRoute> route(ProcessName name, String workerType) {
-    return fleet.route(name, workerType);
+    return refs.route(name, workerType);
   }
 
   @Override
@@ -56,9 +58,9 @@ public record WorkerResolver(NameDirectory names, NodeFleet fleet) implements Na
     String type = search.type();
     String text = search.text();
     return switch (search.by()) {
-      case NAME -> fleet.exists(type, new ProcessName(text)) ? List.of(text) : List.of();
-      case PREFIX -> fleet.ids(type, text, search.after(), search.limit());
-      case TAG -> fleet.idsTagged(type, text, search.after(), search.limit());
+      case NAME -> stored.exists(type, new ProcessName(text)) ? List.of(text) : List.of();
+      case PREFIX -> stored.ids(type, text, search.after(), search.limit());
+      case TAG -> stored.idsTagged(type, text, search.after(), search.limit());
     };
   }
 

@@ -346,7 +346,7 @@ class ArrowsTest {
           .that()
           .resideOutsideOfPackages(FLEET + ".upgrade..", FLEET + ".record")
           .and()
-          .haveNameNotMatching(".*\\.(NodeStarter|NodePorts|ShardSetup|FleetAssembly)(\\$.*)?")
+          .haveNameNotMatching(".*\\.(NodeStarter|FleetStorage|FleetAssembly)(\\$.*)?")
           .and()
           .resideOutsideOfPackage(NODE + ".hazelcast.internal.workers")
           .should()

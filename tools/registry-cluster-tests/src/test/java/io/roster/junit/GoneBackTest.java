@@ -45,6 +45,7 @@ class GoneBackTest {
                     .allMatch(
                         node ->
                             ((NodeFleet) node.fleet())
+                                .admin()
                                 .storeStatus()
                                 .orElseThrow()
                                 .goneBack()

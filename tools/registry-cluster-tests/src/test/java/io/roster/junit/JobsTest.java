@@ -165,17 +165,19 @@ class JobsTest {
     var job = job((_, input) -> input);
     try (var cluster = TestCluster.start(1, type, job)) {
       byte[] input =
-          MessageCodec.of(MessageTypes.standard(), cluster.node().system())
+          new MessageCodec(MessageTypes.standard(), cluster.node().system())
               .encodeValue(String.class, "x")
               .toByteArray();
       var stored = new StoredJob(new Addressee("words/1", ""), input, "", 0);
       var fleet = (NodeFleet) cluster.node().fleet();
 
       fleet
+          .refs()
           .ref(new ProcessName("job.work/a"))
           .cast(new JobMessage.Begin(stored), Scripted.TIMEOUT)
           .orElseThrow();
       fleet
+          .refs()
           .ref(new ProcessName("job.work/b"))
           .cast(new JobMessage.GiveUp(stored, "no"), Scripted.TIMEOUT)
           .orElseThrow();
@@ -264,6 +266,7 @@ class JobsTest {
   private void reportFailure(TestCluster cluster, int attempt) {
     var fleet = (NodeFleet) cluster.node().fleet();
     fleet
+        .refs()
         .<JobMessage>ref(new ProcessName("job.work/" + keys.getFirst()))
         .<Boolean>call(reply -> new JobMessage.Failed(attempt, "again", reply), Scripted.TIMEOUT)
         .orElseThrow();

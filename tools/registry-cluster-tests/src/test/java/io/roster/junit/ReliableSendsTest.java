@@ -223,7 +223,7 @@ class ReliableSendsTest {
   @Test
   void a_late_copy_of_a_send_does_not_create_its_receiver() throws Exception {
     try (var cluster = TestCluster.start(1, type)) {
-      WorkerRef<Object> to = ((NodeFleet) cluster.node().fleet()).ref(type.nameOf("to"));
+      WorkerRef<Object> to = ((NodeFleet) cluster.node().fleet()).refs().ref(type.nameOf("to"));
       var message = new Packed("string", new byte[0]);
 
       MailMessage.Answer answer =

@@ -17,7 +17,8 @@ final class Rows {
   private Rows() {}
 
   static Optional<RowBytes> find(TestCluster cluster, ProcessName name) throws StoreException {
-    WorkerStore store = ((NodeFleet) cluster.node().fleet()).exportAccess().orElseThrow().store();
+    WorkerStore store =
+        ((NodeFleet) cluster.node().fleet()).admin().exportAccess().orElseThrow().store();
     int slash = name.value().indexOf('/');
     ShardId shard =
         slash < 0

@@ -59,7 +59,7 @@ final class ScriptedJob {
   }
 
   static JobCounts counts(RosterNode node) {
-    return ((NodeFleet) node.fleet()).jobCounts().getFirst();
+    return ((NodeFleet) node.fleet()).admin().jobCounts().getFirst();
   }
 
   static void settleUntil(TestCluster cluster, Callable<Boolean> condition) {

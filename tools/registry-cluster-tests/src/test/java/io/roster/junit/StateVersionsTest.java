@@ -131,6 +131,7 @@ class StateVersionsTest {
           new Imported("city", CITY.nameOf("1"), Optional.empty(), Optional.of(bare), List.of());
       var _ =
           ((NodeFleet) cluster.node().fleet())
+              .admin()
               .exportAccess()
               .orElseThrow()
               .store()

@@ -155,7 +155,7 @@ class StoredMessagesTest {
 
   private void retryDeadLetter() {
     cluster.settle();
-    var inspector = ((NodeFleet) cluster.node().fleet()).inspector();
+    var inspector = ((NodeFleet) cluster.node().fleet()).admin().inspector();
     var worker = inspector.find(new ProcessName("riga")).orElseThrow();
     var letter = worker.mail().dead().getFirst();
     assertThat(letter.reason()).contains("Ship.dock");
@@ -221,6 +221,6 @@ class StoredMessagesTest {
   }
 
   private static ExportAccess accessOf(TestCluster cluster) {
-    return ((NodeFleet) cluster.node().fleet()).exportAccess().orElseThrow();
+    return ((NodeFleet) cluster.node().fleet()).admin().exportAccess().orElseThrow();
   }
 }

@@ -316,7 +316,7 @@ class ExportIT {
   }
 
   private static WorkerStore storeOf(RosterNode node) {
-    return ((NodeFleet) node.fleet()).exportAccess().orElseThrow().store();
+    return ((NodeFleet) node.fleet()).admin().exportAccess().orElseThrow().store();
   }
 
   @Test

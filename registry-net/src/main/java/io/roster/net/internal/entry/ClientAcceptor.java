@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.transport.ClientPort;
 import io.roster.net.transport.ClientPort.ClientSession;
 import io.roster.net.wire.ClientMessage.Response;
@@ -31,6 +32,7 @@ public final class ClientAcceptor {
   private static final ByteString LEAVING = announcement(new Result.Leaving());
 
   final ProcessSystem system;
+  final TopicListeners listeners;
   final MessageTypes types;
   final NameResolver names;
   final Part part;
@@ -41,31 +43,26 @@ public final class ClientAcceptor {
   private volatile ByteString members = announcement(new Result.Members(List.of()));
   private volatile boolean leaving;
 
-  private ClientAcceptor(
+  /** {@code registry} makes the session for a client's address. */
+  public ClientAcceptor(
       ProcessSystem system,
+      TopicListeners listeners,
       MessageTypes types,
       NameResolver names,
       Function<String, RegistrySession> registry) {
     this.registry = registry;
     this.system = system;
+    this.listeners = listeners;
     this.types = types;
     this.names = names;
     this.part = Part.start(system, "clients");
     this.searches = new ClientSearches(names, "search@" + system.node().name());
   }
 
-  /** {@code registry} makes the session for a client's address. */
-  public static ClientAcceptor start(
-      ProcessSystem system,
-      ClientPort port,
-      MessageTypes types,
-      NameResolver names,
-      Function<String, RegistrySession> registry) {
-    var acceptor = new ClientAcceptor(system, types, names, registry);
+  public void serve(ClientPort port) {
     // A crash may have interrupted an announcement. Repeating one is harmless.
-    acceptor.part.onRestart(acceptor::announceToAll);
-    port.onClients(acceptor.new Sessions());
-    return acceptor;
+    part.onRestart(this::announceToAll);
+    port.onClients(new Sessions());
   }
 
   /** Announces the link addresses of the live members to current and future clients. */

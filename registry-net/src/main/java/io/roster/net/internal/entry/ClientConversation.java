@@ -11,7 +11,6 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
 import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.call.SendOrder;
-import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.transport.ClientPort.ClientSession;
 import io.roster.net.transport.Sent;
 import io.roster.net.wire.ClientMessage.Operation;
@@ -73,8 +72,8 @@ final class ClientConversation {
     this.session = session;
     this.node = node;
     this.registry = node.registry.apply(session.address());
-    this.memory = ByteBudget.of(node.system);
-    this.feed = new ClientFeed(session, TopicListeners.of(node.system));
+    this.memory = node.listeners.budget();
+    this.feed = new ClientFeed(session, node.listeners);
     this.order = new SendOrder<>(node.part);
   }
 

@@ -56,24 +56,25 @@ public final class RemoteSignals implements RemoteRouter {
   private final Object forwarding = new Object();
   private final ReplyAddresses replies;
 
-  private RemoteSignals(ProcessSystem system, Transport transport, MessageTypes types) {
+  private RemoteSignals(
+      ProcessSystem system, ByteBudget budget, Transport transport, MessageTypes types) {
     this.system = system;
     this.gateway = SignalGateway.of(system);
     this.transport = transport;
     this.types = types;
-    this.budget = ByteBudget.of(system);
+    this.budget = budget;
     this.full = new FullMailboxes(system.timers());
     this.replies = alias -> ReplyTo.of(system, alias);
     this.details = new CrashDetails(system, types);
   }
 
   public static RemoteSignals connect(
-      ProcessSystem system, Transport transport, MessageTypes types) {
+      ProcessSystem system, ByteBudget budget, Transport transport, MessageTypes types) {
     if (!system.node().equals(transport.self())) {
       throw new IllegalArgumentException(
           "expected links of " + system.node() + ", got: those of " + transport.self());
     }
-    var signals = new RemoteSignals(system, transport, types);
+    var signals = new RemoteSignals(system, budget, transport, types);
     signals.gateway.connect(signals);
     transport.onLinks(Transport.LinkListener.of(node -> {}, signals.gateway::nodeDown));
     transport.onFrames(Feature.SIGNALS, signals::onFrame);

@@ -41,6 +41,7 @@ public final class TopicListeners implements AutoCloseable {
   }
 
   final ProcessSystem system;
+  private final ByteBudget budget;
 
   /** A set changes only within an atomic update of its entry, and is never empty. */
   private final Map<String, Set<Listener>> byTopic = new ConcurrentHashMap<>();
@@ -48,12 +49,14 @@ public final class TopicListeners implements AutoCloseable {
   private final LogLimit warnings = LogLimit.everySeconds(10);
   private volatile boolean isClosed;
 
-  private TopicListeners(ProcessSystem system) {
+  private TopicListeners(ProcessSystem system, ByteBudget budget) {
     this.system = system;
+    this.budget = budget;
   }
 
   public static TopicListeners of(ProcessSystem system) {
-    return system.extension(TopicListeners.class, () -> new TopicListeners(system));
+    var budget = ByteBudget.of(system);
+    return system.extension(TopicListeners.class, () -> new TopicListeners(system, budget));
   }
 
   /** See {@link io.roster.worker.Workers#subscribe}. */
@@ -68,7 +71,7 @@ public final class TopicListeners implements AutoCloseable {
   }
 
   public ByteBudget budget() {
-    return ByteBudget.of(system);
+    return budget;
   }
 
   /** Idempotent. */

@@ -43,12 +43,13 @@ class ClientAcceptorTest {
   private final CompletableFuture<List<String>> stored = new CompletableFuture<>();
   private final CompletableFuture<ClientPort.ClientListener> listener = new CompletableFuture<>();
   private final ClientAcceptor acceptor =
-      ClientAcceptor.start(
-          system, listener::complete, types, new SlowResolver(), _ -> (_, _) -> {});
+      new ClientAcceptor(
+          system, TopicListeners.of(system), types, new SlowResolver(), _ -> (_, _) -> {});
   private final FakeSession session = new FakeSession();
 
   @BeforeEach
   void connect() throws Exception {
+    acceptor.serve(listener::complete);
     listener.join().onOpen(session);
     assertThat(session.next()).isEqualTo(new Result.Members(List.of()));
   }

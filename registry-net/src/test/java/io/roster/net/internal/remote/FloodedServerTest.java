@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Report;
@@ -45,9 +46,12 @@ class FloodedServerTest {
     try (var network = new LoopbackNetwork();
         var here = ProcessSystem.builder(client).reporter(reports::add).timers(timers).build();
         var there = ProcessSystem.builder(flooded).reporter(_ -> {}).build()) {
-      RemoteSignals.connect(here, network.join(client), TestMessages.TYPES);
+      RemoteSignals.connect(here, ByteBudget.of(here), network.join(client), TestMessages.TYPES);
       RemoteSignals.connect(
-          there, new Counting(network.join(flooded), mayBreak), TestMessages.TYPES);
+          there,
+          ByteBudget.of(there),
+          new Counting(network.join(flooded), mayBreak),
+          TestMessages.TYPES);
       network.link(client.name(), flooded.name());
       var options = StartOptions.DEFAULT.withMailboxMax(1);
       var server = there.start(new EchoServer(), options).pid().orElseThrow();

@@ -2,6 +2,7 @@ package io.roster.net.internal.remote;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.process.Limits;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Report;
@@ -29,8 +30,8 @@ class LoopbackSignalsIT implements RemoteSignalsContract {
 
   @BeforeEach
   void start() {
-    RemoteSignals.connect(here, network.join(hereId), OnlyHere.TYPES);
-    RemoteSignals.connect(there, network.join(thereId), TestMessages.TYPES);
+    RemoteSignals.connect(here, ByteBudget.of(here), network.join(hereId), OnlyHere.TYPES);
+    RemoteSignals.connect(there, ByteBudget.of(there), network.join(thereId), TestMessages.TYPES);
     heal();
   }
 

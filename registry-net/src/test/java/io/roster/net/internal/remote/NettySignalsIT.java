@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.process.Limits;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Report;
@@ -43,8 +44,8 @@ class NettySignalsIT implements RemoteSignalsContract {
 
   @BeforeEach
   void start() {
-    RemoteSignals.connect(here, hereLinks, OnlyHere.TYPES);
-    RemoteSignals.connect(there, thereLinks, TestMessages.TYPES);
+    RemoteSignals.connect(here, ByteBudget.of(here), hereLinks, OnlyHere.TYPES);
+    RemoteSignals.connect(there, ByteBudget.of(there), thereLinks, TestMessages.TYPES);
     heal();
   }
 

@@ -4,7 +4,6 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.machine.Part;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
@@ -119,10 +118,10 @@ public final class ClusterPicture {
     this.failingChecks = failingChecks;
     self = parts.system().node();
     chronicle = new Chronicle(self.name(), System.currentTimeMillis());
-    failures = parts.fleet().failures();
+    failures = parts.fleet().admin().failures();
     var meters = parts.services().meters();
     usages = new UsageSampler(meters);
-    budgets = new Budgets(ByteBudget.of(parts.system()));
+    budgets = new Budgets(parts.services().budget());
     types = new TypePicture(meters, scans, new TypeHistory());
     probes = new DeathProbes(() -> part.execute(this::observe));
   }
@@ -223,6 +222,7 @@ public final class ClusterPicture {
       chronicle.observe(states, now);
       parts
           .fleet()
+          .admin()
           .storeStatus()
           .ifPresent(it -> chronicle.observeStore(it.problem().isPresent(), now));
       var quorum = parts.quorum();
@@ -252,7 +252,7 @@ public final class ClusterPicture {
     switch (event) {
       case NameEvent.Registered _ -> chronicle.onRunning(name, now);
       case NameEvent.Moved(var _, var before, var owner) -> {
-        if (!before.node().equals(owner.node()) && parts.fleet().isWorker(name)) {
+        if (!before.node().equals(owner.node()) && parts.fleet().refs().isWorker(name)) {
           chronicle.onGone(name, before.node(), hasFailed(before.node()), now);
           chronicle.onRunning(name, now);
         }
@@ -260,7 +260,7 @@ public final class ClusterPicture {
       case NameEvent.Unregistered(var _, var before) -> {
         if (!keepsWorkers(before.node())
             && chronicle.awaited() < AWAITED_MAX
-            && parts.fleet().isWorker(name)) {
+            && parts.fleet().refs().isWorker(name)) {
           chronicle.onGone(name, before.node(), hasFailed(before.node()), now);
         }
       }
@@ -328,8 +328,8 @@ public final class ClusterPicture {
     readMillis = now;
     int stuck = (int) missing.values().stream().filter(at -> now - at > START_MILLIS).count();
     int moving = chronicle.hasRecentMoves(now) ? misplaced(sample) : 0;
-    boolean isFrozen = parts.fleet().isFrozen();
-    var letters = parts.fleet().inspector().countDeadLetters().orElse(DeadLetterCount.NONE);
+    boolean isFrozen = parts.fleet().admin().isFrozen();
+    var letters = parts.fleet().admin().inspector().countDeadLetters().orElse(DeadLetterCount.NONE);
     return new Findings.Workers(
         runningOn, idle, stuck, unreachable, moving, cannotStart, states, isFrozen, letters);
   }
@@ -348,7 +348,7 @@ public final class ClusterPicture {
     Set<ProcessName> failed = failures.failedToStartSince(now - FAILED_START_MILLIS);
     census.listed().forEach(declared -> failed.remove(declared.name()));
     failed.removeIf(
-        name -> parts.names().whereis(name).isPresent() || !parts.fleet().isWorker(name));
+        name -> parts.names().whereis(name).isPresent() || !parts.fleet().refs().isWorker(name));
     return failed.size();
   }
 

@@ -7,15 +7,11 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.process.FailureLog;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.machine.Part;
-import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
-import io.roster.net.internal.Waits;
-import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.net.membership.Membership;
 import io.roster.net.transport.Feature;
@@ -24,8 +20,6 @@ import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
 import io.roster.node.common.internal.Inline;
 import io.roster.node.common.internal.meters.NodeMeters;
-import io.roster.node.fleet.FleetStats;
-import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ActivationPorts;
 import io.roster.node.fleet.internal.activation.Ending;
@@ -81,8 +75,6 @@ import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.memory.WorkersFile;
-import io.roster.node.fleet.internal.protocol.FleetMessage;
-import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
 import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.query.StoreAudit;
 import io.roster.node.fleet.internal.query.StoreReader;
@@ -104,7 +96,6 @@ import io.roster.node.fleet.internal.side.MemorySide;
 import io.roster.node.fleet.internal.side.QuorumSide;
 import io.roster.node.fleet.internal.side.SeedSearch;
 import io.roster.node.fleet.internal.side.SideAdmission;
-import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Kept;
@@ -117,31 +108,24 @@ import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.fleet.internal.upgrade.UpgradeHost;
 import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
 import io.roster.node.fleet.internal.upgrade.wire.DesiredWire;
-import io.roster.node.groups.Topics;
-import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.names.NameEvent;
-import io.roster.node.names.internal.table.WorkerNames;
 import io.roster.worker.WorkerType;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
 /**
- * Creates the parts of a fleet from the bottom up, and starts, ticks and closes them. Only here are
- * the store, the side and the stand-in chosen. A part that calls one above it gets a port or a
- * method of this class.
+ * Creates the parts of a fleet from the bottom up, and connects them to the node. Only here are the
+ * store, the side and the stand-in chosen. A part that calls one above it gets a port or a method
+ * of this class.
  */
-final class FleetAssembly implements NodeFleet.Engine {
+final class FleetAssembly {
 
   private static final ExitReason NAME_TAKEN =
       new ExitReason.Shutdown("another process has its name");
-
-  private static final Duration MERGE_WAKE_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
 
   /** Completes if this node must stop, because it does not fit its cluster. */
   private final CompletableFuture<String> refusal = new CompletableFuture<>();
@@ -161,25 +145,17 @@ final class FleetAssembly implements NodeFleet.Engine {
   private final WorkingSide side;
   private final StandIn standIn;
   private final StoreHost store;
-  private final OutageWatch outage;
-  private final Freeze freeze;
   private final ImportHolds holds;
   private final ShardAddresses addresses;
-  private final Envelopes envelopes;
-  private final WorkerLocator locator;
-  private final RoutedCalls calls;
   private final Jobs jobs;
-  private final StoreAudit audit;
   private final MailTransport mailTransport;
   private final StoredTopics topics;
   private final Declarations starts;
-  private final ShardDrain drain;
-  private final StandingWatch standing;
   private final FrameReceiver frames;
-  private final HeapWatch heap = new HeapWatch();
 
   private final FleetPorts ports;
-  private final ShardSetup setup;
+  private final FleetStorage storage;
+  private final FleetOptions options;
   private final ProcessRuntime system;
   private final FailureLog log;
   private final StoreIdentity identity;
@@ -189,63 +165,64 @@ final class FleetAssembly implements NodeFleet.Engine {
   private final Optional<Upgrade> upgrade;
   private final Obstacles obstacles;
   private final StartChecks checks;
-  private final Alarms alarms;
   private final MemberWatch members;
   private final StorePeers peers;
-  private final SideAdmission admission;
   private final TrafficReceiver traffic;
   private final WorkerProcess.Shared processes;
   private final NodeId self;
-  private final Pid supervisor;
-  private final OnceCalls once;
   private final NodeFleet fleet;
-  private volatile boolean isClosed;
+  private final WorkerStarts requests;
+  private final List<Runnable> steps;
 
-  FleetAssembly(FleetPorts ports, ShardSetup setup, FleetOptions options) {
+  FleetAssembly(FleetPorts ports, FleetStorage storage, FleetOptions options) {
     this.ports = ports;
-    this.setup = setup;
+    this.storage = storage;
+    this.options = options;
     system = ProcessRuntime.of(ports.processes());
     log = FailureLog.of(system);
     var gateway = SignalGateway.of(system);
-    var budget = ByteBudget.of(system);
+    var budget = ports.budget();
     self = system.node();
     Membership membership = ports.membership();
     MessageCodec codec = ports.messages();
     NodeMeters meters = ports.meters();
     Part part = Part.start(system, "workers");
-    supervisor = Part.supervisor(system);
-    loop = new ShardLoop(self, part, this::tick);
-    types = new WorkerTypes(membership, codec, meters, options.messageBytesMax());
+    loop = new ShardLoop(self, part);
+    types =
+        new WorkerTypes(membership, codec, meters, options.messageBytesMax(), this::onRegistered);
 
     // Sending to other nodes
-    identity = new StoreIdentity(self, setup.database(), refusal::complete);
+    identity = new StoreIdentity(self, storage.database(), refusal::complete);
     links = new ShardLinks(self, ports.transport(), this::onOwnTraffic);
-    names = new NameReports(system, WorkerNames.of(system), part, links, this::onOwnStart);
+    names = new NameReports(system, ports.workerNames(), part, links, this::onOwnStart);
     running = new RunningWorkers(self.name(), part, links, meters, failures);
     probes = new CallProbes(self.name(), gateway, log, links::send);
 
     // The store and the shards
+    var partitions = storage.partitions();
     memory =
-        setup.database().isPresent()
+        storage.database().isPresent()
             ? Optional.empty()
-            : Optional.of(new MemoryStore(setup.partitions(), directory::all));
-    WorkerStore rows = memory.isPresent() ? memory.get() : setup.database().orElseThrow();
-    lanes = new StoreLanes(rows, part, setup.threads(), loop::tickSoon, meters);
+            : Optional.of(new MemoryStore(partitions, directory::all));
+    WorkerStore rows = memory.isPresent() ? memory.get() : storage.database().orElseThrow();
+    var heap = new HeapWatch();
+    lanes = new StoreLanes(rows, part, storage.threads(), loop::tickSoon, heap::isShort, meters);
     client = memory.isPresent() ? new MemoryClient(memory.get(), lanes, part, meters) : lanes;
-    lanes.slowLoadsWhile(heap::isShort);
     var idLimits = new IdLimits(lanes);
     var host = new NodeHost();
     placement = new Placement(self, rows.shardsPerType(), Ring::new);
     router = new Router(self, host);
     node = new ShardNode(directory, placement, shards, router, host);
     side = newSide(node);
-    upgrade = setup.upgrade().map(this::newUpgrade);
+    upgrade = storage.upgrade().map(this::newUpgrade);
     standIn = upgrade.isPresent() ? upgrade.get() : StandIn.NONE;
-    store = newStoreHost(options);
-    outage = new OutageWatch(store, side, shards, node::isEmpty, loop, membership);
-    freeze = new Freeze(side, shards, node::hasPendingRequests, links, membership, identity.id());
+    store = newStoreHost();
+    var outage = new OutageWatch(store, side, shards, node::isEmpty, loop, membership);
+    var freeze =
+        new Freeze(side, shards, node::hasPendingRequests, links, membership, identity.id());
     holds = new ImportHolds(directory);
-    var limits = new NodeLimits(freeze, store, idLimits, outage, new RowLimits(heap::bytesMax));
+    var limits =
+        new NodeLimits(side, freeze, store, idLimits, outage, new RowLimits(heap::bytesMax));
 
     // Messages to workers
     addresses =
@@ -253,7 +230,7 @@ final class FleetAssembly implements NodeFleet.Engine {
             directory, placement, shards, types, names.table, ports.names(), standIn);
     obstacles = new Obstacles(self, directory, placement, side, types, membership, outage, standIn);
     checks = new StartChecks(addresses, running, types, idLimits, obstacles, holds);
-    envelopes =
+    var envelopes =
         new Envelopes(
             system,
             gateway,
@@ -266,9 +243,9 @@ final class FleetAssembly implements NodeFleet.Engine {
             probes,
             part.timers(),
             standIn);
-    locator = new WorkerLocator(system, names.table, envelopes, router, links, part);
+    var locator = new WorkerLocator(system, names.table, envelopes, router, links, part);
     var meter = new CallerMeter(system, types, directory, meters);
-    calls = new RoutedCalls(system, envelopes, codec, meter, part);
+    var calls = new RoutedCalls(system, envelopes, codec, meter, part);
     var casts = new RoutedCasts(system, envelopes, types, locator, checks);
     var services =
         new NodeWorkerContext.Services(
@@ -280,22 +257,37 @@ final class FleetAssembly implements NodeFleet.Engine {
             ports.clock(),
             meters,
             codec.warnings());
-    jobs = new Jobs(newJobPorts(services));
-    audit = new StoreAudit(lanes, placement, types, setup.database());
+    jobs =
+        new Jobs(
+            new JobPorts(
+                system,
+                log,
+                placement,
+                side,
+                loop,
+                lanes,
+                envelopes,
+                addresses,
+                services,
+                limits::canStore,
+                () -> store.refuseGrowth().isPresent(),
+                this::seesAllWorkers));
+    var audit = new StoreAudit(lanes, placement, types, storage.database());
     mailTransport =
         new MailTransport(system, budget, envelopes, addresses, loop, store, jobs::onDeleting);
     topics = new StoredTopics(loop, lanes, mailTransport, budget);
-    alarms =
+    var alarms =
         new Alarms(
-            placement,
-            shards,
-            loop,
-            lanes,
-            links,
-            mailTransport,
-            ports.clock(),
-            system.timers(),
-            heap);
+            new Alarms.Ports(
+                placement,
+                shards,
+                loop,
+                lanes,
+                links,
+                mailTransport,
+                ports.clock(),
+                system.timers(),
+                heap));
     starts =
         new Declarations(
             node.declared(),
@@ -313,10 +305,10 @@ final class FleetAssembly implements NodeFleet.Engine {
     members = new MemberWatch(membership, node, loop, names, running);
     peers = new StorePeers(identity, links, freeze, members, standIn);
     // With the memory store, the upgrade looks for the seeds.
-    var seeds = new SeedSearch(memory.isEmpty() && setup.hasSeeds(), loop.nowNanos());
-    admission = new SideAdmission(side, membership, seeds, peers::hasNamedStore);
-    standing = new StandingWatch(side, membership, loop);
-    drain =
+    var seeds = new SeedSearch(memory.isEmpty() && options.hasSeeds(), loop.nowNanos());
+    var admission = new SideAdmission(side, membership, seeds, peers::hasNamedStore);
+    var standing = new StandingWatch(side, membership, loop);
+    var drain =
         new ShardDrain(
             shards,
             node::isEmpty,
@@ -339,37 +331,47 @@ final class FleetAssembly implements NodeFleet.Engine {
             addresses,
             freeze,
             alarms::onDue);
-    frames = new FrameReceiver(traffic, peers, probes, this::onFailed, this::onOldFrame);
+    frames = new FrameReceiver(traffic, peers, probes, failures, standIn, this::onOldFrame);
 
     // The processes of workers
+    var handlers = new HandlerWatch(loop.nowNanos());
     processes =
         new WorkerProcess.Shared(
             system,
             gateway,
             log,
-            PublicationTap.of(system),
+            ports.publications(),
             newActivationPorts(limits),
             envelopes,
             probes,
-            new HandlerWatch(loop.nowNanos()),
+            handlers,
             heap,
             options.messageBytesMax(),
             services);
 
-    // The API
-    once = new OnceCalls(system, codec.types(), ports.clock(), false);
+    // Requests of programs
+    var once = new OnceCalls(system, codec.types(), ports.clock(), false);
     var refs =
         new WorkerRefs(types, directory, addresses, ports.names(), once, calls, casts, locator);
-    fleet = newFleet(refs, options.startTimeout());
-  }
-
-  private NodeFleet newFleet(WorkerRefs refs, Duration startTimeout) {
     var reader = new StoreReader(self.name(), store, outage, standIn);
-    var requests =
-        new WorkerStarts(
-            system, types, addresses, names.table, locator, starts, lanes, standIn, startTimeout);
     var stored = new StoredWorkers(reader, directory, placement, addresses, names.table, standIn);
     var search = new WorkerSearch(reader, directory);
+    requests =
+        new WorkerStarts(
+            system,
+            types,
+            addresses,
+            placement,
+            names.table,
+            stored,
+            locator,
+            starts,
+            limits,
+            lanes,
+            standIn,
+            options.startTimeout());
+
+    // Requests of operators
     var kept = new StoredKeptStates(reader, types, freeze, standIn);
     var inspector =
         new WorkerInspector(reader, lanes, self.name(), directory, placement, types, mailTransport);
@@ -385,12 +387,71 @@ final class FleetAssembly implements NodeFleet.Engine {
             freeze,
             holds,
             types,
-            ports.membership(),
+            membership,
             name -> requests.delete(name, ShardEnvelope.Kind.PURGE));
-    Topics pubSub = ports.topics();
-    return new NodeFleet(
-        this, pubSub, types, refs, requests, stored, search, kept, inspector, exports, audit, jobs,
-        store, outage, freeze, side, standIn, drain, failures);
+    var admin =
+        new FleetAdmin(
+            kept,
+            inspector,
+            failures,
+            codec.warnings(),
+            standIn,
+            refusal.copy(),
+            exports,
+            audit,
+            jobs,
+            store,
+            freeze,
+            side,
+            standing);
+
+    // What the loop does in each tick, in this order
+    BooleanSupplier mayJoin = () -> !refusal.isDone() && !standIn.isActive();
+    steps =
+        List.of(
+            ShardLoop.onlyIf(mayJoin, () -> admission.tick(loop.nowNanos())),
+            store::tick,
+            () -> loop.hurryIf(node.tick()),
+            () -> loop.hurryIf(names.tick()),
+            () -> handlers.tick(loop.nowNanos()),
+            drain::tick,
+            freeze::tick,
+            outage::tick,
+            standing::tick,
+            ShardLoop.onlyIf(limits::canStore, () -> alarms.tick(types)),
+            ShardLoop.onlyIf(limits::canStore, () -> audit.tick(loop.nowNanos())),
+            jobs::tick,
+            () -> heap.relieve(system, alarms::withoutTurn, partitions.localBytes()));
+
+    // The API
+    var shutdown =
+        new FleetShutdown(
+            system,
+            Part.supervisor(system),
+            part,
+            once,
+            store,
+            drain,
+            standIn,
+            lanes,
+            router,
+            calls,
+            shards,
+            new AtomicBoolean());
+    var counters = new FleetCounters(part, running, node, shards, frames, shutdown::hasBegun);
+    fleet =
+        new NodeFleet(
+            ports.topics(),
+            types,
+            jobs,
+            refs,
+            requests,
+            stored,
+            search,
+            drain,
+            counters,
+            shutdown,
+            admin);
   }
 
   private ActivationPorts newActivationPorts(NodeLimits limits) {
@@ -414,9 +475,9 @@ final class FleetAssembly implements NodeFleet.Engine {
   private WorkingSide newSide(WorkingSide.Host host) {
     var leases = ports.quorum();
     if (memory.isEmpty()) {
-      var gossip = new SideGossip(ports.membership(), setup.network(), identity);
+      var gossip = new SideGossip(ports.membership(), ports.network(), identity);
       return new DatabaseSide(
-          host, setup.database().orElseThrow()::nodes, lanes, gossip, leases.voters());
+          host, storage.database().orElseThrow()::nodes, lanes, gossip, leases.voters());
     }
     return leases.isEnabled()
         ? new QuorumSide(host, memory.get()::side, new LeasedVoters(leases))
@@ -437,13 +498,14 @@ final class FleetAssembly implements NodeFleet.Engine {
             request -> starts.perform(request),
             refusal::complete);
     var created = new Upgrade(from, host);
-    setup.partitions().holdWhile(created::isStoreHeld);
+    storage.partitions().holdWhile(created::isStoreHeld);
     return created;
   }
 
-  private StoreHost newStoreHost(FleetOptions options) {
+  private StoreHost newStoreHost() {
     if (memory.isEmpty()) {
-      return new DatabaseHost(setup.database().orElseThrow(), lanes, side, node::onGoneBack, loop);
+      return new DatabaseHost(
+          storage.database().orElseThrow(), lanes, side, node::onGoneBack, loop);
     }
     var file = options.dataDirectory().map(it -> new WorkersFile(it, self.name(), this::isOldId));
     return new MemoryHost(
@@ -455,24 +517,24 @@ final class FleetAssembly implements NodeFleet.Engine {
         loop,
         file,
         standIn,
-        this::wakeToMerge);
+        state -> requests.wakeToMerge(state));
   }
 
   NodeFleet start() {
+    loop.start(steps, node::reviewAll);
     // Otherwise the first workers that move here would wait while its codec is built.
     loop.execute(() -> Reflection.initialize(Mail.class));
 
-    loop.onRestart(node::reviewAll);
     ports.transport().onFrames(Feature.FLEET, frames::onFrame);
     ports.transport().onLinks(Transport.LinkListener.of(peers::onLinkUp, peers::onLinkDown));
-    PublicationTap.of(system).listen(topics::onPublished);
+    ports.publications().listen(topics::onPublished);
     store.start();
     upgrade.ifPresent(Upgrade::start);
     if (side instanceof QuorumSide) {
       var _ = ports.quorum().onChange(() -> loop.execute(() -> {}));
     }
     ports.membership().subscribe(event -> loop.execute(() -> members.onMember(event.member())));
-    setup.beforeMonitors().subscribe(members::beforeMonitors);
+    ports.beforeMonitors().subscribe(members::beforeMonitors);
     var _ = ports.names().watchAll((NameEvent.Listener & Inline) this::onName);
     loop.execute(
         () -> {
@@ -482,113 +544,10 @@ final class FleetAssembly implements NodeFleet.Engine {
     return fleet;
   }
 
-  private boolean tick() {
-    if (!refusal.isDone() && !standIn.isActive()) {
-      admission.tick(loop.nowNanos());
-    }
-    store.tick();
-    boolean isBusy = node.tick();
-    isBusy |= names.tick();
-    processes.handlers().tick(loop.nowNanos());
-    drain.tick();
-    freeze.tick();
-    outage.tick();
-    standing.tick();
-    if (canStore()) {
-      alarms.tick(types);
-      audit.tick(loop.nowNanos());
-    }
-    jobs.tick();
-    heap.relieve(
-        system,
-        () -> shards.activations().filter(it -> !alarms.hasTurn(it)),
-        setup.partitions().localBytes());
-    return isBusy;
-  }
-
-  private boolean canStore() {
-    return side.standing() == Standing.WORKING
-        && outage.reason().isEmpty()
-        && freeze.refusal().isEmpty();
-  }
-
-  private JobPorts newJobPorts(NodeWorkerContext.Services services) {
-    return new JobPorts(
-        system,
-        log,
-        placement,
-        side,
-        loop,
-        lanes,
-        envelopes,
-        addresses,
-        services,
-        this::canStore,
-        () -> store.refuseGrowth().isPresent(),
-        this::seesAllWorkers);
-  }
-
   private boolean seesAllWorkers() {
     return store instanceof MemoryHost host
         ? host.status().filter(it -> it.lostPercent() == 0).isPresent()
         : side.seesAllWorkers();
-  }
-
-  @Override
-  public void register(WorkerType<?, ?, ?> type) {
-    types.register(type);
-    topics.onRegistered(type);
-    loop.execute(() -> node.setTypes(types.runnable()));
-  }
-
-  @Override
-  public void whileOutside(Consumer<Set<NodeId>> listener) {
-    standing.whileOutside(listener);
-  }
-
-  @Override
-  public List<MoveView> moves() {
-    return query(() -> running.moves(node.moves()), List.of());
-  }
-
-  @Override
-  public FleetStats stats() {
-    return query(
-        () -> running.stats(shards.workerCount(), node.moves(), frames.framesRefused()),
-        new FleetStats(0, 0, 0, 0, 0, 0, Duration.ZERO, 0));
-  }
-
-  private <T> T query(Supplier<T> query, T ifClosed) {
-    return isClosed || !system.isAlive(supervisor)
-        ? ifClosed
-        : Waits.await(CompletableFuture.supplyAsync(query, loop.part()), QUERY_TIMEOUT, ifClosed);
-  }
-
-  @Override
-  public CompletableFuture<String> refusal() {
-    return refusal.copy();
-  }
-
-  @Override
-  public void close() {
-    if (isClosed) {
-      return;
-    }
-    isClosed = true;
-    once.close();
-    store.close(drain.isFinal() && system.isAlive(supervisor));
-    String reason = FailureCode.closed(self.name());
-    standIn.close(new CallFailure.NotSent(reason));
-    lanes.close();
-    loop.part().close();
-    router.refuseWhile(() -> Optional.of(reason));
-    var _ = router.tick(_ -> reason);
-    calls.close(reason);
-    var leaving = new ExitReason.NodeLeaving(self.name());
-    for (Shard shard : shards.all()) {
-      shard.lose(Ending.of(leaving));
-      shard.activations().forEach(activation -> system.exit(activation.pid(), leaving));
-    }
   }
 
   // Calls from a part to those above it
@@ -597,21 +556,17 @@ final class FleetAssembly implements NodeFleet.Engine {
     return fleet;
   }
 
+  private void onRegistered(WorkerType<?, ?, ?> type) {
+    topics.onRegistered(type);
+    loop.execute(() -> node.setTypes(types.runnable()));
+  }
+
   private void onOwnTraffic(ShardTraffic notice) {
     traffic.onTraffic(self, notice);
   }
 
   private void onOwnStart(ShardTraffic.FirstStart start) {
     starts.onFirstStart(self, start);
-  }
-
-  private void onFailed(FleetMessage.Failed failed) {
-    if (failed.kind() != Kind.STILL_CANNOT_START) {
-      failures.add(failed.name(), failed.reason(), failed.kind() == Kind.CANNOT_START);
-    }
-    if (failed.kind() != Kind.RESTARTS) {
-      standIn.onCannotStart(failed.name(), failed.reason());
-    }
   }
 
   private void onOldFrame(NodeId from, ByteString payload) throws WireException {
@@ -634,17 +589,6 @@ final class FleetAssembly implements NodeFleet.Engine {
         .activationOf(name)
         .filter(_ -> addresses.otherOwner(name).isPresent())
         .ifPresent(activation -> activation.requestStop(Ending.of(NAME_TAKEN)));
-  }
-
-  /** Otherwise an idle worker would show a conflict that needs no operator. */
-  private void wakeToMerge(Kept.Summary state) {
-    WorkerType<?, ?, ?> type = types.get(state.type());
-    if (type != null && type.merge().isPresent() && type.idOf(state.name()).isPresent()) {
-      ShardId shard = addresses.shardOf(state.type(), state.name());
-      if (placement.belongsHere(shard)) {
-        var _ = locator.wake(new Envelopes.Address(shard, state.name(), ""), MERGE_WAKE_TIMEOUT);
-      }
-    }
   }
 
   /** The ports of the shards and the router. */
@@ -707,7 +651,7 @@ final class FleetAssembly implements NodeFleet.Engine {
 
     @Override
     public boolean hasRoomFor(int workers) {
-      return system.stats().processes() + workers < setup.processesMax();
+      return system.stats().processes() + workers < options.processesMax();
     }
 
     @Override

@@ -11,12 +11,15 @@ import java.util.Optional;
  * @param dataDirectory an existing directory for the list of declared workers
  * @param messageBytesMax the size limit of the links
  * @param drainTimeout {@code roster.stop.drain}
+ * @param hasSeeds whether the node should look for others before it runs workers alone
  */
 public record FleetOptions(
     Duration startTimeout,
     Optional<Path> dataDirectory,
     int messageBytesMax,
-    Duration drainTimeout) {
+    Duration drainTimeout,
+    boolean hasSeeds,
+    int processesMax) {
 
   public static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 }

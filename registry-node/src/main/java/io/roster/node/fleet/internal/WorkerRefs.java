@@ -23,8 +23,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Turns an id or a name into a reference, a route or a pid, for {@link NodeFleet}. Thread-safe. */
-record WorkerRefs(
+/** Turns an id or a name into a reference, a route or a pid. Thread-safe. */
+public record WorkerRefs(
     WorkerTypes types,
     Directory directory,
     ShardAddresses addresses,
@@ -57,24 +57,27 @@ record WorkerRefs(
         .map(shard -> routed(shard, name, ""));
   }
 
-  <M> WorkerRef<M> ref(ProcessName name) {
+  /** A reference to any owner of a global name. It waits if the name is a worker's. */
+  public <M> WorkerRef<M> ref(ProcessName name) {
     Optional<RoutedRef<M>> worker = routed(name);
     return worker.isPresent()
         ? worker.get()
         : new OwnerRef<>(name.value(), names.ref(name.value()));
   }
 
-  Optional<WorkerType<?, ?, ?>> typeOf(ProcessName name) {
+  /** Empty unless {@link #ref} leads to a worker whose type this node has. */
+  public Optional<WorkerType<?, ?, ?>> typeOf(ProcessName name) {
     return routed(name).flatMap(worker -> directory.typeOf(worker.to().shard())).map(types::get);
   }
 
-  Optional<WorkerRoute> route(ProcessName name, String workerType) {
+  /** See {@code NameResolver.route}. */
+  public Optional<WorkerRoute> route(ProcessName name, String workerType) {
     return workerType.isEmpty()
         ? routed(name).map(WorkerRoute.class::cast)
         : Optional.of(routed(ShardId.declared(name), name, workerType));
   }
 
-  CompletableFuture<CallResult<Pid>> locate(
+  public CompletableFuture<CallResult<Pid>> locate(
       ProcessName name, Optional<Pid> gone, Duration timeout) {
     Optional<RoutedRef<Object>> worker = routed(name);
     if (worker.isPresent()) {
@@ -87,12 +90,14 @@ record WorkerRefs(
             : new CallResult.Replied<>(owner.get()));
   }
 
-  CompletableFuture<CallResult<Pid>> locateDeclared(
+  /** Like {@link #locate}, but fails unless the name is declared with this type. */
+  public CompletableFuture<CallResult<Pid>> locateDeclared(
       ProcessName name, String workerType, Optional<Pid> gone, Duration timeout) {
     return outsideLocks(routed(ShardId.declared(name), name, workerType).locate(gone, timeout));
   }
 
-  boolean isWorker(ProcessName name) {
+  /** Like {@code Fleet.isDesired}, but any id counts. */
+  public boolean isWorker(ProcessName name) {
     return addresses.shardOf(name).isPresent();
   }
 

@@ -13,12 +13,16 @@ import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.host.cluster.Declarations;
+import io.roster.node.fleet.internal.host.limit.NodeLimits;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
 import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.host.routing.WorkerLocator;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
+import io.roster.node.fleet.internal.query.StoredWorkers;
+import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.names.internal.table.WorkerNames;
 import io.roster.worker.WorkerType;
@@ -34,12 +38,17 @@ record WorkerStarts(
     ProcessRuntime system,
     WorkerTypes types,
     ShardAddresses addresses,
+    Placement placement,
     WorkerNames names,
+    StoredWorkers stored,
     WorkerLocator locator,
     Declarations declarations,
+    NodeLimits limits,
     StoreLanes lanes,
     StandIn standIn,
     Duration startTimeout) {
+
+  private static final Duration MERGE_WAKE_TIMEOUT = Duration.ofSeconds(10);
 
   WorkerStart start(ProcessName name, String workerType, Object args) {
     var noReply = new WorkerStart.Pending("interrupted, or this node did not reply");
@@ -93,6 +102,24 @@ record WorkerStarts(
       case CallResult.Replied<Pid>(Pid pid) -> new WorkerStart.Started(pid);
       case CallResult.Failed<Pid>(CallFailure failure) -> new WorkerStart.Failed(Words.of(failure));
     };
+  }
+
+  /** Otherwise an idle worker would show a conflict that needs no operator. */
+  void wakeToMerge(Kept.Summary state) {
+    WorkerType<?, ?, ?> type = types.get(state.type());
+    if (type != null && type.merge().isPresent() && type.idOf(state.name()).isPresent()) {
+      ShardId shard = addresses.shardOf(state.type(), state.name());
+      if (placement.belongsHere(shard)) {
+        var _ = locator.wake(new Envelopes.Address(shard, state.name(), ""), MERGE_WAKE_TIMEOUT);
+      }
+    }
+  }
+
+  boolean stop(ProcessName name) {
+    limits.requireWritable("stop worker " + name);
+    boolean wasDesired = stored.isDesired(name);
+    delete(name, ShardEnvelope.Kind.STOP);
+    return wasDesired;
   }
 
   void delete(ProcessName name, ShardEnvelope.Kind kind) {

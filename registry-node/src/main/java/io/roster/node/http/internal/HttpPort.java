@@ -84,16 +84,18 @@ public final class HttpPort implements AutoCloseable {
   public HttpPort(
       NodeOptions options,
       ProcessSystem system,
+      ByteBudget budget,
       RegistryService registry,
       NodeMeters node,
       MessageRoutes messages)
       throws IOException {
-    this(options, system, registry, node, messages, PrometheusRoute.GRACE);
+    this(options, system, budget, registry, node, messages, PrometheusRoute.GRACE);
   }
 
   HttpPort(
       NodeOptions options,
       ProcessSystem system,
+      ByteBudget budget,
       RegistryService registry,
       NodeMeters node,
       MessageRoutes messages,
@@ -103,7 +105,7 @@ public final class HttpPort implements AutoCloseable {
     bind = options.http().orElseThrow();
     tokens = new HttpTokens(options.httpTokensFile().orElseThrow(), system.ticker());
     socket = new HttpSocket(bind, options.security().certificates(), UNTRUSTED_MAX);
-    budget = ByteBudget.of(system);
+    this.budget = budget;
     meters = new HttpMeters(node.registry);
     tracing = system.tracing();
     ticker = system.ticker();

@@ -89,9 +89,9 @@ public final class MessageRoutes {
 
   private Recipient global(PortRequest request) {
     ProcessName name = request.allowed(request.segment("name"));
-    Optional<WorkerType<?, ?, ?>> type = fleet.typeOf(name);
+    Optional<WorkerType<?, ?, ?>> type = fleet.refs().typeOf(name);
     return new Recipient(
-        type.isPresent() ? JsonCall.worker(fleet, type.get(), name) : fleet.ref(name), type);
+        type.isPresent() ? JsonCall.worker(fleet, type.get(), name) : fleet.refs().ref(name), type);
   }
 
   private Recipient local(PortRequest request) {

@@ -39,7 +39,7 @@ public final class NodeScans {
   public NodeScans(NodeParts parts) {
     fleet = parts.fleet();
     running = parts.services().replica().workers;
-    store = new StoreWatch(fleet, parts.membership(), parts.system().ticker());
+    store = new StoreWatch(fleet.admin(), parts.membership(), parts.system().ticker());
     // Mailboxes are scanned all the time, workers and names only for a reader.
     mailboxes = new CachedScan<>(parts.system()::mailboxes, Ticker.SYSTEM, 200);
     int ratio = 50;
@@ -73,9 +73,10 @@ public final class NodeScans {
   /** Does not wait: a database is as of the last {@link #store}. Empty until the store answers. */
   public Optional<StoredStates> states() {
     return fleet
+        .admin()
         .storeStatus()
         .map(it -> StoredStates.inDatabase(it.ids(), it.kept()))
-        .or(() -> fleet.memoryStatus().map(NodeScans::describe));
+        .or(() -> fleet.admin().memoryStatus().map(NodeScans::describe));
   }
 
   private static StoredStates describe(MemoryStatus it) {
@@ -89,7 +90,7 @@ public final class NodeScans {
   }
 
   private WorkerCensus count() {
-    List<WorkerView> listed = fleet.activeWorkers(_ -> false);
+    List<WorkerView> listed = fleet.stored().active(_ -> false);
     var byNode = new HashMap<NodeId, Integer>();
     var byType = new HashMap<String, Integer>();
     Set<ProcessName> declared = listed.stream().map(WorkerView::name).collect(toSet());
@@ -114,7 +115,7 @@ public final class NodeScans {
     int stride = IntMath.ceilingPowerOfTwo(Math.max(1, Math.ceilDiv(all, SAMPLE_MAX / 2)));
     Predicate<ProcessName> isDrawn =
         name -> Hashing.murmur3_32_fixed().hashInt(name.value().hashCode()).asInt() % stride == 0;
-    List<WorkerView> active = fleet.activeWorkers(isDrawn);
+    List<WorkerView> active = fleet.stored().active(isDrawn);
     var absent = active.stream().filter(it -> it.pid().isEmpty());
     var running = active.stream().filter(it -> it.pid().isPresent() && isDrawn.test(it.name()));
     return new WorkerSample(

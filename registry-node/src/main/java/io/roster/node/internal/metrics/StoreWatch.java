@@ -4,7 +4,7 @@ import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeId;
 import io.roster.core.time.Ticker;
 import io.roster.net.membership.Membership;
-import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.fleet.internal.FleetAdmin;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.side.Standing;
 import java.time.Duration;
@@ -20,12 +20,12 @@ final class StoreWatch {
   /** Joining the working side takes less. */
   private static final long OUTSIDE_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private final NodeFleet fleet;
+  private final FleetAdmin fleet;
   private final Membership membership;
   private final Ticker ticker;
   private Map<NodeId, Long> outsideSinceNanos = Map.of();
 
-  StoreWatch(NodeFleet fleet, Membership membership, Ticker ticker) {
+  StoreWatch(FleetAdmin fleet, Membership membership, Ticker ticker) {
     this.fleet = fleet;
     this.membership = membership;
     this.ticker = ticker;

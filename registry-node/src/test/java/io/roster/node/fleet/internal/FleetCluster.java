@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.hook.RemoteRouter;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.machine.Part;
@@ -43,12 +44,14 @@ import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.wire.ShardWire;
 import io.roster.node.groups.Topics;
+import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NamesOptions;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
+import io.roster.node.names.internal.table.WorkerNames;
 import io.roster.node.quorum.internal.QuorumLease;
 import io.roster.proto.memory.wire.MemoryCommand.Kind;
 import io.roster.proto.memory.wire.MemoryOutcome;
@@ -121,7 +124,12 @@ final class FleetCluster implements AutoCloseable {
 
   static FleetOptions options(Duration startTimeout, Optional<Path> directory) {
     return new FleetOptions(
-        startTimeout, directory, LinkOptions.Limits.DEFAULT.frameBytesMax(), Duration.ZERO);
+        startTimeout,
+        directory,
+        LinkOptions.Limits.DEFAULT.frameBytesMax(),
+        Duration.ZERO,
+        false,
+        Integer.MAX_VALUE);
   }
 
   Node start(String name) {
@@ -249,7 +257,10 @@ final class FleetCluster implements AutoCloseable {
   void awaitWorking() {
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> nodes().stream().allMatch(node -> node.fleet.standing() == Standing.WORKING));
+        .until(
+            () ->
+                nodes().stream()
+                    .allMatch(node -> node.fleet.admin().standing() == Standing.WORKING));
   }
 
   /** Whether a frame carries a message of this kind. */
@@ -308,7 +319,7 @@ final class FleetCluster implements AutoCloseable {
       inbox = thread("inbox@");
       gossip = thread("gossip@");
       processes = ProcessSystem.builder(id).build();
-      codec = MessageCodec.of(types, processes);
+      codec = new MessageCodec(types, processes);
       SignalGateway.of(processes).connect(new Router());
       var transport =
           network.join(id, task -> later(inbox, task), frame -> loses.test(this, frame));
@@ -320,23 +331,24 @@ final class FleetCluster implements AutoCloseable {
           NodeFleet.start(
               new FleetPorts(
                   processes,
+                  ByteBudget.of(processes),
                   transport,
+                  new NoNetwork(),
+                  membership,
                   membership,
                   names,
+                  WorkerNames.of(processes),
                   Topics.start(processes, transport, types),
+                  PublicationTap.of(processes),
                   codec,
                   new NodeMeters(id.name().value()),
                   QuorumLease.of(processes),
                   Map.of(),
                   InstantSource.system()),
-              new ShardSetup(
+              new FleetStorage(
                   Optional.empty(),
                   new SharedPartitions(this),
                   _ -> Thread::startVirtualThread,
-                  membership,
-                  new NoNetwork(),
-                  false,
-                  Integer.MAX_VALUE,
                   Optional.empty()),
               options);
       transport.onLinks(Transport.LinkListener.of(_ -> {}, SignalGateway.of(processes)::nodeDown));

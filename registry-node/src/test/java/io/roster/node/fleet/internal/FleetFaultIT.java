@@ -251,7 +251,7 @@ final class FleetFaultIT {
             () -> {
               assertThat(running()).isOne();
               assertThat(TallyLoad.numbers(home, name)).containsExactly(1L);
-              assertThat(home.fleet.keptStates().list()).isEmpty();
+              assertThat(home.fleet.admin().keptStates().list()).isEmpty();
             });
   }
 

@@ -20,12 +20,12 @@ class KeptStatesTest {
 
   private final TallyFleet tallies = new TallyFleet();
   private final Node node = tallies.cluster.start("a");
-  private final KeptStates kept = node.fleet.keptStates();
+  private final KeptStates kept = node.fleet.admin().keptStates();
 
   private void keep(String type) throws Exception {
     var _ = node.fleet.start(NAME, "note", "").orElseThrow();
     var state =
-        MessageCodec.of(MessageTypes.standard(), node.processes)
+        new MessageCodec(MessageTypes.standard(), node.processes)
             .encodeState(Tally.type(), new Tally.State(List.of(7L)));
     node.workers().keep(new Kept(type, NAME, "1", node.id.name(), 0, 0, state));
   }

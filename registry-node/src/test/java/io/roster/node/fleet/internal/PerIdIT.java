@@ -236,7 +236,7 @@ final class PerIdIT {
     for (Node node : List.of(joining, caller)) {
       assertThat(node.fleet.workers()).isEmpty();
       assertThat(node.fleet.isDesired("cart/joe")).isFalse();
-      assertThat(node.fleet.keptStates().list()).isEmpty();
+      assertThat(node.fleet.admin().keptStates().list()).isEmpty();
     }
   }
 

@@ -73,7 +73,7 @@ final class RefusedChangesIT {
         cluster.storeBytesMax = 1;
         await()
             .atMost(TIMEOUT)
-            .until(() -> a.fleet.memoryStatus().filter(it -> it.fill() >= 1).isPresent());
+            .until(() -> a.fleet.admin().memoryStatus().filter(it -> it.fill() >= 1).isPresent());
         return Next.proceed(text + "x");
       }
       return Next.proceed(text);
@@ -97,7 +97,7 @@ final class RefusedChangesIT {
     WorkerRef<Grow> text = a.fleet.worker(TEXT, "1");
     var _ = text.<Integer>call(reply -> new Grow(true, reply), TIMEOUT).orElseThrow();
     cluster.storeBytesMax = 1;
-    await().atMost(TIMEOUT).until(() -> a.fleet.memoryStatus().orElseThrow().fill() >= 1);
+    await().atMost(TIMEOUT).until(() -> a.fleet.admin().memoryStatus().orElseThrow().fill() >= 1);
 
     CallResult<Integer> result = text.call(reply -> new Grow(true, reply), TIMEOUT);
 
@@ -118,12 +118,12 @@ final class RefusedChangesIT {
     cluster.awaitWorking();
     cluster.cut(b);
     cluster.reconnect();
-    ExportAccess access = a.fleet.exportAccess().orElseThrow();
+    ExportAccess access = a.fleet.admin().exportAccess().orElseThrow();
 
     var _ = access.setFrozen(true);
     var agreement = new FutureTask<>(access::awaitAgreement);
     Thread.startVirtualThread(agreement);
-    await().atMost(TIMEOUT).until(b.fleet.exportAccess().orElseThrow()::isFrozen);
+    await().atMost(TIMEOUT).until(b.fleet.admin().exportAccess().orElseThrow()::isFrozen);
     var ticks = new CountDownLatch(20);
     cluster.onTick = ticks::countDown;
     ticks.await();

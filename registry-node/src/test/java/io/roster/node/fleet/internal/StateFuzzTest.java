@@ -21,7 +21,7 @@ class StateFuzzTest {
   @Test
   void messages_with_the_alias_of_their_type() throws Exception {
     try (var system = ProcessSystem.local("fuzz")) {
-      var messages = MessageCodec.of(MessageTypes.standard(), system);
+      var messages = new MessageCodec(MessageTypes.standard(), system);
       var samples =
           List.of(
               join(messages.pack("text")), join(messages.pack(List.of(1, "two", Map.of("k", 3L)))));
@@ -40,7 +40,7 @@ class StateFuzzTest {
   @Test
   void arguments_with_their_layouts() throws Exception {
     try (var system = ProcessSystem.local("fuzz")) {
-      var messages = MessageCodec.of(MessageTypes.standard(), system);
+      var messages = new MessageCodec(MessageTypes.standard(), system);
 
       Fuzz.codec(
           List.of(messages.encodeValue(Args.class, new Args("a", List.of(1L))).toByteArray()),

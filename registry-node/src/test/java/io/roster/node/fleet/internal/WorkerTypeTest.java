@@ -54,7 +54,7 @@ class WorkerTypeTest {
   }
 
   private final ProcessSystem system = ProcessSystem.local("a");
-  private final MessageCodec codec = MessageCodec.of(MessageTypes.standard(), system);
+  private final MessageCodec codec = new MessageCodec(MessageTypes.standard(), system);
 
   @AfterEach
   void stop() {

@@ -13,6 +13,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.budget.ByteBudget;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.Certificates;
@@ -271,6 +272,7 @@ class HttpRegistryIT {
     return new HttpPort(
         options("a"),
         node.system(),
+        ByteBudget.of(node.system()),
         RegistryService.of(node.system()),
         new NodeMeters("a"),
         new MessageRoutes(node.system(), (NodeFleet) node.fleet(), _ -> false, messages),

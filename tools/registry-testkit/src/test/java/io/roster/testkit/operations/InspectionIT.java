@@ -75,8 +75,8 @@ class InspectionIT {
   void doctor_lists_the_first_warning_of_a_type_and_topic() throws Exception {
     var a = start(NodeOptions.loopback("a"), desk);
 
-    ((NodeFleet) a.fleet()).warnings().warnOnce("desk", "ink", () -> "it is low");
-    ((NodeFleet) a.fleet()).warnings().warnOnce("desk", "ink", () -> "it is dry");
+    ((NodeFleet) a.fleet()).admin().warnings().warnOnce("desk", "ink", () -> "it is low");
+    ((NodeFleet) a.fleet()).admin().warnings().warnOnce("desk", "ink", () -> "it is dry");
 
     assertThat(run(a, "doctor"))
         .containsPattern("desk: ink +warn +warning: worker type desk: it is low")

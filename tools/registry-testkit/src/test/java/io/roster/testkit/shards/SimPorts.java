@@ -28,7 +28,7 @@ record SimPorts(SimShardNode node)
       ProcessSystem.builder(new NodeId(new NodeName("sim"), 1)).build();
 
   static final MessageCodec CODEC =
-      MessageCodec.of(
+      new MessageCodec(
           MessageTypes.builder().register("bank", SimAccount.Message.class).build(), SYSTEM);
 
   ActivationPorts all() {

@@ -19,9 +19,7 @@ public record HazelcastChecks(NodeParts parts) {
 
   /** With a database, Hazelcast holds only names, which their owners restore. */
   public List<Check> examine() {
-    return parts.fleet().storeStatus().isPresent()
-        ? List.of(versions())
-        : List.of(versions(), copies());
+    return parts.hasDatabase() ? List.of(versions()) : List.of(versions(), copies());
   }
 
   private Check versions() {

@@ -53,6 +53,7 @@ final class JobStatus {
       // The last node runs its attempts while it leaves.
       if (hasNode || tag.getKey().equals(JobTags.RUNNING)) {
         fleet
+            .search()
             .idsTagged(type, tag.getKey(), afterId, jobs.size())
             .forEach(id -> status.replace(new ProcessName(prefix + id), tag.getValue()));
       }

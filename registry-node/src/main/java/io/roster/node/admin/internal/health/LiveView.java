@@ -115,7 +115,7 @@ public record LiveView(
 
   @Override
   public List<WorkerRow> activeWorkers() {
-    return sorted(parts.fleet().activeWorkers());
+    return sorted(parts.fleet().stored().active(_ -> true));
   }
 
   /** Leaves out what cannot fail a check: the names of nodes that are up, and the ids. */
@@ -131,7 +131,7 @@ public record LiveView(
             .sorted(Comparator.comparing(Claim::name))
             .map(LiveView::row)
             .toList();
-    var workers = sorted(parts.fleet().activeWorkers(_ -> false));
+    var workers = sorted(parts.fleet().stored().active(_ -> false));
     return new Doctor.Snapshot(members, names, workers, certificate(), readiness());
   }
 
@@ -154,7 +154,7 @@ public record LiveView(
 
   @Override
   public List<KeptStateRow> keptStates() {
-    return parts.fleet().keptStates().list().stream().map(LiveView::row).toList();
+    return parts.fleet().admin().keptStates().list().stream().map(LiveView::row).toList();
   }
 
   @Override

@@ -53,14 +53,14 @@ public final class NodeReadiness {
       return Readiness.of(List.of(replaced));
     }
     var checks = new ArrayList<>(List.of(replaced, joined(), linked(), arbiter(), healed()));
-    var store = parts.fleet().storeStatus();
+    var store = parts.fleet().admin().storeStatus();
     store.map(NodeReadiness::side).ifPresent(checks::add);
     var quorum = parts.quorum();
     if (quorum.enabled()) {
       checks.add(quorum(quorum, store.isPresent()));
     }
 
-    if (!parts.fleet().standIn().isReady()) {
+    if (!parts.fleet().admin().standIn().isReady()) {
       checks.add(new Check("workers", false, "has not yet found the workers of its cluster"));
     }
     // Only at the start: otherwise a heal would take both sides away from their load balancer.
@@ -174,7 +174,7 @@ public final class NodeReadiness {
   }
 
   private Check arbiter() {
-    boolean hasDatabase = parts.fleet().storeStatus().isPresent();
+    boolean hasDatabase = parts.hasDatabase();
     // Before isReady, because this wait ends after the member has joined.
     if (parts.arbiter().isWaitingForVersion()) {
       // With a database, workers do not need Hazelcast, and other nodes register the names.

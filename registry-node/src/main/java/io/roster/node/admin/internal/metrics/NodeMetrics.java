@@ -17,7 +17,7 @@ import io.roster.node.admin.AdminRoutes;
 import io.roster.node.admin.NodeView;
 import io.roster.node.common.internal.meters.DeadLetterCount;
 import io.roster.node.common.internal.meters.NodeMeters;
-import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.fleet.internal.FleetAdmin;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
@@ -116,12 +116,12 @@ public final class NodeMetrics implements AutoCloseable {
         () -> scans.mailboxes().longest());
     gauge("roster.processes", "Processes of this node", () -> parts.system().stats().processes());
     gauge("roster.names", "Global names in this node's replica", scans::names);
-    installBudget(ByteBudget.of(parts.system()));
+    installBudget(parts.services().budget());
     if (parts.quorum().enabled()) {
       installQuorum(parts::quorum);
     }
-    if (parts.fleet().storeStatus().isPresent()) {
-      installStore(parts.fleet());
+    if (parts.hasDatabase()) {
+      installStore(parts.fleet().admin());
     } else {
       installMemoryStore(scans);
       gauge(
@@ -133,7 +133,7 @@ public final class NodeMetrics implements AutoCloseable {
         "roster.kept.states",
         "States that are set aside for an operator",
         of(scans, StoredStates::kept));
-    var inspector = parts.fleet().inspector();
+    var inspector = parts.fleet().admin().inspector();
     gauge(
         "roster.dead.letter.workers",
         "Workers of the cluster that have dead letters",
@@ -215,7 +215,7 @@ public final class NodeMetrics implements AutoCloseable {
         () -> quorum.get().reachable().size());
   }
 
-  private void installStore(NodeFleet fleet) {
+  private void installStore(FleetAdmin fleet) {
     gauge(
         "roster.store.up",
         "1 if the database replies to this node",

@@ -46,7 +46,7 @@ public final class RegistryOverview {
     registry = parts.services().registry();
     names = parts.names();
     table = parts.services().replica().table;
-    changes = new RegistryChanges(registry.leases(), parts.fleet()::isWorker);
+    changes = new RegistryChanges(registry.leases(), parts.fleet().refs()::isWorker);
     lockCount = new CachedScan<>(() -> table.count(Claim.LOCK_PREFIX), Ticker.SYSTEM, 50);
   }
 

@@ -159,7 +159,7 @@ public final class ExportRoutes {
     // A database fences the nodes that are cut off.
     List<String> unreached =
         parts.membership().members().stream()
-            .filter(it -> it.state() == MemberState.DEAD && parts.fleet().storeStatus().isEmpty())
+            .filter(it -> it.state() == MemberState.DEAD && !parts.hasDatabase())
             .map(it -> it.id().name().value())
             .toList();
     return Map.of("frozen", isOn, "wasFrozen", wasFrozen, "unreached", unreached);
@@ -167,9 +167,11 @@ public final class ExportRoutes {
 
   /** A node that has just started may still be finding out whether there is an upgrade. */
   private ExportAccess access() throws InterruptedException {
-    var _ = Waits.poll(() -> parts.fleet().exportAccess().isPresent(), START_POLL, START_WAIT);
+    var _ =
+        Waits.poll(() -> parts.fleet().admin().exportAccess().isPresent(), START_POLL, START_WAIT);
     return parts
         .fleet()
+        .admin()
         .exportAccess()
         .orElseThrow(() -> new IllegalStateException("the cluster's upgrade is not complete"));
   }

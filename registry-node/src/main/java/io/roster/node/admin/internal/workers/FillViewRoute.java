@@ -41,14 +41,14 @@ record FillViewRoute(NodeFleet fleet) implements AdminRoutes.Handler {
   public Object answer(Request request) {
     String alias = request.segment("type");
     WorkerType<?, ?, ?> type = fleet.type(alias).filter(WorkerType::isPerId).orElse(null);
-    Database database = fleet.database().orElse(null);
+    Database database = fleet.admin().database().orElse(null);
     if (type == null) {
       return Answer.notFound("this node has no type with ids named " + alias);
     }
     if (database == null) {
       return Answer.conflict("expected a database, got: the memory store");
     }
-    if (fleet.isFrozen()) {
+    if (fleet.admin().isFrozen()) {
       return Answer.conflict(InspectionRoutes.FROZEN);
     }
     try {
@@ -65,8 +65,9 @@ record FillViewRoute(NodeFleet fleet) implements AdminRoutes.Handler {
   }
 
   private Page fill(WorkerType<?, ?, ?> type, ListQuery query, long total) {
-    List<String> ids = fleet.ids(type.alias(), "", query.after(), query.limit());
-    var answers = ids.stream().map(id -> fleet.inspector().fillView(type.nameOf(id))).toList();
+    List<String> ids = fleet.ids(type, "", query.after(), query.limit());
+    var answers =
+        ids.stream().map(id -> fleet.admin().inspector().fillView(type.nameOf(id))).toList();
     var failed = new ArrayList<String>();
     var unconfirmed = new ArrayList<String>();
     int filled = 0;

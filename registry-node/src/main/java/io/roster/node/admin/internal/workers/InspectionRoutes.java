@@ -40,6 +40,7 @@ public record InspectionRoutes(NodeFleet fleet, WorkerReports reports) {
   private Object show(Request request) {
     var name = new ProcessName(request.segment("name"));
     return fleet
+        .admin()
         .inspector()
         .find(name)
         .<Object>map(reports::report)
@@ -54,7 +55,7 @@ public record InspectionRoutes(NodeFleet fleet, WorkerReports reports) {
     }
     Iterator<ProcessName> workers =
         new ListBatches<ProcessName>(
-                fleet.inspector()::withDeadLetters, ProcessName::value, LETTERS_MAX + 1)
+                fleet.admin().inspector()::withDeadLetters, ProcessName::value, LETTERS_MAX + 1)
             .inRange(query);
     var rows = Iterators.concat(Iterators.transform(workers, name -> lettersOf(name).iterator()));
     return new ListPager<>(WorkerReports.LetterRow.class, WorkerReports.LetterRow::worker)
@@ -63,25 +64,25 @@ public record InspectionRoutes(NodeFleet fleet, WorkerReports reports) {
 
   /** A worker may have lost its letters since it was listed. */
   private List<WorkerReports.LetterRow> lettersOf(ProcessName worker) {
-    return fleet.inspector().find(worker).map(reports::letters).orElse(List.of());
+    return fleet.admin().inspector().find(worker).map(reports::letters).orElse(List.of());
   }
 
   private Object sweep(Request request, boolean isRetry) {
-    var sweep = new DeadLetterSweep(fleet.inspector(), request.required("type"), isRetry);
+    var sweep = new DeadLetterSweep(fleet.admin().inspector(), request.required("type"), isRetry);
     String after = request.optional("after", "");
-    return fleet.isFrozen()
+    return fleet.admin().isFrozen()
         ? Answer.conflict(FROZEN)
         : sweep.after(after.isEmpty() ? "" : new ProcessName(after).value());
   }
 
   private Object decide(Request request, boolean isRetry) {
-    if (fleet.isFrozen()) {
+    if (fleet.admin().isFrozen()) {
       return Answer.conflict(FROZEN);
     }
     return withLetter(
         request,
         (worker, letter) ->
-            switch (fleet.inspector().decide(worker, letter.id(), isRetry)) {
+            switch (fleet.admin().inspector().decide(worker, letter.id(), isRetry)) {
               case DONE -> Map.of(isRetry ? "retrying" : "discarded", true);
               case MISSING -> noLetter(request);
               case BUSY, WAIT, STALE ->
@@ -95,6 +96,7 @@ public record InspectionRoutes(NodeFleet fleet, WorkerReports reports) {
   private Object withLetter(Request request, BiFunction<StoredWorker, DeadLetter, Object> action) {
     String id = request.segment("id");
     return fleet
+        .admin()
         .inspector()
         .find(new ProcessName(request.segment("worker")))
         .flatMap(

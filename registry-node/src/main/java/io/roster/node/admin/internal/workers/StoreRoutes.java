@@ -3,7 +3,7 @@ package io.roster.node.admin.internal.workers;
 import io.roster.core.internal.process.Request;
 import io.roster.node.admin.AdminRoutes;
 import io.roster.node.admin.internal.list.ListQuery;
-import io.roster.node.fleet.internal.NodeFleet;
+import io.roster.node.fleet.internal.FleetAdmin;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.internal.metrics.StoreHealth;
 import java.time.Duration;
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
  * Adapts the routes that need the store: they answer 503 while it is away. With a database, the
  * list of workers comes in small pages. Other routes pass unchanged.
  */
-public record StoreRoutes(AdminRoutes routes, NodeFleet fleet) implements AdminRoutes {
+public record StoreRoutes(AdminRoutes routes, FleetAdmin fleet) implements AdminRoutes {
   /** Shorter than the timeout of the commands and the page. */
   private static final Duration READ_MAX = Duration.ofSeconds(5);
 

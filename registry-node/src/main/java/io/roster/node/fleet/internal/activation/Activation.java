@@ -10,8 +10,7 @@ import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.mail.StoredWork;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.Row;
-import io.roster.node.fleet.internal.store.StoreClient;
-import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.fleet.internal.store.StoreClient.Reply;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -247,23 +246,16 @@ public final class Activation {
 
   /** Reads the row. Later, this only looks for states to merge. */
   public void load() {
-    var reply =
-        new StoreClient.Reply<Row>() {
-          @Override
-          public void onResult(Row result) {
-            update(() -> onLoaded(result));
-          }
+    var request = new WorkerStore.Load(ownership(), name, !shard.holdsAnswers());
+    shard.store().load(request, Reply.of(it -> update(() -> onLoaded(it)), _ -> retryLoad()));
+  }
 
-          @Override
-          public void onFailure(StoreException failure) {
-            synchronized (shard) {
-              if (!isCutOff() && life != Life.GONE) {
-                load();
-              }
-            }
-          }
-        };
-    shard.store().load(new WorkerStore.Load(ownership(), name, !shard.holdsAnswers()), reply);
+  private void retryLoad() {
+    synchronized (shard) {
+      if (!isCutOff() && life != Life.GONE) {
+        load();
+      }
+    }
   }
 
   private void onLoaded(Row result) {

@@ -51,7 +51,7 @@ public final class WorkerLoop<S> implements LoopPort {
   private volatile @Nullable List<ShardEnvelope> unhandled;
 
   /** For the idle timeout, or for the next load of a lost row. */
-  private volatile Timers.@Nullable Scheduled timer;
+  private volatile Timers.Scheduled timer = () -> false;
 
   private boolean awaitsRoom;
   private volatile boolean hasQueuedNudge;
@@ -411,10 +411,7 @@ public final class WorkerLoop<S> implements LoopPort {
 
   /** The worker's last process has exited, for any reason. */
   public void onExit(ExitReason reason) {
-    Timers.Scheduled set = timer;
-    if (set != null) {
-      var _ = set.cancel();
-    }
+    var _ = timer.cancel();
     WorkerMail mail = row.mailIfAny();
     if (mail != null) {
       mail.onExit();

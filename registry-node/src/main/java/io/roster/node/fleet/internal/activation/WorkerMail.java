@@ -61,7 +61,7 @@ final class WorkerMail implements DurableMailbox.Host {
   private final HeldOutput output;
   private final UserServer<?, ?, ?> server;
 
-  private volatile Timers.@Nullable Scheduled alarm;
+  private volatile Timers.Scheduled alarm = () -> false;
 
   /** The time that the alarm is set for; zero if there is none. */
   private long alarmMillis;
@@ -291,7 +291,7 @@ final class WorkerMail implements DurableMailbox.Host {
     if ((due == 0 && end <= now) || (alarmMillis != 0 && alarmMillis <= next)) {
       return;
     }
-    cancelAlarm();
+    var _ = alarm.cancel();
     alarmMillis = Math.max(1, Math.min(next, now + ALARM_MILLIS_MAX));
     if (next <= now) {
       process.send(this::ring);
@@ -302,22 +302,15 @@ final class WorkerMail implements DurableMailbox.Host {
   }
 
   private void ring() {
-    cancelAlarm();
+    var _ = alarm.cancel();
     alarmMillis = 0;
     hasRung = true;
   }
 
   /** Thread-safe. */
   void onExit() {
-    cancelAlarm();
+    var _ = alarm.cancel();
     callbacks.close();
-  }
-
-  private void cancelAlarm() {
-    Timers.Scheduled set = alarm;
-    if (set != null) {
-      var _ = set.cancel();
-    }
   }
 
   /** Whether the next scan would start the worker again. */

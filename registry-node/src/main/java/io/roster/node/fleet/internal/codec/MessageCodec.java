@@ -47,7 +47,7 @@ public final class MessageCodec {
   private final Map<String, Class<?>> resultTypes = new ConcurrentHashMap<>();
 
   @SuppressWarnings("unchecked") // it throws no other checked exception
-  private MessageCodec(MessageTypes types, ProcessSystem system) {
+  public MessageCodec(MessageTypes types, ProcessSystem system) {
     local = types.unwrap(LocalCodec.class);
     this.types = types;
     replies = to -> ReplyTo.of(system, to);
@@ -57,10 +57,6 @@ public final class MessageCodec {
     } catch (CodecException e) {
       throw new IllegalStateException("invariant: a string can be encoded", e);
     }
-  }
-
-  public static MessageCodec of(MessageTypes types, ProcessSystem system) {
-    return new MessageCodec(types, system);
   }
 
   public MessageTypes types() {

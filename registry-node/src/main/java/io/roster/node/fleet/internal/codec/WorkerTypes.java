@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,15 +30,21 @@ public final class WorkerTypes {
   private final MessageCodec codec;
   private final NodeMeters meters;
   private final int messageBytesMax;
+  private final Consumer<WorkerType<?, ?, ?>> onRegistered;
 
   private final Map<String, WorkerType<?, ?, ?>> types = new ConcurrentHashMap<>();
 
   public WorkerTypes(
-      Membership membership, MessageCodec codec, NodeMeters meters, int messageBytesMax) {
+      Membership membership,
+      MessageCodec codec,
+      NodeMeters meters,
+      int messageBytesMax,
+      Consumer<WorkerType<?, ?, ?>> onRegistered) {
     this.membership = membership;
     this.codec = codec;
     this.meters = meters;
     this.messageBytesMax = messageBytesMax;
+    this.onRegistered = onRegistered;
   }
 
   /** Adds a type. See {@code Fleet.register}. */
@@ -48,6 +55,7 @@ public final class WorkerTypes {
     if (known != null && !known.equals(type)) {
       throw new IllegalArgumentException(type + ": already registered on this node");
     }
+    onRegistered.accept(type);
   }
 
   public @Nullable WorkerType<?, ?, ?> get(String alias) {

@@ -10,7 +10,7 @@ import java.io.OutputStream;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** One export on a node. It is complete only if nothing can be missing from it. */
+/** Writes all stored workers to an export. The export fails if any worker may be missing. */
 public final class Exporter {
 
   private final ExportAccess access;

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Imports one part of a file on a node. A part is a small export of its own. */
-public final class Importer {
+public record Importer(ExportAccess access) {
 
   private static final Logger LOG = LoggerFactory.getLogger(Importer.class);
 
@@ -43,12 +43,6 @@ public final class Importer {
       List<String> different,
       int refused,
       List<String> unknownTypes) {}
-
-  private final ExportAccess access;
-
-  public Importer(ExportAccess access) {
-    this.access = access;
-  }
 
   /** Whether a part with so many workers and bytes must end. */
   public static boolean isFull(int workers, long bytes) {

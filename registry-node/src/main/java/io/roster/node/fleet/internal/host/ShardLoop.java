@@ -6,6 +6,7 @@ import io.roster.core.time.Timers;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -19,17 +20,16 @@ public final class ShardLoop {
 
   private final NodeId self;
   private final Part part;
-  private final BooleanSupplier step;
 
   // Confined to the part.
+  private List<Runnable> steps = List.of();
   private boolean isTickDue;
+  private boolean isBusy;
   private Timers.Scheduled timer = () -> false;
 
-  /** {@code step} does what is due, and returns whether the next tick should follow soon. */
-  public ShardLoop(NodeId self, Part part, BooleanSupplier step) {
+  public ShardLoop(NodeId self, Part part) {
     this.self = self;
     this.part = part;
-    this.step = step;
   }
 
   public NodeId self() {
@@ -49,13 +49,14 @@ public final class ShardLoop {
     return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
   }
 
-  /** After a crash of the part, the ticks continue and {@code task} runs. */
-  public void onRestart(Runnable task) {
+  /** Precedes the first task. Each tick runs the {@code steps}, also after a crash of the part. */
+  public void start(List<Runnable> steps, Runnable afterCrash) {
+    this.steps = steps;
     part.onRestart(
         () -> {
           isTickDue = false;
           tickSoon();
-          task.run();
+          afterCrash.run();
         });
   }
 
@@ -82,6 +83,21 @@ public final class ShardLoop {
   private void tick() {
     isTickDue = false;
     var _ = timer.cancel();
-    timer = part.after(step.getAsBoolean() ? BUSY_TICK : TICK, this::tickSoon);
+    isBusy = false;
+    steps.forEach(Runnable::run);
+    timer = part.after(isBusy ? BUSY_TICK : TICK, this::tickSoon);
+  }
+
+  /** Lets a step bring the next tick forward. */
+  public void hurryIf(boolean hasMoreWork) {
+    isBusy |= hasMoreWork;
+  }
+
+  public static Runnable onlyIf(BooleanSupplier condition, Runnable step) {
+    return () -> {
+      if (condition.getAsBoolean()) {
+        step.run();
+      }
+    };
   }
 }

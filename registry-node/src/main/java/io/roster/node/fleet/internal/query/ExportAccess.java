@@ -37,53 +37,25 @@ import java.util.function.Consumer;
  * What an export and an import need of the fleet. Thread-safe. A method that waits throws {@link
  * IllegalStateException} with one line for the operator.
  */
-public final class ExportAccess {
+public record ExportAccess(
+    StoreHost source,
+    WorkingSide side,
+    Placement placement,
+    LocalShards shards,
+    DeclaredShards declared,
+    BooleanSupplier hasPendingRequests,
+    ShardLoop loop,
+    Freeze freeze,
+    ImportHolds imports,
+    WorkerTypes registered,
+    Membership membership,
+    Consumer<ProcessName> stop) {
 
   private static final Duration WAIT_MAX = Duration.ofSeconds(20);
   private static final Duration POLL_DELAY = Duration.ofMillis(20);
 
   /** All these nodes have the freeze with this stamp, or its end, and have stored all changes. */
   public record Agreement(long stamp, boolean isFrozen, Set<NodeId> nodes) {}
-
-  private final StoreHost source;
-  private final WorkingSide side;
-  private final Placement placement;
-  private final LocalShards shards;
-  private final DeclaredShards declared;
-  private final BooleanSupplier hasPendingRequests;
-  private final ShardLoop loop;
-  private final Freeze freeze;
-  private final ImportHolds holds;
-  private final WorkerTypes types;
-  private final Membership membership;
-  private final Consumer<ProcessName> stop;
-
-  public ExportAccess(
-      StoreHost source,
-      WorkingSide side,
-      Placement placement,
-      LocalShards shards,
-      DeclaredShards declared,
-      BooleanSupplier hasPendingRequests,
-      ShardLoop loop,
-      Freeze freeze,
-      ImportHolds holds,
-      WorkerTypes types,
-      Membership membership,
-      Consumer<ProcessName> stop) {
-    this.source = source;
-    this.side = side;
-    this.placement = placement;
-    this.shards = shards;
-    this.declared = declared;
-    this.hasPendingRequests = hasPendingRequests;
-    this.loop = loop;
-    this.freeze = freeze;
-    this.holds = holds;
-    this.types = types;
-    this.membership = membership;
-    this.stop = stop;
-  }
 
   public WorkerStore store() {
     return source.store();
@@ -142,7 +114,7 @@ public final class ExportAccess {
 
   /** The names of the {@linkplain ImportHolds holds}. */
   public List<String> holds() {
-    return holds.active().map(ShardId::name).sorted().toList();
+    return imports.active().map(ShardId::name).sorted().toList();
   }
 
   /** Stores a hold, and returns its name. Each node must then {@link #applyHold}. */
@@ -154,13 +126,8 @@ public final class ExportAccess {
 
   /** Each node must then {@link #applyHold}. */
   public void removeHold(ProcessName hold) throws StoreException, InterruptedException {
-    var _ =
-        StoreCall.repeat(
-            () -> {
-              var headers = store().headers(List.of(ShardId.declared(hold)));
-              store().remove(headers.stream().filter(ImportHolds::isHold).toList());
-              return true;
-            });
+    var ids = List.of(ShardId.declared(hold));
+    var _ = StoreCall.repeat(() -> DeclaredShards.removeIf(store(), ids, ImportHolds::isHold));
   }
 
   /**
@@ -171,12 +138,12 @@ public final class ExportAccess {
   public void applyHold(ProcessName name, boolean passivates)
       throws StoreException, InterruptedException {
     ShardId hold = ShardId.declared(name);
-    var _ = StoreCall.repeat(() -> holds.readHeaders(store()));
+    var _ = StoreCall.repeat(() -> imports.readHeaders(store()));
     await(
         "the store has not confirmed " + name,
         () -> {
           notice(List.of(name));
-          return holds.isCurrent(hold);
+          return imports.isCurrent(hold);
         });
     if (passivates) {
       var asked = new HashSet<Activation>();
@@ -186,7 +153,7 @@ public final class ExportAccess {
             List<Activation> running =
                 shards
                     .activations()
-                    .filter(it -> holds.covers(hold, it.name()) && survivesItsEnd(it))
+                    .filter(it -> imports.covers(hold, it.name()) && survivesItsEnd(it))
                     .toList();
             running.stream().filter(asked::add).forEach(it -> it.requestStop(Ending.PASSIVATED));
             return running.isEmpty();
@@ -195,7 +162,7 @@ public final class ExportAccess {
   }
 
   private boolean survivesItsEnd(Activation worker) {
-    var type = requireNonNull(types.get(worker.ownership().type()));
+    var type = requireNonNull(registered.get(worker.ownership().type()));
     return type.isMovable() && type.restart() != Restart.TEMPORARY;
   }
 
@@ -216,7 +183,7 @@ public final class ExportAccess {
 
   /** Waits until the store has deleted the declared workers that this node has stopped. */
   public void awaitStops() throws InterruptedException {
-    await("the store has not deleted the workers", () -> !hasPendingRequests());
+    await("the store has not deleted the workers", () -> !isStoring());
   }
 
   private static void await(String failure, BooleanSupplier isDone) throws InterruptedException {
@@ -225,7 +192,7 @@ public final class ExportAccess {
     }
   }
 
-  private boolean hasPendingRequests() {
+  private boolean isStoring() {
     var answer = CompletableFuture.supplyAsync(hasPendingRequests::getAsBoolean, loop.part());
     return Waits.await(answer, WAIT_MAX, true);
   }

@@ -101,6 +101,7 @@ public record StoredWorkers(
     return reader.read(store -> store.scan(type, after, limit), List.of());
   }
 
+  /** The declared workers and the wanted ids that run, in any order. Does not read the store. */
   public List<WorkerView> active(Predicate<ProcessName> isWantedId) {
     var all = new ArrayList<>(declared().toList());
     names

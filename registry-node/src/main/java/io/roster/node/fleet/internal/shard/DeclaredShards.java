@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Adds declared workers to the store and removes them. Each is a shard of its own, which runs once
@@ -102,7 +103,7 @@ public final class DeclaredShards {
   /** Ends a declared worker, and deletes its state. */
   public void undeclare(ProcessName name) {
     ShardId shard = ShardId.declared(name);
-    // Its owner hears of the stop before the store fences it, and so knows the reason.
+    // Tell the owner before the store rejects its writes, so that the worker exits as stopped.
     Optional<Ownership> known = directory.find(shard);
     long generation =
         known.map(Ownership::generation).orElseGet(() -> directory.nextTerm(host.nowMicros()));
@@ -113,11 +114,16 @@ public final class DeclaredShards {
   private static List<Ownership> remove(WorkerStore store, List<Removal> all)
       throws StoreException {
     Map<ShardId, Removal> wanted = Maps.uniqueIndex(all, Removal::shard);
-    return DirectorySync.removeExactly(
+    return removeIf(
         store,
-        store.headers(Lists.transform(all, Removal::shard)).stream()
-            .filter(it -> it.generation() <= requireNonNull(wanted.get(it.shard())).generationMax)
-            .toList());
+        Lists.transform(all, Removal::shard),
+        it -> it.generation() <= requireNonNull(wanted.get(it.shard())).generationMax);
+  }
+
+  /** Deletes and returns those of the stored workers that match. Blocks, on any thread. */
+  public static List<Ownership> removeIf(
+      WorkerStore store, List<ShardId> ids, Predicate<Ownership> matches) throws StoreException {
+    return DirectorySync.removeExactly(store, store.headers(ids).stream().filter(matches).toList());
   }
 
   private void markStopped(Ownership ownership) {

@@ -19,9 +19,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ownerships as this node last heard of them. An outdated one costs a failed opening, which
- * returns the current one. Confined to its node's thread, except for {@link #find} and {@link
- * #all}.
+ * This node's cache of which node owns each shard. If an entry is outdated, opening that shard
+ * fails, and the store returns the current ownership. Confined to its node's thread, except for
+ * {@link #find} and {@link #all}.
  */
 public final class Directory {
 

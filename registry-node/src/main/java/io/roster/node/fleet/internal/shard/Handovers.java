@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.pace.Doubling;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.side.Standing;
@@ -50,7 +51,7 @@ final class Handovers implements ShardLifecycle.Moves {
   /** Slow handlers seldom come alone: so many shards of a drain follow each one that has them. */
   private static final int FAN_OUT = 8;
 
-  private static final int DOUBLINGS_MAX = 5;
+  private static final long RETRY_NANOS_MAX = Duration.ofSeconds(4).toNanos();
   private static final long OFFER_NANOS = Duration.ofSeconds(5).toNanos();
   private static final long FORWARD_NANOS = Duration.ofSeconds(2).toNanos();
 
@@ -257,8 +258,9 @@ final class Handovers implements ShardLifecycle.Moves {
   private void abort(Move move, String reason) {
     ShardId id = move.ownership.shard();
     Retry last = retries.get(id);
-    int attempts = last == null ? 1 : Math.min(last.attempts + 1, DOUBLINGS_MAX);
-    retries.put(id, new Retry(attempts, host.nowNanos() + (PAUSE_NANOS << (attempts - 1))));
+    int earlier = last == null ? 0 : last.attempts;
+    long delay = Doubling.delay(PAUSE_NANOS, RETRY_NANOS_MAX, earlier);
+    retries.put(id, new Retry(earlier + 1, host.nowNanos() + delay));
     end(move);
     host.onMoveEnded(describe(move), Optional.of(reason));
     Shard shard = shards.find(id).orElseThrow();

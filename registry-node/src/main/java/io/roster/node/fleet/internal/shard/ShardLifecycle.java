@@ -41,7 +41,7 @@ final class ShardLifecycle implements DirectorySync.Listener {
     /** The shard is gone from this node. */
     void onLost(ShardId shard);
 
-    /** Whether the source has offered the shard, and expects to hear of a later term. */
+    /** Whether this node has offered the shard to another one, which may have opened it. */
     boolean isOffered(ShardId shard);
   }
 

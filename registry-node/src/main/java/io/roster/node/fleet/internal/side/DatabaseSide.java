@@ -6,7 +6,6 @@ import io.roster.net.internal.call.FailureCode;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreClient;
-import io.roster.node.fleet.internal.store.StoreException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -253,20 +252,16 @@ public final class DatabaseSide implements WorkingSide {
     isBeating = true;
     store.submitUrgent(
         query,
-        new StoreClient.Reply<T>() {
-          @Override
-          public void onResult(T result) {
-            isBeating = false;
-            then.accept(result);
-            updateStanding();
-          }
-
-          @Override
-          public void onFailure(StoreException failure) {
-            isBeating = false;
-            witness.onFailure();
-          }
-        });
+        StoreClient.Reply.of(
+            result -> {
+              isBeating = false;
+              then.accept(result);
+              updateStanding();
+            },
+            _ -> {
+              isBeating = false;
+              witness.onFailure();
+            }));
   }
 
   private void updateStanding() {

@@ -19,8 +19,6 @@ import io.roster.node.fleet.internal.standin.FleetRequest;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
-import io.roster.node.fleet.internal.store.StoreException;
-import io.roster.node.fleet.internal.store.WorkerStore;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -178,22 +176,14 @@ public final class Declarations {
     if (waiting.get(name).stream()
         .anyMatch(it -> it.generation == generation && !it.result.isDone())) {
       var report = new ShardTraffic.FirstStart(name, generation, 0, failed.failure());
+      var ids = List.of(ShardId.declared(name));
+      // If this fails, the report makes the worker's node remove it.
       var _ =
           lanes
-              .ask(store -> remove(store, name, generation))
+              .ask(
+                  store -> DeclaredShards.removeIf(store, ids, it -> it.generation() == generation))
               .whenComplete((_, _) -> names.reportStart(report));
     }
-  }
-
-  /** If this fails, the report makes the worker's node remove it. */
-  private static List<Ownership> remove(WorkerStore store, ProcessName name, long generation)
-      throws StoreException {
-    List<Ownership> found =
-        store.headers(List.of(ShardId.declared(name))).stream()
-            .filter(it -> it.generation() == generation)
-            .toList();
-    store.remove(found);
-    return found;
   }
 
   public void onFirstStart(NodeId from, ShardTraffic.FirstStart start) {

@@ -4,13 +4,15 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.net.transport.Frame;
 import io.roster.net.wire.WireException;
+import io.roster.node.fleet.internal.host.report.WorkerFailures;
 import io.roster.node.fleet.internal.host.routing.CallProbes;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.protocol.FleetMessage.Failed.Kind;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
+import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.wire.FleetWire;
 import io.roster.node.fleet.internal.wire.ShardWire;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +30,8 @@ public final class FrameReceiver {
   private final TrafficReceiver shards;
   private final StorePeers peers;
   private final CallProbes probes;
-  private final Consumer<FleetMessage.Failed> onFailed;
+  private final WorkerFailures failures;
+  private final StandIn standIn;
   private final Fallback fallback;
   private final AtomicLong framesRefused = new AtomicLong();
 
@@ -36,12 +39,14 @@ public final class FrameReceiver {
       TrafficReceiver shards,
       StorePeers peers,
       CallProbes probes,
-      Consumer<FleetMessage.Failed> onFailed,
+      WorkerFailures failures,
+      StandIn standIn,
       Fallback fallback) {
     this.shards = shards;
     this.peers = peers;
     this.probes = probes;
-    this.onFailed = onFailed;
+    this.failures = failures;
+    this.standIn = standIn;
     this.fallback = fallback;
   }
 
@@ -73,7 +78,16 @@ public final class FrameReceiver {
       case FleetMessage.Store(String id) -> peers.onStore(from, id);
       case FleetMessage.Probe probe -> probes.deliver(probe);
       case FleetMessage.CallFailed failed -> probes.deliver(failed);
-      case FleetMessage.Failed failed -> onFailed.accept(failed);
+      case FleetMessage.Failed failed -> onFailed(failed);
+    }
+  }
+
+  private void onFailed(FleetMessage.Failed failed) {
+    if (failed.kind() != Kind.STILL_CANNOT_START) {
+      failures.add(failed.name(), failed.reason(), failed.kind() == Kind.CANNOT_START);
+    }
+    if (failed.kind() != Kind.RESTARTS) {
+      standIn.onCannotStart(failed.name(), failed.reason());
     }
   }
 }

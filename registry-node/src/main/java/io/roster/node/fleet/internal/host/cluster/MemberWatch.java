@@ -12,26 +12,12 @@ import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.ShardNode;
 
 /** Tells the shards and the names of workers about members and links. Thread-safe. */
-public final class MemberWatch {
-
-  private final Membership membership;
-  private final ShardNode node;
-  private final ShardLoop loop;
-  private final NameReports names;
-  private final RunningWorkers running;
-
-  public MemberWatch(
-      Membership membership,
-      ShardNode node,
-      ShardLoop loop,
-      NameReports names,
-      RunningWorkers running) {
-    this.membership = membership;
-    this.node = node;
-    this.loop = loop;
-    this.names = names;
-    this.running = running;
-  }
+public record MemberWatch(
+    Membership membership,
+    ShardNode node,
+    ShardLoop loop,
+    NameReports names,
+    RunningWorkers running) {
 
   /** Runs on the part. */
   public void onMember(Member member) {

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Starts the idle ids of this node shortly before they have something to do. Each worker then keeps
@@ -39,137 +40,77 @@ public final class Alarms {
   /** A running worker whose timer is so late has not noticed that the clock was set. */
   private static final long LATE_MILLIS = 2_000;
 
-  private final ShardLoop loop;
-  private final MailTransport mailTransport;
-  private final InstantSource clock;
-  private final Timers timers;
-  private final Placement placement;
-  private final DueStarts senders;
-  private final DueStarts sleepers;
-  private final List<DueReader> readers;
-  private final DueInbox senderInbox;
-  private final DueInbox timerInbox;
-  private long secondNanos;
-  private Timers.Scheduled next = () -> false;
-  private long nextMillis;
-  private long scanNanos;
-  private boolean isScanning;
-  private boolean isScanningSenders;
-  private boolean isUrgent = true;
-
-  public Alarms(
+  /** What the scans, their readers and their starts need of the node. */
+  public record Ports(
       Placement placement,
       LocalShards shards,
       ShardLoop loop,
       StoreLanes lanes,
       ShardLinks links,
-      MailTransport mailTransport,
+      MailTransport mail,
       InstantSource clock,
       Timers timers,
-      HeapWatch heap) {
+      HeapWatch heap) {}
 
-    this.loop = loop;
-    this.mailTransport = mailTransport;
-    this.clock = clock;
-    this.timers = timers;
-    this.placement = placement;
-    var ports = new DueReader.Ports(placement, loop, lanes, links, clock, timers);
-    readers = List.of(new DueReader(ports, true), new DueReader(ports, false));
-    DueInbox.Store stored =
-        (types, after, until) -> lanes.search(it -> it.due(types, after, until, PAGE));
-    senderInbox = new DueInbox(stored);
-    timerInbox = new DueInbox(stored);
-    secondNanos = loop.nowNanos();
-    senders = new DueStarts(placement, shards, lanes, mailTransport, clock, heap, TURN);
-    sleepers = new DueStarts(placement, shards, lanes, mailTransport, clock, heap, TIMER_TURN);
+  private final Ports ports;
+  private final Scan senders;
+  private final Scan sleepers;
+  private long secondNanos;
+  private Timers.Scheduled next = () -> false;
+  private long nextMillis;
+  private long scanNanos;
+  private boolean isUrgent = true;
+
+  public Alarms(Ports ports) {
+    this.ports = ports;
+    senders = new Scan(true);
+    sleepers = new Scan(false);
+    secondNanos = ports.loop.nowNanos();
+  }
+
+  /** The workers that may be passivated to relieve the heap. */
+  public Stream<Activation> withoutTurn() {
+    return ports.shards.activations().filter(it -> !hasTurn(it));
   }
 
   /** Whether a large row has just been loaded for its stored work, and needs time to do any. */
-  public boolean hasTurn(Activation worker) {
+  private boolean hasTurn(Activation worker) {
     String name = worker.name().value();
-    return senders.hasTurn(name, loop.nowNanos()) || sleepers.hasTurn(name, loop.nowNanos());
+    return senders.starts.hasTurn(name, ports.loop.nowNanos())
+        || sleepers.starts.hasTurn(name, ports.loop.nowNanos());
   }
 
   /** Takes what a reader has found for this node. */
   public void onDue(ShardTraffic.DueIds due) {
-    (due.areSenders() ? senderInbox : timerInbox).add(due, clock.millis());
+    (due.areSenders() ? senders : sleepers).inbox.add(due, ports.clock.millis());
     isUrgent |= !due.ids().isEmpty();
   }
 
   /** Call it only while workers can store changes. */
   public void tick(WorkerTypes registered) {
-    senders.tick(loop.nowNanos());
-    sleepers.tick(loop.nowNanos());
-    readers.forEach(reader -> reader.tick(() -> typesWithIds(registered)));
-    if (loop.nowNanos() - secondNanos >= SCAN_NANOS) {
-      secondNanos = loop.nowNanos();
-      senderInbox.onSecond(type -> DueReader.isShared(placement, type));
-      timerInbox.onSecond(type -> DueReader.isShared(placement, type));
+    senders.starts.tick(ports.loop.nowNanos());
+    sleepers.starts.tick(ports.loop.nowNanos());
+    senders.reader.tick(() -> typesWithIds(registered));
+    sleepers.reader.tick(() -> typesWithIds(registered));
+    if (ports.loop.nowNanos() - secondNanos >= SCAN_NANOS) {
+      secondNanos = ports.loop.nowNanos();
+      senders.inbox.onSecond(type -> DueReader.isShared(ports.placement, type));
+      sleepers.inbox.onSecond(type -> DueReader.isShared(ports.placement, type));
     }
-    if ((isScanning || !isUrgent) && loop.nowNanos() - scanNanos < SCAN_NANOS) {
+    if ((sleepers.isRunning || !isUrgent) && ports.loop.nowNanos() - scanNanos < SCAN_NANOS) {
       return;
     }
-    isUrgent = isScanning;
-    mailTransport.windows.forgetPromises();
-    scanNanos = loop.nowNanos();
+    isUrgent = sleepers.isRunning;
+    ports.mail.windows.forgetPromises();
+    scanNanos = ports.loop.nowNanos();
     Set<String> types = typesWithIds(registered);
-    if (!types.isEmpty() && !isScanning) {
-      isScanning = true;
-      scan(timerInbox.beginPass(types), FIRST_TIMER);
-    }
-    if (!types.isEmpty() && !isScanningSenders) {
-      isScanningSenders = true;
-      scanSenders(senderInbox.beginPass(types), Due.START);
-    }
+    sleepers.begin(types);
+    senders.begin(types);
   }
 
   private static Set<String> typesWithIds(WorkerTypes registered) {
     return Set.copyOf(
         Sets.filter(registered.runnable(), it -> requireNonNull(registered.get(it)).isPerId()));
-  }
-
-  private void scanSenders(Set<String> types, Due after) {
-    var _ =
-        senderInbox
-            .take(types, after, Mail.AT_ONCE)
-            .thenAccept(page -> onSenders(types, page))
-            .exceptionally(
-                _ -> {
-                  isScanningSenders = false;
-                  return null;
-                });
-  }
-
-  private void onSenders(Set<String> types, List<Due> page) {
-
-    boolean hasMore = page.size() == PAGE && page.getLast().millis() == Mail.AT_ONCE;
-    senders.offer(
-        page.stream().filter(row -> row.millis() == Mail.AT_ONCE).toList(),
-        hasMore ? () -> scanSenders(types, page.getLast()) : () -> isScanningSenders = false);
-  }
-
-  private void scan(Set<String> types, Due after) {
-    long until = clock.millis() + Mail.AHEAD_MILLIS;
-    var _ =
-        timerInbox
-            .take(types, after, until)
-            .thenAccept(page -> onPage(types, page, until))
-            .exceptionally(
-                _ -> {
-                  isScanning = false;
-                  return null;
-                });
-  }
-
-  private void onPage(Set<String> types, List<Due> page, long until) {
-    page.stream().filter(row -> row.millis() > until).forEach(row -> expect(row.millis()));
-    List<Due> late =
-        page.stream().filter(row -> isLate(row, until) && sleepers.find(row).isPresent()).toList();
-    boolean hasMore = page.size() == PAGE && page.getLast().millis() <= until;
-    Runnable rest = hasMore ? () -> scan(types, page.getLast()) : () -> isScanning = false;
-    sleepers.offer(
-        page.stream().filter(row -> row.millis() <= until).toList(),
-        () -> sleepers.start(late, rest));
   }
 
   private static boolean isLate(Due row, long until) {
@@ -181,7 +122,7 @@ public final class Alarms {
     if (dueMillis != nextMillis) {
       nextMillis = dueMillis;
       var _ = next.cancel();
-      next = timers.after(untilScan(dueMillis, clock), this::ring);
+      next = ports.timers.after(untilScan(dueMillis, ports.clock), this::ring);
     }
   }
 
@@ -190,10 +131,61 @@ public final class Alarms {
   }
 
   private void ring() {
-    loop.execute(
+    ports.loop.execute(
         () -> {
           nextMillis = 0;
           isUrgent = true;
         });
+  }
+
+  /** Goes through the due senders or the due timers, page by page. */
+  private final class Scan {
+    final boolean isForSenders;
+    final DueReader reader;
+    final DueStarts starts;
+    final DueInbox inbox =
+        new DueInbox(
+            (types, after, until) -> ports.lanes.search(it -> it.due(types, after, until, PAGE)));
+    boolean isRunning;
+
+    Scan(boolean isForSenders) {
+      this.isForSenders = isForSenders;
+      reader = new DueReader(ports, isForSenders);
+      starts = new DueStarts(ports, isForSenders ? TURN : TIMER_TURN);
+    }
+
+    void begin(Set<String> types) {
+      if (!types.isEmpty() && !isRunning) {
+        isRunning = true;
+        read(inbox.beginPass(types), isForSenders ? Due.START : FIRST_TIMER);
+      }
+    }
+
+    private void read(Set<String> types, Due after) {
+      long until = isForSenders ? Mail.AT_ONCE : ports.clock.millis() + Mail.AHEAD_MILLIS;
+      var _ =
+          inbox
+              .take(types, after, until)
+              .thenAccept(page -> onPage(types, page, until))
+              .exceptionally(
+                  _ -> {
+                    isRunning = false;
+                    return null;
+                  });
+    }
+
+    private void onPage(Set<String> types, List<Due> page, long until) {
+      List<Due> due = page.stream().filter(row -> row.millis() <= until).toList();
+      boolean hasMore = page.size() == PAGE && page.getLast().millis() <= until;
+      Runnable rest = hasMore ? () -> read(types, page.getLast()) : () -> isRunning = false;
+      if (isForSenders) {
+        starts.offer(due, rest);
+        return;
+      }
+      page.stream().filter(row -> row.millis() > until).forEach(row -> expect(row.millis()));
+      List<Due> late =
+          page.stream().filter(row -> isLate(row, until) && starts.find(row).isPresent()).toList();
+      starts.offer(due, () -> starts.start(late, rest));
+    }
   }
 }

@@ -4,16 +4,12 @@ import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.Timers;
-import io.roster.node.fleet.internal.host.ShardLinks;
-import io.roster.node.fleet.internal.host.ShardLoop;
-import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.shard.ShardTraffic.DueIds;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,16 +37,7 @@ final class DueReader {
   /** A long backlog is read at 50,000 ids a second at most. */
   private static final long NANOS_PER_ID = 20_000;
 
-  /** What it uses of its node. */
-  record Ports(
-      Placement placement,
-      ShardLoop loop,
-      StoreLanes lanes,
-      ShardLinks links,
-      InstantSource clock,
-      Timers timers) {}
-
-  private final Ports ports;
+  private final Alarms.Ports ports;
   private final boolean readsSenders;
   private Timers.Scheduled alarm = () -> false;
 
@@ -76,10 +63,10 @@ final class DueReader {
   /** Whether the store has answered since the last announcement, or has completed the last pass. */
   private boolean isHealthy;
 
-  DueReader(Ports ports, boolean readsSenders) {
+  DueReader(Alarms.Ports ports, boolean readsSenders) {
     this.ports = ports;
     this.readsSenders = readsSenders;
-    announcedNanos = ports.loop.nowNanos();
+    announcedNanos = ports.loop().nowNanos();
     fullPassNanos = announcedNanos - PASS_NANOS;
   }
 
@@ -88,7 +75,7 @@ final class DueReader {
   }
 
   void tick(Supplier<Set<String>> runnable) {
-    long now = ports.loop.nowNanos();
+    long now = ports.loop().nowNanos();
     if (isHealthy && now - announcedNanos >= PASS_NANOS) {
       announcedNanos = now;
       isHealthy = !isReading;
@@ -115,32 +102,32 @@ final class DueReader {
   }
 
   private Set<String> own(Set<String> types) {
-    return Set.copyOf(Sets.filter(types, it -> isShared(ports.placement, it) && isReader(it)));
+    return Set.copyOf(Sets.filter(types, it -> isShared(ports.placement(), it) && isReader(it)));
   }
 
   private boolean isReader(String type) {
-    return ports.placement.place(type, RING_KEY).equals(Optional.of(ports.loop.self()));
+    return ports.placement().place(type, RING_KEY).equals(Optional.of(ports.loop().self()));
   }
 
   private void announce(Set<String> types) {
     var byNode = new HashMap<NodeId, Set<String>>();
     for (String type : types) {
       ports
-          .placement
+          .placement()
           .nodesOf(type)
           .forEach(it -> byNode.computeIfAbsent(it, _ -> new HashSet<>()).add(type));
     }
     byNode.keySet().removeAll(missed.keySet());
     byNode.forEach(
         (to, served) ->
-            ports.links.offer(to, new DueIds(served, readsSenders, List.of(), untilMillis)));
+            ports.links().offer(to, new DueIds(served, readsSenders, List.of(), untilMillis)));
   }
 
   private void read(Set<String> types, Due after) {
-    long until = readsSenders ? Mail.AT_ONCE : ports.clock.millis() + Mail.AHEAD_MILLIS;
+    long until = readsSenders ? Mail.AT_ONCE : ports.clock().millis() + Mail.AHEAD_MILLIS;
     var _ =
         ports
-            .lanes
+            .lanes()
             .search(store -> store.due(types, after, until, Alarms.PAGE))
             .thenAccept(page -> onPage(types, page, until))
             .exceptionally(
@@ -159,8 +146,8 @@ final class DueReader {
       if (id.millis() <= until) {
         String type = id.name().substring(0, id.name().indexOf('/'));
         ports
-            .placement
-            .place(type, ports.placement.shardOf(type, new ProcessName(id.name())))
+            .placement()
+            .place(type, ports.placement().shardOf(type, new ProcessName(id.name())))
             .ifPresent(it -> byNode.computeIfAbsent(it, _ -> new ArrayList<>()).add(id));
       } else if (!readsSenders) {
         expect(id.millis());
@@ -168,7 +155,7 @@ final class DueReader {
     }
     byNode.forEach(
         (to, ids) -> {
-          if (!ports.links.offer(to, new DueIds(Set.of(), readsSenders, ids, 0))) {
+          if (!ports.links().offer(to, new DueIds(Set.of(), readsSenders, ids, 0))) {
             missed.put(to, fullPasses);
           }
         });
@@ -185,8 +172,10 @@ final class DueReader {
   private void expect(long dueMillis) {
     var _ = alarm.cancel();
     alarm =
-        ports.timers.after(
-            Alarms.untilScan(dueMillis, ports.clock),
-            () -> ports.loop.execute(() -> isUrgent = true));
+        ports
+            .timers()
+            .after(
+                Alarms.untilScan(dueMillis, ports.clock()),
+                () -> ports.loop().execute(() -> isUrgent = true));
   }
 }

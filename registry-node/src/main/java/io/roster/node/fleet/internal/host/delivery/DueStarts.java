@@ -5,16 +5,12 @@ import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.host.delivery.StartTurns.Need;
 import io.roster.node.fleet.internal.host.limit.HeapWatch;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
-import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.mail.StoredWork;
-import io.roster.node.fleet.internal.shard.LocalShards;
-import io.roster.node.fleet.internal.shard.Placement;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -32,31 +28,16 @@ final class DueStarts implements StartTurns.Workers {
   /** Two scans with two queues each leave a fifth of the workers' heap to the others. */
   private static final int SHARES = 5;
 
-  private final Placement placement;
-  private final LocalShards shards;
-  private final StoreLanes lanes;
-  private final MailTransport mailTransport;
-  private final InstantSource clock;
+  private final Alarms.Ports ports;
   private final StartTurns small;
   private final StartTurns large;
   private @Nullable Runnable nextPage;
 
-  DueStarts(
-      Placement placement,
-      LocalShards shards,
-      StoreLanes lanes,
-      MailTransport mailTransport,
-      InstantSource clock,
-      HeapWatch heap,
-      Duration turn) {
-    this.placement = placement;
-    this.shards = shards;
-    this.lanes = lanes;
-    this.mailTransport = mailTransport;
-    this.clock = clock;
-    LongSupplier share = () -> heap.bytesMax() / SHARES;
-    small = new StartTurns(this, mailTransport.loads, share, turn, WAITING_MAX);
-    large = new StartTurns(this, mailTransport.loads, share, turn, WAITING_MAX);
+  DueStarts(Alarms.Ports ports, Duration turn) {
+    this.ports = ports;
+    LongSupplier share = () -> ports.heap().bytesMax() / SHARES;
+    small = new StartTurns(this, ports.mail().loads, share, turn, WAITING_MAX);
+    large = new StartTurns(this, ports.mail().loads, share, turn, WAITING_MAX);
   }
 
   /** Takes the idle ids of this node. {@code done} runs when the next page may follow. */
@@ -64,7 +45,8 @@ final class DueStarts implements StartTurns.Workers {
     List<Due> ids =
         page.stream()
             .filter(id -> !small.isWaiting(id.name()) && !large.isWaiting(id.name()))
-            .filter(id -> placement.belongsHere(addressOf(id).shard()) && find(id).isEmpty())
+            .filter(
+                id -> ports.placement().belongsHere(addressOf(id).shard()) && find(id).isEmpty())
             .toList();
     if (ids.isEmpty()) {
       done.run();
@@ -76,7 +58,8 @@ final class DueStarts implements StartTurns.Workers {
             .map(id -> new WorkerStore.Load(Ownership.unopened(id.shard()), id.worker(), false))
             .toList();
     var _ =
-        lanes
+        ports
+            .lanes()
             .search(store -> store.sizes(loads))
             .exceptionally(_ -> List.of()) // the next scan finds them again
             .thenAccept(
@@ -105,9 +88,14 @@ final class DueStarts implements StartTurns.Workers {
 
   @Override
   public void start(List<Due> ids, Runnable done) {
-    mailTransport.poke(
-        ids.stream().map(this::addressOf).filter(id -> placement.belongsHere(id.shard())).toList(),
-        done);
+    ports
+        .mail()
+        .poke(
+            ids.stream()
+                .map(this::addressOf)
+                .filter(id -> ports.placement().belongsHere(id.shard()))
+                .toList(),
+            done);
   }
 
   @Override
@@ -121,17 +109,17 @@ final class DueStarts implements StartTurns.Workers {
   private boolean isPending(Due id, StoredWork work) {
     return id.millis() == Mail.AT_ONCE
         ? work.hasSends()
-        : work.hasTimerBy(Math.max(id.millis(), clock.millis()));
+        : work.hasTimerBy(Math.max(id.millis(), ports.clock().millis()));
   }
 
   @Override
   public Need idle(Due id) {
     return needOf(
-        Optional.ofNullable(mailTransport.idleSenders.getIfPresent(new ProcessName(id.name()))));
+        Optional.ofNullable(ports.mail().idleSenders.getIfPresent(new ProcessName(id.name()))));
   }
 
   private Need needOf(Optional<StoredWork> work) {
-    long soon = clock.millis() + Mail.AHEAD_MILLIS;
+    long soon = ports.clock().millis() + Mail.AHEAD_MILLIS;
     return work.map(
             it ->
                 new Need(
@@ -146,10 +134,10 @@ final class DueStarts implements StartTurns.Workers {
 
   Optional<Activation> find(Due id) {
     Envelopes.Address address = addressOf(id);
-    return shards.find(address.shard(), address.worker());
+    return ports.shards().find(address.shard(), address.worker());
   }
 
   private Envelopes.Address addressOf(Due id) {
-    return mailTransport.addressOfId(new ProcessName(id.name()));
+    return ports.mail().addressOfId(new ProcessName(id.name()));
   }
 }

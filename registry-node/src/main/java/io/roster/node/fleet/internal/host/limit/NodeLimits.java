@@ -4,12 +4,19 @@ import io.roster.node.fleet.internal.activation.ActivationPorts;
 import io.roster.node.fleet.internal.activation.ActivationPorts.RowRoom;
 import io.roster.node.fleet.internal.host.storage.OutageWatch;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
+import io.roster.node.fleet.internal.side.Standing;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.worker.WorkerType;
 import java.util.Optional;
 
 /** What this node and its store have room for. */
 public record NodeLimits(
-    Freeze freeze, StoreHost store, IdLimits ids, OutageWatch outages, RowRoom rows)
+    WorkingSide side,
+    Freeze freeze,
+    StoreHost store,
+    IdLimits ids,
+    OutageWatch outages,
+    RowRoom rows)
     implements ActivationPorts.Limits {
   /** Refuses any change during a freeze, and growth in a full store. */
   @Override
@@ -31,5 +38,21 @@ public record NodeLimits(
   @Override
   public Optional<String> outage() {
     return outages.reason();
+  }
+
+  /** Whether workers can store changes now. */
+  public boolean canStore() {
+    return side.standing() == Standing.WORKING
+        && outages.reason().isEmpty()
+        && freeze.refusal().isEmpty();
+  }
+
+  /** Throws {@link IllegalStateException} if the action certainly cannot change the store now. */
+  public void requireWritable(String action) {
+    freeze.requireOff(action);
+    Optional<String> obstacle = side.cutOff().or(outages::certainReason);
+    if (obstacle.isPresent()) {
+      throw new IllegalStateException("cannot " + action + ": " + obstacle.get());
+    }
   }
 }

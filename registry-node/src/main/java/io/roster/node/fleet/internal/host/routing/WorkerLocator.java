@@ -20,33 +20,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** Finds, wakes and stops the process of a worker. Thread-safe. */
-public final class WorkerLocator {
+public record WorkerLocator(
+    ProcessSystem system,
+    WorkerNames names,
+    Envelopes envelopes,
+    Router router,
+    ShardLinks links,
+    Part part) {
 
   private static final Duration STOP_WAIT = Duration.ofSeconds(2);
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
-
-  private final ProcessSystem system;
-  private final Envelopes envelopes;
-  private final Router router;
-  private final ShardLinks links;
-  private final Part part;
-  private final WorkerNames names;
-
-  public WorkerLocator(
-      ProcessSystem system,
-      WorkerNames names,
-      Envelopes envelopes,
-      Router router,
-      ShardLinks links,
-      Part part) {
-    this.system = system;
-    this.envelopes = envelopes;
-    this.router = router;
-    this.links = links;
-    this.part = part;
-    this.names = names;
-  }
 
   /** False if the shard is known to be on another node. */
   boolean isHere(Envelopes.Address to) {

@@ -73,6 +73,7 @@ public final class StoreLanes implements StoreClient {
   private final WorkerStore store;
   private final Part part;
   private final Runnable afterReply;
+  private final BooleanSupplier isHeapShort;
   private final Function<String, Executor> threads;
   private final List<Lane<?, ?>> lanes = new ArrayList<>();
   private final Lane<Change, Change.Result> commits;
@@ -88,17 +89,22 @@ public final class StoreLanes implements StoreClient {
   /** The shards that a large commit has locked. A batch with one of them would wait for it. */
   private volatile Set<ShardId> locked = Set.of();
 
-  /** {@code afterReply} runs on the part, after each reply there. */
+  /**
+   * {@code afterReply} runs on the part, after each reply there. While {@code isHeapShort}, one
+   * batch of large rows is loaded each second.
+   */
   public StoreLanes(
       WorkerStore store,
       Part part,
       Function<String, Executor> threads,
       Runnable afterReply,
+      BooleanSupplier isHeapShort,
       NodeMeters meters) {
     this.store = store;
     this.part = part;
     this.threads = threads;
     this.afterReply = afterReply;
+    this.isHeapShort = isHeapShort;
     var meter = new StoreMeter(store, meters);
     commits = new Lane<>("commit", meter::commit, this::commitBatch);
     largeCommits =
@@ -110,11 +116,6 @@ public final class StoreLanes implements StoreClient {
     searches = new Lane<>("search", this::query, StoreLanes::onlyOne);
     lanes.remove(searches); // a slow search is no outage
     checks = new Lane<>("verify", this::query, StoreLanes::onlyOne);
-  }
-
-  /** While {@code isShort} holds, one batch of large rows is loaded each second. */
-  public void slowLoadsWhile(BooleanSupplier isShort) {
-    largeLoads.pauses = isShort;
   }
 
   private List<Change.Result> commitLarge(StoreMeter meter, List<Change> changes)
@@ -266,7 +267,6 @@ public final class StoreLanes implements StoreClient {
     private volatile boolean isCalling;
     private volatile long callNanos;
     private volatile @Nullable Failure failure;
-    private volatile BooleanSupplier pauses = () -> false;
     private int paused;
 
     Lane(String name, Call<I, R> call, Supplier<Predicate<I>> batching) {
@@ -298,7 +298,7 @@ public final class StoreLanes implements StoreClient {
     }
 
     private void run() {
-      if (paused < PAUSES_MAX && !isClosed && pauses.getAsBoolean()) {
+      if (paused < PAUSES_MAX && !isClosed && equals(largeLoads) && isHeapShort.getAsBoolean()) {
         paused++;
         var _ = part.timers().after(RETRY_DELAY, this::resume);
         return;

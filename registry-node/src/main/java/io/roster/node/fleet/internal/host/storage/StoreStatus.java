@@ -15,7 +15,7 @@ import java.util.Set;
  * @param problem why the database does not answer, if it does not
  * @param side the nodes that run the workers
  * @param ids the number of stored ids of each type, as of the last {@code
- *     NodeFleet.readStoreStatus}
+ *     FleetAdmin.readStoreStatus}
  * @param warnings settings of the database that weaken the guarantees
  * @param kept how many states are set aside, as of the same time; at most 10,000
  * @param goneBack when a node last found that the database had lost writes

@@ -37,6 +37,7 @@ class StoreLanesTest {
           Part.start(system, "workers"),
           name -> tasksOf(name)::add,
           () -> {},
+          () -> false,
           new NodeMeters("a"));
   private final List<String> answered = new ArrayList<>();
 
