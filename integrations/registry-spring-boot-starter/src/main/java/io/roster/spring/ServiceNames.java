@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.ResponseStatus;
 
 /** Translates between Spring Cloud's instances and global names with their metadata. */
 final class ServiceNames {
@@ -27,6 +29,14 @@ final class ServiceNames {
 
   private static final Pattern HOST_PORT =
       Pattern.compile("(?:https?://)?([\\w.-]+|\\[[\\p{XDigit}:.]+]):(\\d{1,5})/?");
+
+  /** The annotation is for Actuator's endpoint. Without Spring Web, the JVM ignores it. */
+  @ResponseStatus(HttpStatus.BAD_REQUEST)
+  private static final class UnknownStatus extends IllegalArgumentException {
+    UnknownStatus(String text) {
+      super("expected the status UP or one of " + NOT_UP + ", got: " + text);
+    }
+  }
 
   private ServiceNames() {}
 
@@ -62,11 +72,9 @@ final class ServiceNames {
 
   static String status(String text) {
     String status = text.toUpperCase(Locale.ROOT);
-    checkArgument(
-        status.equals(UP) || NOT_UP.contains(status),
-        "expected the status UP or one of %s, got: %s",
-        NOT_UP,
-        text);
+    if (!status.equals(UP) && !NOT_UP.contains(status)) {
+      throw new UnknownStatus(text);
+    }
     return status;
   }
 

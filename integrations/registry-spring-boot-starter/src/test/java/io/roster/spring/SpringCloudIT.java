@@ -130,6 +130,7 @@ class SpringCloudIT {
                 assertThat(reactive.getInstances("web").toIterable()).containsExactly(instance);
                 assertThat(reactive.getServices().toIterable()).containsExactly("web");
 
+                assertThat(postStatus(management, "OFF", "UP")).isEqualTo(400);
                 setStatus(management, "OUT_OF_SERVICE");
                 follower.awaitInstances(0);
                 setStatus(management, "UP");
@@ -291,16 +292,24 @@ class SpringCloudIT {
 
   private static void setStatus(String port, String status)
       throws IOException, InterruptedException {
+    assertThat(postStatus(port, status, status)).isBetween(200, 299);
+  }
+
+  /** Returns the HTTP status, and checks that the instance then has the {@code expected} one. */
+  private static int postStatus(String port, String status, String expected)
+      throws IOException, InterruptedException {
     String json = "{\"status\":\"" + status + "\"}";
     var request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/actuator/serviceregistry"))
             .header("Content-Type", "application/json");
     try (var http = HttpClient.newHttpClient()) {
-      http.send(
-          request.POST(HttpRequest.BodyPublishers.ofString(json)).build(),
-          HttpResponse.BodyHandlers.discarding());
+      var response =
+          http.send(
+              request.POST(HttpRequest.BodyPublishers.ofString(json)).build(),
+              HttpResponse.BodyHandlers.discarding());
       assertThat(http.send(request.GET().build(), HttpResponse.BodyHandlers.ofString()).body())
-          .isEqualTo(json);
+          .isEqualTo(json.replace(status, expected));
+      return response.statusCode();
     }
   }
 }
