@@ -47,7 +47,7 @@ public final class WorkerType<S, M, A> implements RosterModule {
   private final Traits<S> traits;
 
   /** Never changed after it is passed to the constructor. */
-  private static final class Options<S> {
+  private static final class Options<S> implements Cloneable {
     StoredForm<S> form;
     Durability durability = new Durability.EachAnswer();
     Optional<BinaryOperator<S>> merge = Optional.empty();
@@ -77,29 +77,13 @@ public final class WorkerType<S, M, A> implements RosterModule {
       this.form = form;
     }
 
+    @SuppressWarnings("unchecked") // a clone has the type of its original
     Options<S> copy() {
-      var copy = new Options<>(form);
-      copy.durability = durability;
-      copy.merge = merge;
-      copy.restart = restart;
-      copy.mailboxMax = mailboxMax;
-      copy.idsMax = idsMax;
-      copy.stateBytesMax = stateBytesMax;
-      copy.role = role;
-      copy.idleTimeout = idleTimeout;
-      copy.keysKept = keysKept;
-      copy.hasStrictKeys = hasStrictKeys;
-      copy.outboxMax = outboxMax;
-      copy.retries = retries;
-      copy.tags = tags;
-      copy.topics = topics;
-      copy.expiry = expiry;
-      copy.view = view;
-      copy.storesOnChange = storesOnChange;
-      copy.rollsBack = rollsBack;
-      copy.version = version;
-      copy.migrations = migrations;
-      return copy;
+      try {
+        return (Options<S>) clone();
+      } catch (CloneNotSupportedException e) {
+        throw new AssertionError(e);
+      }
     }
 
     Traits<S> traits() {

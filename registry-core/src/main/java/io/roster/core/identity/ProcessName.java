@@ -1,6 +1,7 @@
 package io.roster.core.identity;
 
 import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A local or global process name: 1 to 255 bytes of UTF-8 without control characters. */
@@ -45,18 +46,10 @@ public record ProcessName(String value) implements Comparable<ProcessName> {
   }
 
   private static String escape(String value) {
-    var text = new StringBuilder();
-    value
+    return value
         .codePoints()
-        .forEach(
-            c -> {
-              if (isForbidden(c)) {
-                text.append("\\u%04x".formatted(c));
-              } else {
-                text.appendCodePoint(c);
-              }
-            });
-    return text.toString();
+        .mapToObj(c -> isForbidden(c) ? "\\u%04x".formatted(c) : Character.toString(c))
+        .collect(Collectors.joining());
   }
 
   @Override

@@ -66,10 +66,10 @@ public final class PartitionSupervisorRef {
         Partitions.of(asked.initialChildren())
             .orElseThrow(
                 () -> new IllegalStateException("expected a partition supervisor, got: " + asked));
-    return present.map(pid -> remember(new Found(pid, partitions))).orElseGet(this::find);
-  }
-
-  private Found remember(Found now) {
+    if (present.isEmpty()) {
+      return find();
+    }
+    var now = new Found(present.get(), partitions);
     found = now;
     return now;
   }

@@ -123,20 +123,10 @@ final class Partitions implements NameRegistry {
 
   /** A partition may choose not to run, as at the supervisor's start. */
   private static boolean isSuccess(ChildResult started) {
-    return switch (started) {
-      case ChildResult.Started fresh -> true;
-      case ChildResult.Ignored ignored -> true;
-      case ChildResult.Running running -> true;
-      case ChildResult.Restarting restarting -> true;
-      case ChildResult.StandingBy standingBy -> false;
-      case ChildResult.Failed failed -> false;
-      case ChildResult.AlreadyStarted alreadyStarted -> false;
-      case ChildResult.AlreadyPresent alreadyPresent -> false;
-      case ChildResult.Done done -> false;
-      case ChildResult.NotFound notFound -> false;
-      case ChildResult.MaxChildren maxChildren -> false;
-      case ChildResult.BadSpec badSpec -> false;
-    };
+    return started instanceof ChildResult.Started
+        || started instanceof ChildResult.Ignored
+        || started instanceof ChildResult.Running
+        || started instanceof ChildResult.Restarting;
   }
 
   @Override

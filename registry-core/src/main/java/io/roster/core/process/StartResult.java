@@ -26,13 +26,10 @@ public sealed interface StartResult<H> {
 
   /** Returns the handle or throws {@link StartException}. */
   default H orElseThrow() {
-    return switch (this) {
-      case Started<H>(Pid pid, H handle) -> handle;
-      case Ignored<H> ignored -> throw new StartException(this);
-      case AlreadyStarted<H> alreadyStarted -> throw new StartException(this);
-      case Failed<H> failed -> throw new StartException(this);
-      case TimedOut<H> timedOut -> throw new StartException(this);
-    };
+    if (this instanceof Started<H>(Pid pid, H handle)) {
+      return handle;
+    }
+    throw new StartException(this);
   }
 
   /** The failure as an exit reason; {@code Normal} for {@link Started} and {@link Ignored}. */

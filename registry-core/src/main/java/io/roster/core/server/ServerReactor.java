@@ -70,8 +70,7 @@ final class ServerReactor<S, M> implements Reactor {
     self = context;
     Optional<StartResult<ServerRef<M>>> taken = name.take(context.system(), context.pid());
     if (taken.isPresent()) {
-      refusal = taken.get();
-      return new Reaction.Stop(ExitReason.normal());
+      return refuse(taken.get(), ExitReason.normal());
     }
     return switch (server.init(context)) {
       case Init.Ok<S>(S first, Follow follow) -> {
@@ -84,20 +83,17 @@ final class ServerReactor<S, M> implements Reactor {
         context.system().exit(context.pid(), ExitReason.killed());
         yield Reaction.CONTINUE;
       }
-      case Init.Ignore<S>() -> {
-        refusal = new StartResult.Ignored<>();
-        yield new Reaction.Stop(ExitReason.normal());
-      }
-      case Init.Stop<S>(ExitReason reason) -> {
-        refusal = new StartResult.Failed<>(reason);
-        yield new Reaction.Stop(reason);
-      }
-      case Init.Fail<S>(ExitReason reason) -> {
-        refusal = new StartResult.Failed<>(reason);
-        yield new Reaction.Stop(ExitReason.normal());
-      }
+      case Init.Ignore<S>() -> refuse(new StartResult.Ignored<>(), ExitReason.normal());
+      case Init.Stop<S>(ExitReason reason) -> refuse(new StartResult.Failed<>(reason), reason);
+      case Init.Fail<S>(ExitReason reason) ->
+          refuse(new StartResult.Failed<>(reason), ExitReason.normal());
       case null -> throw returnedNull("init", "Init");
     };
+  }
+
+  private Reaction refuse(StartResult<ServerRef<M>> result, ExitReason reason) {
+    refusal = result;
+    return new Reaction.Stop(reason);
   }
 
   @Override

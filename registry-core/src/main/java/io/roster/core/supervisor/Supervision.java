@@ -228,15 +228,9 @@ record Supervision(
 
   private static boolean waitsForName(Child child, StartResult<?> result) {
     return child.policy().standsBy()
-        && switch (result) {
-          case StartResult.AlreadyStarted<?> alreadyStarted -> true;
-          case StartResult.Failed<?>(ExitReason.Crashed crashed) ->
-              crashed.detail() instanceof NameNotTaken;
-          case StartResult.Started<?> started -> false;
-          case StartResult.Ignored<?> ignored -> false;
-          case StartResult.Failed<?> failed -> false;
-          case StartResult.TimedOut<?> timedOut -> false;
-        };
+        && (result instanceof StartResult.AlreadyStarted
+            || (result instanceof StartResult.Failed<?>(ExitReason.Crashed crashed)
+                && crashed.detail() instanceof NameNotTaken));
   }
 
   private static Optional<Pid> holder(StartResult<?> result) {
@@ -360,21 +354,14 @@ record Supervision(
       var report = new SupervisorReport.ChildEnded(self.pid(), child.id(), pid, reason, restarted);
       self.system().report(report);
     }
-    return switch (decision.verdict()) {
-      case RESTART -> restart(child);
-      case STANDS_BY -> {
-        standBy(child, winner(reason));
-        yield Optional.empty();
+    switch (decision.verdict()) {
+      case RESTART -> {
+        return restart(child);
       }
-      case STAYS_DOWN -> endOf(decision);
-      case FORGOTTEN -> {
-        children.remove(child);
-        yield endOf(decision);
-      }
-    };
-  }
-
-  private static Optional<ExitReason> endOf(RestartRule.Decision decision) {
+      case STANDS_BY -> standBy(child, winner(reason));
+      case STAYS_DOWN -> {}
+      case FORGOTTEN -> children.remove(child);
+    }
     return decision.endsSupervisor() ? Optional.of(ExitReason.shutdown()) : Optional.empty();
   }
 

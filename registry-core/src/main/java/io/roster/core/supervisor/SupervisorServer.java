@@ -45,14 +45,11 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
       Optional<ExitReason> failure = Supervision.failureOf(child, result);
       if (failure.isPresent()) {
         state.stopper().stopSequentially();
-        return Init.stop(failedToStart(spec, failure.get()));
+        return Init.stop(
+            new ExitReason.Shutdown("failed to start child " + spec.id() + ": " + failure.get()));
       }
     }
     return Init.ok(state);
-  }
-
-  private static ExitReason failedToStart(ChildSpec spec, ExitReason reason) {
-    return new ExitReason.Shutdown("failed to start child " + spec.id() + ": " + reason);
   }
 
   @Override

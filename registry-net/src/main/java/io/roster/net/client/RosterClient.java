@@ -232,10 +232,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
         search.after());
     var request = connection.request(search, FIND_TIMEOUT, traceparent.get());
     Result result =
-        switch (RosterClient.<Result>await(request.thenApply(CallResult.Replied::new))) {
-          case CallResult.Replied<Result>(Result response) -> response;
-          case CallResult.Failed<Result>(CallFailure failure) -> new Result.Failure(failure);
-        };
+        Waits.await(request, new Result.Failure(new CallFailure.Unknown("interrupted")));
     return switch (result) {
       case Result.Found(var ids) -> ids;
       case Result.Failure(CallFailure.NotEncodable(String detail)) ->

@@ -51,11 +51,8 @@ record RpcServer(ProcessSystem system, ByteBudget budget, Payloads payloads, Exp
     switch (message) {
       case RpcMessage.Call call -> {
         if (!run(call.name(), call.argument(), call.replyTo()::reply)) {
-          var unused =
-              call.replyTo()
-                  .reply(
-                      new RpcMessage.Refused(
-                          "overloaded: no memory for more calls of " + call.name()));
+          String reason = "overloaded: no memory for more calls of " + call.name();
+          var unused = call.replyTo().reply(new RpcMessage.Refused(reason));
         }
       }
       case RpcMessage.Cast cast -> {

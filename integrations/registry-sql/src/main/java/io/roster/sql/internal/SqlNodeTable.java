@@ -69,32 +69,26 @@ record SqlNodeTable(Backend backend, long cluster, PostgresHeartbeat heartbeat)
 
   @Override
   public Side choose(Side next) throws StoreException {
+    String nodes = Columns.text(next.nodes());
     return first(
-        backend.call(
-            WRITE,
-            session ->
-                session.query(
-                    SqlRequest.CHOOSE,
-                    row -> readSide(row, 1),
-                    cluster,
-                    next.version(),
-                    Columns.text(next.nodes()))));
+        query(WRITE, SqlRequest.CHOOSE, row -> readSide(row, 1), cluster, next.version(), nodes));
   }
 
   @Override
   public void leave(NodeId node) throws StoreException {
-    backend.call(
-        WRITE,
-        session -> session.query(SqlRequest.LEAVE, Columns::ignore, cluster, Columns.text(node)));
+    query(WRITE, SqlRequest.LEAVE, Columns::ignore, cluster, Columns.text(node));
   }
 
   @Override
   public List<InetSocketAddress> seeds() throws StoreException {
-    return backend
-        .call(READ, session -> session.query(SqlRequest.SEEDS, row -> address(row, 1), cluster))
-        .stream()
-        .distinct()
-        .toList();
+    var addresses = query(READ, SqlRequest.SEEDS, row -> address(row, 1), cluster);
+    return addresses.stream().distinct().toList();
+  }
+
+  private <T> List<T> query(
+      Backend.Access access, SqlRequest request, Backend.Reader<T> reader, Object... parameters)
+      throws StoreException {
+    return backend.call(access, session -> session.query(request, reader, parameters));
   }
 
   private <T> T first(List<T> rows) throws StoreException {

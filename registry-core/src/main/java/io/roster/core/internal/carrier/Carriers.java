@@ -178,14 +178,7 @@ public final class Carriers implements Executor {
 
   /** Builds virtual threads that run on Roster's carriers if those are available. */
   public static Thread.Builder.OfVirtual threads() {
-    if (INSTANCE == null) {
-      return Thread.ofVirtual();
-    }
-    try {
-      return VirtualThreads.builder(INSTANCE);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot create a virtual thread builder", e);
-    }
+    return INSTANCE == null ? Thread.ofVirtual() : VirtualThreads.builder(INSTANCE);
   }
 
   /**

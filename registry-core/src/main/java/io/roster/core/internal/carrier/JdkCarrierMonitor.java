@@ -22,24 +22,27 @@ import org.jspecify.annotations.Nullable;
 final class JdkCarrierMonitor {
 
   private static final @Nullable JdkCarrierMonitor OF_JVM =
-      Jdk.CURRENT
-          .scheduler()
-          .map(JdkCarriers::of)
-          .map(jdk -> new JdkCarrierMonitor(jdk, Ticker.SYSTEM, JdkCarrierMonitor::sharedTimers))
-          .orElse(null);
+      Jdk.CURRENT.scheduler().map(JdkCarrierMonitor::new).orElse(null);
 
   /** After this many checks with a free carrier, the monitor slows to {@link #IDLE_INTERVAL}. */
   static final int IDLE_CHECKS = 40;
 
   static final Duration IDLE_INTERVAL = Duration.ofMillis(250);
 
+  private final Jdk.Scheduler scheduler;
   private final JdkCarriers carriers;
   private final Ticker ticker;
-  private final Supplier<? extends Timers> timers;
+  private final Supplier<Timers> timers;
   private int leases;
   private @Nullable CheckLoop loop;
 
-  JdkCarrierMonitor(JdkCarriers carriers, Ticker ticker, Supplier<? extends Timers> timers) {
+  private JdkCarrierMonitor(Jdk.Scheduler scheduler) {
+    this(scheduler, JdkCarriers.ofJvm(), Ticker.SYSTEM, JdkCarrierMonitor::sharedTimers);
+  }
+
+  JdkCarrierMonitor(
+      Jdk.Scheduler scheduler, JdkCarriers carriers, Ticker ticker, Supplier<Timers> timers) {
+    this.scheduler = scheduler;
     this.carriers = carriers;
     this.ticker = ticker;
     this.timers = timers;
@@ -79,7 +82,7 @@ final class JdkCarrierMonitor {
   private final class CheckLoop {
 
     private final Timers timers;
-    private final int first = carriers.number();
+    private final int first = scheduler.parallelism();
     private final BlockedCarriers blocked = new BlockedCarriers();
     private ScalingRule rule = ScalingRule.of(first);
     private int idleChecks;
@@ -111,13 +114,13 @@ final class JdkCarrierMonitor {
       long now = ticker.nowNanos();
       Check seen = Check.of(now - lastCheckNanos, probed);
       lastCheckNanos = now;
-      int found = carriers.number();
+      int found = scheduler.parallelism();
       boolean isCalm = seen != Check.WAITING && rule.isAtMinimum();
       rule = rule.after(seen, found, isCalm ? 0 : blocked.count(carriers.threads(), now));
       if (rule.current() != found) {
-        carriers.setNumber(rule.current());
+        scheduler.setParallelism(rule.current());
       }
-      boolean hasFreeCarrier = carriers.hasFreeCarrier();
+      boolean hasFreeCarrier = scheduler.hasFreeCarrier();
       boolean isIdle = probed && hasFreeCarrier && rule.isAtMinimum();
       idleChecks = isIdle ? Math.min(idleChecks + 1, IDLE_CHECKS) : 0;
       if (!probed) {
@@ -134,8 +137,8 @@ final class JdkCarrierMonitor {
       if (timers instanceof SystemTimers own) {
         own.close();
       }
-      if (rule.current() > first && carriers.number() == rule.current()) {
-        carriers.setNumber(first);
+      if (rule.current() > first && scheduler.parallelism() == rule.current()) {
+        scheduler.setParallelism(first);
       }
     }
   }

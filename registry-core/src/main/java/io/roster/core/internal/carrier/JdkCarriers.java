@@ -1,21 +1,10 @@
 package io.roster.core.internal.carrier;
 
-import io.roster.core.internal.jdk.Jdk;
 import java.util.Arrays;
 import java.util.List;
 
-/** The JDK's virtual-thread scheduler. Tests replace it. */
+/** The threads of the JDK's virtual-thread scheduler. Tests replace it. */
 interface JdkCarriers {
-
-  int number();
-
-  void setNumber(int number);
-
-  /**
-   * Whether a carrier is free and no thread is queued. An estimate, but never misses a queued
-   * thread.
-   */
-  boolean hasFreeCarrier();
 
   /** The carriers that exist now. */
   List<Thread> threads();
@@ -26,25 +15,10 @@ interface JdkCarriers {
   /** Makes the scheduler use a raised number. It adds a carrier only when a task is submitted. */
   void grow();
 
-  static JdkCarriers of(Jdk.Scheduler scheduler) {
+  static JdkCarriers ofJvm() {
     var threads =
         Thread.ofVirtual().name("carriers@jvm").inheritInheritableThreadLocals(false).factory();
     return new JdkCarriers() {
-      @Override
-      public int number() {
-        return scheduler.parallelism();
-      }
-
-      @Override
-      public void setNumber(int number) {
-        scheduler.setParallelism(number);
-      }
-
-      @Override
-      public boolean hasFreeCarrier() {
-        return scheduler.hasFreeCarrier();
-      }
-
       @Override
       public List<Thread> threads() {
         ThreadGroup root = Thread.currentThread().getThreadGroup();

@@ -36,21 +36,17 @@ public final class SeparateThreads {
           carrier.setName("carrier-" + name);
           return carrier;
         };
-    try {
-      return VirtualThreads.builder(
-          new ForkJoinPool(
-              CARRIERS_MAX,
-              carriers,
-              null,
-              true,
-              0,
-              CARRIERS_MAX,
-              1,
-              pool -> true,
-              IDLE_SECONDS,
-              TimeUnit.SECONDS));
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot create a virtual thread builder", e);
-    }
+    return VirtualThreads.builder(
+        new ForkJoinPool(
+            CARRIERS_MAX,
+            carriers,
+            null,
+            true,
+            0,
+            CARRIERS_MAX,
+            1,
+            pool -> true,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS));
   }
 }

@@ -35,12 +35,16 @@ final class VirtualThreads {
     return CARRIER != null;
   }
 
-  static Thread.Builder.OfVirtual builder(Executor scheduler) throws ReflectiveOperationException {
-    var make =
-        Class.forName("java.lang.ThreadBuilders$VirtualThreadBuilder")
-            .getDeclaredConstructor(Executor.class);
-    make.setAccessible(true);
-    return (Thread.Builder.OfVirtual) make.newInstance(scheduler);
+  static Thread.Builder.OfVirtual builder(Executor scheduler) {
+    try {
+      var make =
+          Class.forName("java.lang.ThreadBuilders$VirtualThreadBuilder")
+              .getDeclaredConstructor(Executor.class);
+      make.setAccessible(true);
+      return (Thread.Builder.OfVirtual) make.newInstance(scheduler);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot create a virtual thread builder", e);
+    }
   }
 
   static Thread currentCarrier() {

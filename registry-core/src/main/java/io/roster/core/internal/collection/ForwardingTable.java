@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /**
  * The new pids of recently moved processes. Thread-safe.
@@ -35,30 +35,16 @@ public final class ForwardingTable {
     this.ticker = ticker;
   }
 
-  /** Blocks lookups of {@code pid} until {@link Move#end}. Call it before the process exits. */
-  public Move begin(Pid pid) {
+  /** Blocks lookups of {@code pid} during {@code move}, in which the process exits. */
+  public <T> T whileMoving(Pid pid, Supplier<T> move) {
     var lock = new ReentrantLock();
     lock.lock();
-    boolean first = moving.putIfAbsent(pid, lock) == null;
-    return new Move(pid, first ? lock : null);
-  }
-
-  /** Confined to the thread that began the move. */
-  public final class Move {
-
-    private final Pid pid;
-    private final @Nullable ReentrantLock lock;
-
-    private Move(Pid pid, @Nullable ReentrantLock lock) {
-      this.pid = pid;
-      this.lock = lock;
-    }
-
-    public void end() {
-      if (lock != null) {
-        moving.remove(pid, lock);
-        lock.unlock();
-      }
+    moving.putIfAbsent(pid, lock);
+    try {
+      return move.get();
+    } finally {
+      moving.remove(pid, lock);
+      lock.unlock();
     }
   }
 

@@ -31,6 +31,7 @@ public interface Jdk {
 
     void setParallelism(int carriers);
 
+    /** Whether a carrier is free and no thread is queued. May err, but misses no queued thread. */
     boolean hasFreeCarrier();
   }
 

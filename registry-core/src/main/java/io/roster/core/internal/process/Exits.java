@@ -4,10 +4,7 @@ import io.roster.core.identity.Destination;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
-import io.roster.core.internal.collection.ForwardingTable;
 import io.roster.core.internal.hook.Boundary;
-import io.roster.core.internal.hook.MonitorEvent;
-import io.roster.core.internal.process.Mailbox.SystemTask;
 import io.roster.core.internal.process.Relations.MonitorTarget;
 import io.roster.core.internal.process.Relations.Watcher;
 import io.roster.core.process.CrashDetail;
@@ -109,17 +106,16 @@ final class Exits {
 
   /** Forwards the queued messages of a moved process before any later messages. */
   private Optional<Relations> move(ProcessCell cell, Pid to) {
-    ForwardingTable.Move move = system.forwards.begin(cell.pid());
-    try {
-      Optional<Relations> relations = cell.die(new ExitReason.Moved(to));
-      if (relations.isPresent()) {
-        forwardMailbox(cell, to);
-        system.forwards.add(cell.pid(), to);
-      }
-      return relations;
-    } finally {
-      move.end();
-    }
+    return system.forwards.whileMoving(
+        cell.pid(),
+        () -> {
+          Optional<Relations> relations = cell.die(new ExitReason.Moved(to));
+          if (relations.isPresent()) {
+            forwardMailbox(cell, to);
+            system.forwards.add(cell.pid(), to);
+          }
+          return relations;
+        });
   }
 
   /** Like {@link #terminate}, on the process's own thread, but its messages and calls survive. */
@@ -143,20 +139,19 @@ final class Exits {
 
   private Optional<Relations> handOver(ProcessCell cell, ExitReason reason, Successor successor) {
     MailboxBacklog backlog = cell.backlog();
-    ForwardingTable.Move move = system.forwards.begin(cell.pid());
-    try {
-      Optional<Relations> relations = cell.die(reason);
-      if (relations.isPresent()) {
-        cell.markInherited();
-        backlog.owner = successor.cell();
-        successor.cell().mailbox().backlog = backlog;
-        successor.inherit(cell, relations.get());
-        system.forwards.add(cell.pid(), successor.cell().pid());
-      }
-      return relations;
-    } finally {
-      move.end();
-    }
+    return system.forwards.whileMoving(
+        cell.pid(),
+        () -> {
+          Optional<Relations> relations = cell.die(reason);
+          if (relations.isPresent()) {
+            cell.markInherited();
+            backlog.owner = successor.cell();
+            successor.cell().mailbox().backlog = backlog;
+            successor.inherit(cell, relations.get());
+            system.forwards.add(cell.pid(), successor.cell().pid());
+          }
+          return relations;
+        });
   }
 
   private void release(ProcessCell cell, ExitReason reason, Relations relations, Cascade pending) {
@@ -278,14 +273,10 @@ final class Exits {
   private void forwardMailbox(ProcessCell cell, Pid to) {
     List<Object> queued = new ArrayList<>();
     cell.mailbox().peekClosed(queued::add);
+    queued.removeIf(item -> !Successor.isInherited(item));
     for (Object item : queued) {
       switch (item) {
         case Request request -> request.follow(to);
-        case Signal.Down down -> {}
-        case Signal.Exit exit -> {}
-        case Signal.Stop stop -> {}
-        case SystemTask systemTask -> {}
-        case MonitorEvent monitorEvent -> {}
         // The monitor ends with this process; the caller then monitors the new one.
         case Signal.Message call -> forward(cell, to, call.withMonitor(null));
         case Boundary.Own own -> forward(cell, to, own.body());

@@ -5,7 +5,6 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -88,7 +87,7 @@ final class LocalNames implements NameRegistry {
         });
   }
 
-  Set<ProcessName> names() {
-    return Set.copyOf(holders.keySet());
+  int size() {
+    return holders.size();
   }
 }

@@ -400,7 +400,7 @@ public final class ProcessRuntime implements ProcessSystem {
   public SystemStats stats() {
     return new SystemStats(
         processes.size(),
-        names.names().size(),
+        names.size(),
         aliases.size(),
         gateway.size() + remoteLinks.size(),
         exits.zombies(),

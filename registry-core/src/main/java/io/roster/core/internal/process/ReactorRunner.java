@@ -100,8 +100,7 @@ final class ReactorRunner implements Runner {
     return reactor.label();
   }
 
-  @Override
-  public Object state() {
+  Object state() {
     return reactor.state();
   }
 

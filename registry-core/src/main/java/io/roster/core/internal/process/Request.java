@@ -462,12 +462,12 @@ public final class Request {
 
   /** Reads a server's state between two messages. Returns empty on timeout. */
   Optional<Object> readState(ProcessCell cell, Duration timeout) {
-    if (!(cell.runner() instanceof ReactorRunner)) {
+    if (!(cell.runner() instanceof ReactorRunner reactor)) {
       return Optional.empty();
     }
     endsWithMove = true;
     watch(cell);
-    cell.offerSystem((SystemTask) () -> reply(cell.runner().state()));
+    cell.offerSystem((SystemTask) () -> reply(reactor.state()));
     return await(timeout) instanceof Outcome.Replied(Object state)
         ? Optional.ofNullable(state)
         : Optional.empty();

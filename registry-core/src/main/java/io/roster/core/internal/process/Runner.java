@@ -21,10 +21,6 @@ sealed interface Runner permits PlainRunner, ReactorRunner {
 
   String label();
 
-  default Object state() {
-    return label();
-  }
-
   List<Pid> callers();
 
   /** Whether the parent is blocked until this process has started. */

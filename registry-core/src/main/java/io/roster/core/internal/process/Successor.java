@@ -48,7 +48,8 @@ record Successor(ProcessCell cell, Predicate<Ref> isCall) {
         && cell.system().gateway.moveCall((Ref) key, remote, exited, cell);
   }
 
-  private static boolean isInherited(Object item) {
+  /** Whether an item of a mailbox goes to the next process, after a restart or a move. */
+  static boolean isInherited(Object item) {
     return switch (item) {
       case Signal.Down down -> false;
       case Signal.Exit exit -> false;

@@ -187,11 +187,7 @@ class CarrierIoTest {
   }
 
   private static void start(Carriers carriers, Runnable code) {
-    try {
-      var _ = VirtualThreads.builder(carriers).start(code);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("expected virtual threads to take a scheduler", e);
-    }
+    var _ = VirtualThreads.builder(carriers).start(code);
   }
 
   /** Fake I/O whose events are tasks. */

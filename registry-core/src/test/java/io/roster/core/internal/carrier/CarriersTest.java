@@ -29,11 +29,7 @@ class CarriersTest {
   }
 
   private static Thread start(Carriers carriers, Runnable code) {
-    try {
-      return VirtualThreads.builder(carriers).start(code);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("expected virtual threads to take a scheduler", e);
-    }
+    return VirtualThreads.builder(carriers).start(code);
   }
 
   /** Queues {@code code} behind a CPU-bound thread. */

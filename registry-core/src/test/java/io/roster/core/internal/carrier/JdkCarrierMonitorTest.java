@@ -3,6 +3,7 @@ package io.roster.core.internal.carrier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.core.internal.jdk.Jdk;
 import io.roster.core.support.LocalNode;
 import io.roster.core.time.Timers;
 import java.time.Duration;
@@ -21,11 +22,11 @@ class JdkCarrierMonitorTest {
   private final List<Timers> made = new ArrayList<>();
   private long nanos;
   private final JdkCarrierMonitor monitor =
-      new JdkCarrierMonitor(carriers, () -> nanos, this::timers);
+      new JdkCarrierMonitor(carriers, carriers, () -> nanos, this::timers);
 
   private record Check(Duration delay, Runnable action) {}
 
-  private static final class Fake implements JdkCarriers {
+  private static final class Fake implements Jdk.Scheduler, JdkCarriers {
 
     private int number = 2;
     private boolean left;
@@ -33,12 +34,12 @@ class JdkCarrierMonitorTest {
     private final Deque<Runnable> started = new ArrayDeque<>();
 
     @Override
-    public int number() {
+    public int parallelism() {
       return number;
     }
 
     @Override
-    public void setNumber(int number) {
+    public void setParallelism(int number) {
       this.number = number;
     }
 
@@ -125,7 +126,7 @@ class JdkCarrierMonitorTest {
   void close_keeps_an_externally_set_number() {
     var acquire = monitor.acquire();
     checks(2);
-    carriers.setNumber(7);
+    carriers.setParallelism(7);
 
     acquire.close();
 

@@ -17,7 +17,6 @@ import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -144,7 +143,7 @@ class ExitOrderTest {
     Registration claim = names.register(NAME, pid);
 
     assertThat(claim).isEqualTo(new Registration.NotAlive(NAME, pid));
-    assertThat(names.names()).isEqualTo(Set.of());
+    assertThat(names.size()).isZero();
   }
 
   @Test

@@ -26,7 +26,10 @@ public final class Secrets {
 
   /** The secret that is the value of {@code option}. */
   public static String of(String option, String value) {
-    return checked(option, withoutMark(option, value));
+    if (value.startsWith("\uFEFF")) {
+      warnOfMark(option);
+    }
+    return checked(option, UserText.withoutMark(value));
   }
 
   /**
@@ -66,13 +69,6 @@ public final class Secrets {
     } catch (IOException e) {
       throw new IllegalArgumentException(refusal + " (" + e.getClass().getSimpleName() + ")", e);
     }
-  }
-
-  private static String withoutMark(String option, String value) {
-    if (value.startsWith("\uFEFF")) {
-      warnOfMark(option);
-    }
-    return UserText.withoutMark(value);
   }
 
   private static void warnOfMark(String option) {

@@ -85,7 +85,7 @@ public final class RemoteSignals implements RemoteRouter {
   public SendResult route(Pid from, Destination to, Signal signal) {
     return signal instanceof Signal.Message message
         ? routeMessage(from, to, message, monitorOfReply(to), false)
-        : send(from, to.nodeName(), Optional.of(to), plain(signal), true);
+        : sendSignal(from, to.nodeName(), Optional.of(to), signal);
   }
 
   @Override
@@ -117,17 +117,12 @@ public final class RemoteSignals implements RemoteRouter {
 
   @Override
   public SendResult route(Pid from, NodeName to, Signal signal) {
-    return send(from, to, Optional.empty(), plain(signal), true);
+    return sendSignal(from, to, Optional.empty(), signal);
   }
 
   @Override
   public void refuse(Pid from, Alias call, SendResult why) {
-    var refusal = new Content.Refusal(Optional.of(call), why, "", false);
-    var unused = send(from, call.nodeName(), Optional.empty(), refusal, true);
-  }
-
-  private Content plain(Signal signal) {
-    return new Content.Plain(details.outbound(signal));
+    sendRefusal(from, call.nodeName(), new Content.Refusal(Optional.of(call), why, "", false));
   }
 
   private SendResult routeMessage(
@@ -197,19 +192,19 @@ public final class RemoteSignals implements RemoteRouter {
   /** If a reply cannot be sent, sends a refusal to the caller. */
   private void notifyCaller(Pid from, Destination to, SendResult why, String type) {
     if (to instanceof Alias alias) {
-      var unused =
-          send(
-              from,
-              alias.nodeName(),
-              Optional.empty(),
-              new Content.Refusal(Optional.of(alias), why, type, true),
-              true);
+      sendRefusal(from, alias.nodeName(), new Content.Refusal(Optional.of(alias), why, type, true));
     }
   }
 
-  private SendResult send(
-      Pid from, NodeName node, Optional<Destination> to, Content content, boolean orBreak) {
-    return send(node, new SignalEnvelope(from.serial(), to, content, ""), orBreak);
+  private SendResult sendSignal(Pid from, NodeName node, Optional<Destination> to, Signal signal) {
+    var content = new Content.Plain(details.outbound(signal));
+    return send(node, new SignalEnvelope(from.serial(), to, content, ""), true);
+  }
+
+  /** The refusal of a cast may be dropped: a flood of casts must not close the link. */
+  private void sendRefusal(Pid from, NodeName node, Content.Refusal refusal) {
+    var envelope = new SignalEnvelope(from.serial(), Optional.empty(), refusal, "");
+    var unused = send(node, envelope, refusal.replyTo().isPresent());
   }
 
   private SendResult send(NodeName node, SignalEnvelope envelope, boolean orBreak) {
@@ -348,14 +343,7 @@ public final class RemoteSignals implements RemoteRouter {
       body.replyTo().ifPresent(waiting -> failCall(waiting, why, hasRun));
       return;
     }
-    // The refusal of a cast may be dropped: a flood of casts must not close the link.
-    boolean orBreak = body.replyTo().isPresent();
-    var unused =
-        send(
-            Pid.outside(system.node()),
-            node,
-            Optional.empty(),
-            new Content.Refusal(body.replyTo(), why, body.type(), hasRun),
-            orBreak);
+    var refusal = new Content.Refusal(body.replyTo(), why, body.type(), hasRun);
+    sendRefusal(Pid.outside(system.node()), node, refusal);
   }
 }

@@ -37,10 +37,6 @@ public final class LocalKeys {
 
   /** Replaces all keys. Throws and changes nothing if they cannot be saved. */
   private void rotate(Keyring next) {
-    if (next.isInsecure() != ring.isInsecure()) {
-      throw new IllegalArgumentException(
-          "expected a keyring that is " + (ring.isInsecure() ? "empty" : "not empty"));
-    }
     if (!next.equals(ring)) {
       if (file.isPresent() && !file.get().write(next)) {
         throw new IllegalStateException("cannot write the keys to the data directory; see the log");

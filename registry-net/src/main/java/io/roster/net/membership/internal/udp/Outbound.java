@@ -9,21 +9,14 @@ import java.net.InetSocketAddress;
 /** How gossip reaches other hosts. Called on the gossip thread. */
 interface Outbound {
 
-  Outbound NETWORK =
-      new Outbound() {
-        @Override
-        public void send(Channel socket, DatagramPacket datagram) {
-          var unused = socket.writeAndFlush(datagram, socket.voidPromise());
-        }
-
-        @Override
-        public ChannelFuture connect(Bootstrap stream, InetSocketAddress to) {
-          return stream.connect(to);
-        }
-      };
+  Outbound NETWORK = new Outbound() {};
 
   /** A failed send counts as packet loss. */
-  void send(Channel socket, DatagramPacket datagram);
+  default void send(Channel socket, DatagramPacket datagram) {
+    var unused = socket.writeAndFlush(datagram, socket.voidPromise());
+  }
 
-  ChannelFuture connect(Bootstrap stream, InetSocketAddress to);
+  default ChannelFuture connect(Bootstrap stream, InetSocketAddress to) {
+    return stream.connect(to);
+  }
 }
