@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +24,13 @@ final class NameReader implements AutoCloseable {
   /** The watches that one change has reached share its entry. */
   private final Map<String, RegistryReply.Entry> known = new LinkedHashMap<>();
 
-  /** Zero while the node has no watch. */
-  private final AtomicLong watch = new AtomicLong();
+  /** Null while the node has no watch. */
+  private final AtomicReference<@Nullable WatchInbox> inbox = new AtomicReference<>();
 
   private final AfterSnapshot then;
 
-  /** Null if the node is of an older version, which has a poll for each watch. */
-  private @Nullable WatchInbox inbox;
+  /** Whether the node is of an older version, which has a poll for each watch. */
+  private boolean pollsAlone;
 
   NameReader(RegistryCalls calls, String prefix, AfterSnapshot then) {
     this.calls = calls;
@@ -55,8 +55,7 @@ final class NameReader implements AutoCloseable {
     close();
     known.clear();
     long id = calls.nextWatch();
-    inbox = then == AfterSnapshot.FOLLOW ? calls.polls.open(id) : null;
-    watch.set(id);
+    inbox.set(then == AfterSnapshot.FOLLOW ? calls.polls.open(id) : new WatchInbox(id));
     for (boolean isFirst = true; ; isFirst = false) {
       RegistryReply reply = calls.call(new RegistryRequest.Poll(id, prefix, isFirst, then));
       if (!(reply instanceof Changes part)) {
@@ -72,25 +71,45 @@ final class NameReader implements AutoCloseable {
   }
 
   private void onSynced(long id, long session) {
-    if (session == 0) {
-      calls.polls.close(id);
-      inbox = null;
-    } else if (then == AfterSnapshot.FOLLOW) {
+    pollsAlone = session == 0;
+    if (pollsAlone) {
+      return;
+    }
+    if (then == AfterSnapshot.FOLLOW) {
       calls.polls.follow(id, session);
     } else {
-      watch.set(0);
+      inbox.set(null);
     }
+  }
+
+  /**
+   * Takes the snapshot that {@code other} has just read, and shares its watch on the node. Returns
+   * false if it needs a snapshot of its own.
+   */
+  boolean continueFrom(NameReader other) {
+    Optional<WatchInbox> shared =
+        Optional.ofNullable(other.pollsAlone ? null : other.inbox.get())
+            .flatMap(calls.polls::share);
+    if (shared.isPresent()) {
+      close();
+      inbox.set(shared.get());
+      pollsAlone = false;
+      known.keySet().retainAll(other.known.keySet());
+      known.putAll(other.known);
+    }
+    return shared.isPresent();
   }
 
   /** Waits for changes and reports them. Returns false if a new snapshot is necessary. */
   boolean readChanges(Consumer<NameEntry> onRegistered, Consumer<String> onUnregistered) {
-    Optional<Changes> part = inbox == null ? poll() : inbox.take();
+    Optional<Changes> part =
+        Optional.ofNullable(inbox.get()).flatMap(it -> pollsAlone ? poll(it.watch) : it.take());
     part.ifPresent(changes -> apply(changes, onRegistered, onUnregistered));
     return part.isPresent();
   }
 
-  private Optional<Changes> poll() {
-    var request = new RegistryRequest.Poll(watch.get(), prefix, false, AfterSnapshot.POLL);
+  private Optional<Changes> poll(long watch) {
+    var request = new RegistryRequest.Poll(watch, prefix, false, AfterSnapshot.POLL);
     return calls.call(request) instanceof Changes part ? Optional.of(part) : Optional.empty();
   }
 
@@ -114,10 +133,9 @@ final class NameReader implements AutoCloseable {
 
   @Override
   public void close() {
-    long id = watch.getAndSet(0);
-    if (id != 0) {
-      calls.polls.close(id);
-      var unused = calls.send(new RegistryRequest.Unwatch(id), RegistryCalls.TIMEOUT);
+    WatchInbox open = inbox.getAndSet(null);
+    if (open != null && calls.polls.close(open)) {
+      var unused = calls.send(new RegistryRequest.Unwatch(open.watch), RegistryCalls.TIMEOUT);
     }
   }
 }

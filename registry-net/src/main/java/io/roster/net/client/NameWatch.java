@@ -87,7 +87,7 @@ public final class NameWatch implements AutoCloseable {
   private void restart() {
     for (int failures = 0; !isClosed; failures++) {
       try {
-        deliver(listener::onSnapshot, snapshotInTurn());
+        deliver(listener::onSnapshot, calls.restarts.snapshot(reader, this::snapshotIfOpen));
         return;
       } catch (IllegalStateException | IllegalArgumentException e) {
         if (failures == 0 && !isClosed) {
@@ -99,13 +99,9 @@ public final class NameWatch implements AutoCloseable {
     }
   }
 
-  private List<NameEntry> snapshotInTurn() {
-    calls.restarts.acquireUninterruptibly();
-    try {
-      return isClosed ? List.of() : reader.snapshot();
-    } finally {
-      calls.restarts.release();
-    }
+  private List<NameEntry> snapshotIfOpen() {
+    reader.close(); // its former watch on the node must not be shared
+    return isClosed ? List.of() : reader.snapshot();
   }
 
   private <T> void deliver(Consumer<T> callback, T value) {

@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -37,9 +36,7 @@ final class RegistryCalls {
   final Timers timers;
   final boolean isInNode;
   final WatchPolls polls = new WatchPolls(request -> send(request, TIMEOUT));
-
-  /** Limits the snapshots that watches read at once after a reconnect, so that renewals pass. */
-  final Semaphore restarts = new Semaphore(4, true);
+  final WatchRestarts restarts = new WatchRestarts();
 
   /** What to run when the client closes. Each result completes when the nodes have confirmed. */
   private final Map<Object, Supplier<CompletableFuture<?>>> closers = new ConcurrentHashMap<>();

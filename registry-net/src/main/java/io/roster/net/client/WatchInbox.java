@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class WatchInbox {
   private static final int NAMES_MAX = 65_536;
 
+  /** The id of the watch on the node. */
+  final long watch;
+
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition hasNews = lock.newCondition();
 
@@ -24,6 +27,23 @@ final class WatchInbox {
   private @Nullable Changes first;
   private Map<String, Optional<RegistryReply.Entry>> unread = new LinkedHashMap<>();
   private boolean isOver;
+
+  WatchInbox(long watch) {
+    this.watch = watch;
+  }
+
+  WatchInbox copy() {
+    var copy = new WatchInbox(watch);
+    lock.lock();
+    try {
+      copy.first = first;
+      copy.unread.putAll(unread);
+      copy.isOver = isOver;
+    } finally {
+      lock.unlock();
+    }
+    return copy;
+  }
 
   /** Anything but changes ends the watch. */
   void add(RegistryReply reply) {

@@ -1,15 +1,18 @@
 package io.roster.net.client;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Keeps one poll pending for all watches of a connection, and hands out the changes. Thread-safe.
@@ -21,10 +24,12 @@ final class WatchPolls {
   private static final RegistryReply END = new RegistryReply.Done();
 
   private final Function<RegistryRequest, CompletableFuture<RegistryReply>> node;
-  private final Map<Long, WatchInbox> inboxes = new ConcurrentHashMap<>();
 
   /** Not a monitor: on Java 21, the wait for an inbox would keep its reader from a carrier. */
   private final ReentrantLock lock = new ReentrantLock();
+
+  /** The readers of each watch on the node. Guarded by the lock. */
+  private final SetMultimap<Long, WatchInbox> inboxes = LinkedHashMultimap.create();
 
   /** The watches of each session that has a pending poll. Guarded by the lock. */
   private final Map<Long, Set<Long>> sessions = new HashMap<>();
@@ -35,79 +40,96 @@ final class WatchPolls {
 
   /** Call it before the snapshot, because changes can overtake the reading of its last part. */
   WatchInbox open(long watch) {
-    var inbox = new WatchInbox();
-    inboxes.put(watch, inbox);
+    return locked(() -> add(new WatchInbox(watch)));
+  }
+
+  /** Another inbox with the same unread and future changes. Empty if {@code inbox} is closed. */
+  Optional<WatchInbox> share(WatchInbox inbox) {
+    return locked(
+        () ->
+            inboxes.containsEntry(inbox.watch, inbox)
+                ? Optional.of(add(inbox.copy()))
+                : Optional.empty());
+  }
+
+  private WatchInbox add(WatchInbox inbox) {
+    inboxes.put(inbox.watch, inbox);
     return inbox;
   }
 
   void follow(long watch, long session) {
-    boolean isFirst;
-    lock.lock();
-    try {
-      if (!inboxes.containsKey(watch)) {
-        return;
-      }
-      isFirst = !sessions.containsKey(session);
-      sessions.computeIfAbsent(session, absent -> new HashSet<>()).add(watch);
-    } finally {
-      lock.unlock();
-    }
-    if (isFirst) {
+    if (locked(() -> inboxes.containsKey(watch) && enter(watch, session))) {
       poll(session);
     }
   }
 
-  void close(long watch) {
-    lock.lock();
-    try {
-      sessions.values().forEach(watches -> watches.remove(watch));
-      deliver(watch, END);
-      inboxes.remove(watch);
-    } finally {
-      lock.unlock();
-    }
+  /** Returns whether the session is new. */
+  private boolean enter(long watch, long session) {
+    boolean isNew = !sessions.containsKey(session);
+    sessions.computeIfAbsent(session, absent -> new HashSet<>()).add(watch);
+    return isNew;
+  }
+
+  /** Returns whether its watch has no other reader. */
+  boolean close(WatchInbox inbox) {
+    return locked(
+        () -> {
+          inbox.add(END);
+          inboxes.remove(inbox.watch, inbox);
+          boolean wasLast = !inboxes.containsKey(inbox.watch);
+          if (wasLast) {
+            end(inbox.watch);
+          }
+          return wasLast;
+        });
+  }
+
+  private void end(long watch) {
+    sessions.values().forEach(watches -> watches.remove(watch));
+    inboxes.removeAll(watch).forEach(inbox -> inbox.add(END));
   }
 
   private void poll(long session) {
     var unused =
         node.apply(new RegistryRequest.PollAll(session))
-            .thenAccept(reply -> onReply(session, reply));
+            .thenAccept(
+                reply -> {
+                  if (locked(() -> onReply(session, reply))) {
+                    poll(session);
+                  }
+                });
   }
 
-  private void onReply(long session, RegistryReply reply) {
+  /** Returns whether the session goes on. */
+  private boolean onReply(long session, RegistryReply reply) {
+    Set<Long> watches = sessions.getOrDefault(session, Set.of());
     if (reply instanceof RegistryReply.OfWatches(var parts)) {
       for (RegistryReply.OfWatch part : parts) {
         if (part.reply() instanceof RegistryReply.Changes) {
           part.watches().forEach(watch -> deliver(watch, part.reply()));
         } else {
-          part.watches().forEach(this::close);
+          part.watches().forEach(this::end);
         }
       }
-    }
-    if (goesOn(session, reply)) {
-      poll(session);
-    }
-  }
-
-  private boolean goesOn(long session, RegistryReply reply) {
-    lock.lock();
-    try {
-      Set<Long> watches = sessions.getOrDefault(session, Set.of());
-      if (reply instanceof RegistryReply.OfWatches && !watches.isEmpty()) {
+      if (!watches.isEmpty()) {
         return true;
       }
-      watches.forEach(watch -> deliver(watch, END));
-      sessions.remove(session);
-      return false;
-    } finally {
-      lock.unlock();
     }
+    watches.forEach(watch -> deliver(watch, END));
+    sessions.remove(session);
+    return false;
   }
 
   private void deliver(long watch, RegistryReply reply) {
-    WatchInbox inbox = inboxes.get(watch);
-    if (inbox != null) {
-      inbox.add(reply);
+    inboxes.get(watch).forEach(inbox -> inbox.add(reply));
+  }
+
+  private <T> T locked(Supplier<T> action) {
+    lock.lock();
+    try {
+      return action.get();
+    } finally {
+      lock.unlock();
     }
   }
 }

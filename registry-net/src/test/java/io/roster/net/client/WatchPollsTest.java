@@ -70,6 +70,20 @@ class WatchPollsTest {
     assertThat(pending).containsOnlyKeys(7L);
   }
 
+  @Test
+  void a_shared_watch_has_the_unread_changes_and_ends_with_its_last_reader() {
+    WatchInbox first = follow(1, 7);
+    reply(7, new OfWatch(List.of(1L), gone("a")));
+    WatchInbox second = polls.share(first).orElseThrow();
+
+    assertThat(polls.close(first)).isFalse();
+    reply(7, new OfWatch(List.of(1L), gone("b")));
+
+    assertThat(polls.share(first)).isEmpty();
+    assertThat(second.take()).contains(gone("a", "b"));
+    assertThat(polls.close(second)).isTrue();
+  }
+
   private CompletableFuture<RegistryReply> receive(RegistryRequest request) {
     var reply = new CompletableFuture<RegistryReply>();
     assertThat(pending.put(((RegistryRequest.PollAll) request).session(), reply)).isNull();
