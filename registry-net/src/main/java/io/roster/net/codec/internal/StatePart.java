@@ -28,13 +28,16 @@ public final class StatePart implements Snapshot {
   public final @Nullable Origin origin;
 
   public final List<Child> children;
-  private final byte[] own;
   private final int size;
+
+  /** Without children, a view of the latest whole that has them, so that they are stored once. */
+  private volatile ByteString own;
+
   private volatile @Nullable ByteString joined;
 
   StatePart(@Nullable Origin origin, byte[] own, List<Child> children) {
     this.origin = origin;
-    this.own = own;
+    this.own = UnsafeByteOperations.unsafeWrap(own);
     this.children = children;
     int total = own.length;
     for (int i = 0; i < children.size(); i++) {
@@ -50,13 +53,10 @@ public final class StatePart implements Snapshot {
 
   @Override
   public ByteString bytes() {
-    ByteString bytes = joined;
+    ByteString bytes = children.isEmpty() ? own : joined;
     if (bytes == null) {
-      byte[] all = own;
-      if (!children.isEmpty()) {
-        all = new byte[size];
-        copyTo(all, 0);
-      }
+      var all = new byte[size];
+      copyTo(all, 0);
       bytes = UnsafeByteOperations.unsafeWrap(all);
       joined = bytes;
     }
@@ -67,12 +67,15 @@ public final class StatePart implements Snapshot {
     int from = 0;
     int to = start;
     for (Child child : children) {
-      System.arraycopy(own, from, target, to, child.offset() - from);
+      own.substring(from, child.offset()).copyTo(target, to);
       to += child.offset() - from;
       child.part().copyTo(target, to);
       to += child.part().size;
       from = child.offset();
     }
-    System.arraycopy(own, from, target, to, own.length - from);
+    own.substring(from).copyTo(target, to);
+    if (children.isEmpty()) {
+      own = UnsafeByteOperations.unsafeWrap(target, start, size);
+    }
   }
 }
