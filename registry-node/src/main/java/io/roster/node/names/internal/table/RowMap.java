@@ -70,6 +70,9 @@ public final class RowMap implements Iterable<ClaimRow> {
       private final Queue<T> batch = new ArrayDeque<>(PREFETCHED);
       private final int[] hashes = new int[PREFETCHED];
 
+      @SuppressWarnings("unused") // the compiler removes even an opaque read whose value is dropped
+      private volatile long touched;
+
       @Override
       protected @Nullable T computeNext() {
         if (batch.isEmpty()) {
@@ -78,20 +81,22 @@ public final class RowMap implements Iterable<ClaimRow> {
             batch.add(item);
             hashes[i] = hash(nameOf.apply(item));
           }
-          prefetch(hashes, batch.size());
+          touched = prefetch(hashes, batch.size());
         }
         return batch.isEmpty() ? endOfData() : batch.remove();
       }
     };
   }
 
-  private void prefetch(int[] hashes, int count) {
+  private long prefetch(int[] hashes, int count) {
+    long sum = 0;
     for (int i = 0; i < count; i++) {
-      segments.get(segmentOf(hashes[i])).touchSlot(hashes[i]);
+      sum += segments.get(segmentOf(hashes[i])).touchSlot(hashes[i]);
     }
     for (int i = 0; i < count; i++) {
-      segments.get(segmentOf(hashes[i])).touchRecord(hashes[i]);
+      sum += segments.get(segmentOf(hashes[i])).touchRecord(hashes[i]);
     }
+    return sum;
   }
 
   void put(ClaimRow row) {

@@ -25,7 +25,6 @@ final class RowSegment {
 
   private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(long[].class);
   private static final VarHandle OBJECT_AT = MethodHandles.arrayElementVarHandle(Object[].class);
-  private static final VarHandle BYTE = MethodHandles.arrayElementVarHandle(byte[].class);
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
   private static final VarHandle INT =
@@ -98,18 +97,17 @@ final class RowSegment {
     }
   }
 
-  /** Loads a slot into the processor's cache. The compiler keeps an opaque read. */
-  void touchSlot(int hash) {
-    var _ = (long) SLOT.getOpaque(slots, hash & (slots.length - 1));
+  /** Loads a slot into the processor's cache, if the caller uses the result. */
+  long touchSlot(int hash) {
+    return slots[hash & (slots.length - 1)];
   }
 
   /** The same for the record. */
-  void touchRecord(int hash) {
+  long touchRecord(int hash) {
     int at = (int) slotOf(hash);
-    if (at >= FIRST_RECORD) {
-      var _ = (byte) BYTE.getOpaque(records, at);
-      var _ = (byte) BYTE.getOpaque(records, Math.min(at + CACHE_LINE, records.length) - 1);
-    }
+    return at < FIRST_RECORD
+        ? 0
+        : records[at] ^ records[Math.min(at + CACHE_LINE, records.length) - 1];
   }
 
   /** How many names have this hash. */
