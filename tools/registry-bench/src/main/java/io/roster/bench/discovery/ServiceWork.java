@@ -197,8 +197,8 @@ public final class ServiceWork {
   }
 
   /**
-   * Many watches read a hundredth of the names together, four at a time for each client, as after a
-   * reconnect. Returns the longest registration and release meanwhile. The watches stay open.
+   * Many watches read a hundredth of the names together, 48 at a time, as after a reconnect.
+   * Returns the longest registration and release meanwhile. The watches stay open.
    */
   private double crowd() throws Exception {
     for (int i = 0; i < services * INSTANCES / 100; i++) {

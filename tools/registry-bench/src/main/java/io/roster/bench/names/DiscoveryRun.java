@@ -11,10 +11,10 @@ import io.roster.bench.Unit;
 import io.roster.bench.Workload;
 import io.roster.bench.discovery.EtcdCluster;
 import io.roster.bench.discovery.ServiceWork;
-import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.LoadNode;
 import io.roster.bench.store.Once;
 import io.roster.testkit.cluster.Place;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -78,7 +78,7 @@ final class DiscoveryRun {
     try (var cluster = new NamesCluster(plan, title)) {
       cluster.start(_ -> hasQuorum ? cluster.addVoter() : cluster.addNode(Place.HERE));
       long victim = (long) cluster.node(NamesCluster.NODES - 1).ask("pid");
-      return run(cluster, "roster", cluster.clientAddresses(), victim);
+      return run(cluster, "roster", cluster.clientAddresses(), victim, plan.warmUp());
     }
   }
 
@@ -99,19 +99,19 @@ final class DiscoveryRun {
           var clients = new NamesCluster(plan, "etcd")) {
         List<String> addresses =
             servers.start(NamesCluster.freePorts(2 * NamesCluster.NODES), plan.logs());
-        return run(clients, "etcd", addresses, servers.lastPid());
+        return run(clients, "etcd", addresses, servers.lastPid(), plan.clientWarmUp());
       }
     }
   }
 
   private Map<String, Rounds> run(
-      NamesCluster cluster, String system, List<String> servers, long victim)
+      NamesCluster cluster, String system, List<String> servers, long victim, Duration warmUp)
       throws InterruptedException {
     List<String> arguments = Stream.concat(Stream.of(system), servers.stream()).toList();
     LoadNode clients = cluster.addClients(ServiceWork.class, arguments).driver();
     cluster.report("registering %,d names".formatted(plan.tenth()));
     var _ = clients.ask("fill " + plan.tenth());
-    warmUp(cluster, clients);
+    new Rates(plan, cluster, clients).warmUp("single", "bulk", warmUp, () -> rates(round(clients)));
     var figures = new HashMap<String, List<Double>>();
     for (int i = 1; i <= NamesCluster.ROUNDS; i++) {
       Map<String, Double> round = round(clients);
@@ -127,20 +127,10 @@ final class DiscoveryRun {
     return Maps.transformValues(figures, Rounds::new);
   }
 
-  private void warmUp(NamesCluster cluster, LoadNode clients) throws InterruptedException {
-    var windows = new ArrayList<Steadiness.Window>();
-    long begun = System.nanoTime();
-    while (!Steadiness.isSteady(windows) && LoadCluster.since(begun).compareTo(plan.warmUp()) < 0) {
-      long start = System.nanoTime();
-      double compiled = cluster.sum("compiling");
-      Map<String, Double> round = round(clients);
-      double compiling =
-          (cluster.sum("compiling") - compiled) / LoadCluster.since(start).toMillis();
-      double single = Objects.requireNonNull(round.get("single"));
-      windows.add(
-          new Steadiness.Window(1 / single, Objects.requireNonNull(round.get("bulk")), compiling));
-      cluster.report("warm-up: " + Maps.transformValues(round, ResultLines::text));
-    }
+  private static double[] rates(Map<String, Double> round) {
+    return new double[] {
+      1_000 / Objects.requireNonNull(round.get("single")), Objects.requireNonNull(round.get("bulk"))
+    };
   }
 
   private Map<String, Double> round(LoadNode clients) throws InterruptedException {

@@ -12,14 +12,25 @@ record Rates(NamesPlan plan, NamesCluster cluster, LoadNode driver) {
 
   private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
 
+  /** One window of a warm-up, which returns two rates. */
+  interface Work {
+    double[] run() throws InterruptedException;
+  }
+
   /** Runs windows of two workloads until their rates are steady or the time is over. */
   Rates warmUp(String first, String second, Duration limit) throws InterruptedException {
+    warmUp(first, second, limit, () -> new double[] {round(first), round(second)});
+    var _ = cluster.takeFailed("the warm-up");
+    return this;
+  }
+
+  void warmUp(String first, String second, Duration limit, Work work) throws InterruptedException {
     var windows = new ArrayList<Steadiness.Window>();
     long begun = System.nanoTime();
     var reported = Duration.ZERO;
 
     for (boolean isOver = limit.isZero(); !isOver; ) {
-      var window = window(first, second);
+      var window = window(work);
       windows.add(window);
       var time = LoadCluster.since(begun);
       boolean isSteady = Steadiness.isSteady(windows);
@@ -38,17 +49,15 @@ record Rates(NamesPlan plan, NamesCluster cluster, LoadNode driver) {
                     isSteady ? ", steady" : isOver ? ", not yet steady" : ""));
       }
     }
-    var _ = cluster.takeFailed("the warm-up");
-    return this;
   }
 
-  private Steadiness.Window window(String first, String second) throws InterruptedException {
+  private Steadiness.Window window(Work work) throws InterruptedException {
     long begun = System.nanoTime();
     double compiled = cluster.sum("compiling");
-    double one = round(first);
-    double other = round(second);
+    double[] rates = work.run();
     double millis = LoadCluster.since(begun).toMillis();
-    return new Steadiness.Window(one, other, (cluster.sum("compiling") - compiled) / millis);
+    return new Steadiness.Window(
+        rates[0], rates[1], (cluster.sum("compiling") - compiled) / millis);
   }
 
   /** Runs three rounds. Throws if anything failed. */
