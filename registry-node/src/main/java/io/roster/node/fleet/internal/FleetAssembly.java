@@ -95,7 +95,6 @@ import io.roster.node.fleet.internal.side.DatabaseSide;
 import io.roster.node.fleet.internal.side.MemorySide;
 import io.roster.node.fleet.internal.side.QuorumSide;
 import io.roster.node.fleet.internal.side.SeedSearch;
-import io.roster.node.fleet.internal.side.SideAdmission;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.store.Kept;
@@ -211,13 +210,14 @@ final class FleetAssembly {
     var idLimits = new IdLimits(lanes);
     var host = new NodeHost();
     placement = new Placement(self, rows.shardsPerType(), Ring::new);
-    router = new Router(self, host);
+    router = new Router(self, shards, host);
     node = new ShardNode(directory, placement, shards, router, host);
     side = newSide(node);
     upgrade = storage.upgrade().map(this::newUpgrade);
     standIn = upgrade.isPresent() ? upgrade.get() : StandIn.NONE;
     store = newStoreHost();
-    var outage = new OutageWatch(store, side, shards, node::isEmpty, loop, membership);
+    BooleanSupplier isDrained = () -> node.isEmpty() && membership.self().metadata().leaving();
+    var outage = new OutageWatch(store, side, shards, isDrained, loop);
     var freeze =
         new Freeze(side, shards, node::hasPendingRequests, links, membership, identity.id());
     holds = new ImportHolds(directory);
@@ -303,10 +303,9 @@ final class FleetAssembly {
 
     // Events of the cluster
     members = new MemberWatch(membership, node, loop, names, running);
-    peers = new StorePeers(identity, links, freeze, members, standIn);
     // With the memory store, the upgrade looks for the seeds.
     var seeds = new SeedSearch(memory.isEmpty() && options.hasSeeds(), loop.nowNanos());
-    var admission = new SideAdmission(side, membership, seeds, peers::hasNamedStore);
+    peers = new StorePeers(identity, links, freeze, members, standIn, side, membership, seeds);
     var standing = new StandingWatch(side, membership, loop);
     var drain =
         new ShardDrain(
@@ -331,7 +330,9 @@ final class FleetAssembly {
             addresses,
             freeze,
             alarms::onDue);
-    frames = new FrameReceiver(traffic, peers, probes, failures, standIn, this::onOldFrame);
+    frames =
+        new FrameReceiver(
+            traffic, peers, probes, failures, standIn, this::onOldFrame, running::onFrameRefused);
 
     // The processes of workers
     var handlers = new HandlerWatch(loop.nowNanos());
@@ -409,7 +410,7 @@ final class FleetAssembly {
     BooleanSupplier mayJoin = () -> !refusal.isDone() && !standIn.isActive();
     steps =
         List.of(
-            ShardLoop.onlyIf(mayJoin, () -> admission.tick(loop.nowNanos())),
+            ShardLoop.onlyIf(mayJoin, () -> peers.tick(loop.nowNanos())),
             store::tick,
             () -> loop.hurryIf(node.tick()),
             () -> loop.hurryIf(names.tick()),
@@ -438,7 +439,7 @@ final class FleetAssembly {
             calls,
             shards,
             new AtomicBoolean());
-    var counters = new FleetCounters(part, running, node, shards, frames, shutdown::hasBegun);
+    var counters = new FleetCounters(part, running, node, shards, shutdown::hasBegun);
     fleet =
         new NodeFleet(
             ports.topics(),
@@ -693,11 +694,6 @@ final class FleetAssembly {
     @Override
     public void onChanged(Shard shard) {
       loop.execute(() -> node.onChanged(shard));
-    }
-
-    @Override
-    public boolean offer(Ownership ownership, ShardEnvelope envelope) {
-      return shards.offer(ownership.shard(), ownership.term(), envelope);
     }
 
     @Override

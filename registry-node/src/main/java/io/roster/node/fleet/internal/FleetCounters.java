@@ -4,7 +4,6 @@ import io.roster.core.machine.Part;
 import io.roster.net.internal.Waits;
 import io.roster.node.fleet.FleetStats;
 import io.roster.node.fleet.MoveView;
-import io.roster.node.fleet.internal.host.cluster.FrameReceiver;
 import io.roster.node.fleet.internal.host.report.RunningWorkers;
 import io.roster.node.fleet.internal.shard.LocalShards;
 import io.roster.node.fleet.internal.shard.ShardNode;
@@ -20,7 +19,6 @@ record FleetCounters(
     RunningWorkers running,
     ShardNode node,
     LocalShards shards,
-    FrameReceiver frames,
     BooleanSupplier isClosed) {
 
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
@@ -31,7 +29,7 @@ record FleetCounters(
 
   FleetStats stats() {
     return query(
-        () -> running.stats(shards.workerCount(), node.moves(), frames.framesRefused()),
+        () -> running.stats(shards.workerCount(), node.moves()),
         new FleetStats(0, 0, 0, 0, 0, 0, Duration.ZERO, 0));
   }
 

@@ -81,7 +81,7 @@ public record WorkerRefs(
       ProcessName name, Optional<Pid> gone, Duration timeout) {
     Optional<RoutedRef<Object>> worker = routed(name);
     if (worker.isPresent()) {
-      return outsideLocks(worker.get().locate(gone, timeout));
+      return outsideLocks(locator.locate(worker.get().to(), gone, timeout));
     }
     Optional<Pid> owner = names.whereis(name);
     return CompletableFuture.completedFuture(
@@ -93,7 +93,8 @@ public record WorkerRefs(
   /** Like {@link #locate}, but fails unless the name is declared with this type. */
   public CompletableFuture<CallResult<Pid>> locateDeclared(
       ProcessName name, String workerType, Optional<Pid> gone, Duration timeout) {
-    return outsideLocks(routed(ShardId.declared(name), name, workerType).locate(gone, timeout));
+    var to = new Envelopes.Address(ShardId.declared(name), name, workerType);
+    return outsideLocks(locator.locate(to, gone, timeout));
   }
 
   /** Like {@code Fleet.isDesired}, but any id counts. */

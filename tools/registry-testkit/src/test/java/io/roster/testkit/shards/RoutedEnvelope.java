@@ -84,7 +84,7 @@ abstract class RoutedEnvelope implements ShardEnvelope {
         ownership.owner().orElseThrow(),
         ownership,
         () -> {
-          if (!at.offer(ownership, this)) {
+          if (!at.shards.offer(ownership.shard(), ownership.term(), this)) {
             giveBack(ownership);
           }
         });

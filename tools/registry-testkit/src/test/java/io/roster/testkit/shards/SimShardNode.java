@@ -9,7 +9,6 @@ import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ActivationPorts;
 import io.roster.node.fleet.internal.activation.LoopPort;
-import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.shard.Directory;
 import io.roster.node.fleet.internal.shard.LocalShards;
@@ -103,7 +102,7 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
     clockSkewMicros = world.random.nextLong(60_000_000);
     store = new SimStore(world, this);
     voters = world.plan.hasQuorum() ? Optional.of(new SimVoters(this)) : Optional.empty();
-    router = new Router(id, this);
+    router = new Router(id, shards, this);
     placement = new Placement(id, world.plan.shards(), this::ringOf);
     node = new ShardNode(directory, placement, shards, router, this);
     workingSide = newSide(node);
@@ -248,14 +247,6 @@ final class SimShardNode implements ShardEnvironment, Router.Host, DatabaseSide.
     return send(to, lane, peer -> peer.execute(() -> peer.node.onMessage(id, message)))
         ? new Sent.Queued()
         : new Sent.NotConnected();
-  }
-
-  @Override
-  public boolean offer(Ownership ownership, ShardEnvelope envelope) {
-    return shards
-        .find(ownership.shard())
-        .filter(it -> it.offer(ownership.term(), envelope))
-        .isPresent();
   }
 
   @Override

@@ -141,9 +141,6 @@ public record ActivationPorts(
     /** A write has failed for good, and the worker exits. */
     default void onRejected(Activation worker, Change.Result result) {}
 
-    /** A message that has no caller was refused. */
-    default void onDropped(Activation worker, String reason) {}
-
     /** Something that the log should show. {@code what} is a constant. */
     default void onWarning(Activation worker, String what, String detail) {}
 

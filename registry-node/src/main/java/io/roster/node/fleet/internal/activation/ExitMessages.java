@@ -9,38 +9,25 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what happens to each message of a process that exits in order. */
-final class ExitMessages {
+record ExitMessages(NextStep.Exit exit, CallerPort callers, HeldMessages held, HeldOutput output) {
   private static final ExitReason WRITE_UNCERTAIN =
       new ExitReason.Shutdown("replaced during a write that may have been stored");
 
   /** Senders that use the pid can keep a moving process busy for only so many rounds. */
   private static final int ROUNDS_MAX = 8;
 
-  private final NextStep.Exit exit;
-  private final CallerPort callers;
-  private final HeldMessages held;
-  private final HeldOutput output;
-  private int rounds;
-
-  ExitMessages(NextStep.Exit exit, CallerPort callers, HeldMessages held, HeldOutput output) {
-    this.exit = exit;
-    this.callers = callers;
-    this.held = held;
-    this.output = output;
-  }
-
   /**
    * Forwards the held messages of a worker that moves. Returns whether a further round should take
    * those in the mailbox: the exit forwards them too, but cannot wait for the link.
    */
-  boolean forwardAll(Pid to) {
+  boolean forwardAll(Pid to, int round) {
     boolean mayHaveWaited = held.hasCharges();
     for (Object item = held.next(callers); item != null; item = held.next(callers)) {
       if (item instanceof Signal.Message message) {
         callers.forward(message, to);
       }
     }
-    return mayHaveWaited && ++rounds < ROUNDS_MAX;
+    return mayHaveWaited && round < ROUNDS_MAX;
   }
 
   /** Returns what the next activation gets first. {@code refusal} is that of a failed start. */

@@ -446,7 +446,8 @@ public final class Handlers<S> {
     process
         .callers()
         .callerOf(item)
-        .ifPresentOrElse(tell, () -> ports.listener().onDropped(activation, reason));
+        .ifPresentOrElse(
+            tell, () -> ports.listener().onWarning(activation, "dropped a message", reason));
   }
 
   private Outcome onFailure(CodeRun running, Object item, Throwable thrown, boolean hasState) {

@@ -200,8 +200,7 @@ public final class WorkerLoop<S> implements LoopPort {
               .ifPresent(ids -> activation.onMerged(ids, row.snapshot()));
       case NextStep.Exit last -> {
         exit = last;
-        var messages = new ExitMessages(last, process.callers(), held, output);
-        process.send(() -> leave(last.ending(), messages)); // behind all delivered messages
+        process.send(() -> leave(last, 1)); // behind all delivered messages
       }
     }
     return true;
@@ -386,13 +385,14 @@ public final class WorkerLoop<S> implements LoopPort {
 
   // The exit
 
-  private void leave(Ending ending, ExitMessages messages) {
-    Pid successor = ending.successor();
+  private void leave(NextStep.Exit last, int round) {
+    var messages = new ExitMessages(last, process.callers(), held, output);
+    Pid successor = last.ending().successor();
     if (successor == null) {
       unhandled = messages.takeBackAll(starter.refusal(), activation::isFollowedHere);
-      process.exit(ending.reason(), handlers.thrown());
-    } else if (messages.forwardAll(successor) && !process.isMailboxEmpty()) {
-      process.send(() -> leave(ending, messages));
+      process.exit(last.ending().reason(), handlers.thrown());
+    } else if (messages.forwardAll(successor, round) && !process.isMailboxEmpty()) {
+      process.send(() -> leave(last, round + 1));
     } else {
       unhandled = List.of();
       process.exit(new ExitReason.Moved(successor), handlers.thrown());

@@ -54,7 +54,7 @@ public final class Cause {
     return derive(id.getMostSignificantBits() >>> 16, id, effect, effects.add(effect, 1));
   }
 
-  /** A UUID of version 7, like each key of a job. */
+  /** A UUID of version 7. It begins with the time, so a store lists the oldest jobs first. */
   static UUID derive(long millis, UUID parent, String effect, int position) {
     var hash =
         ByteBuffer.wrap(

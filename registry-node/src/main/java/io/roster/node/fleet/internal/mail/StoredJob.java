@@ -1,7 +1,5 @@
 package io.roster.node.fleet.internal.mail;
 
-import java.util.UUID;
-
 /**
  * A job as its worker has started it. A stored format: append only.
  *
@@ -11,10 +9,4 @@ import java.util.UUID;
  * @param life of the owner, if the job ends with it; otherwise zero
  */
 @SuppressWarnings("ArrayRecordComponent") // the codec has no other type for bytes
-public record StoredJob(Addressee owner, byte[] input, String traceparent, long life) {
-
-  /** A UUID of version 7. It begins with the time, so a store lists the oldest jobs first. */
-  static UUID key(long millis, UUID cause, int position) {
-    return Cause.derive(millis, cause, "", position);
-  }
-}
+public record StoredJob(Addressee owner, byte[] input, String traceparent, long life) {}

@@ -33,7 +33,6 @@ public final class DeclaredShards {
   private final Directory directory;
   private final DirectorySync sync;
   private final StoreQueue requests;
-  private final ShardAnnouncer announcer;
   private final ShardEnvironment host;
   private final StoreQueue.Kind<Declaring, List<Ownership>> declarations =
       new StoreQueue.Kind<>(
@@ -43,15 +42,10 @@ public final class DeclaredShards {
           all -> store -> remove(store, all), (_, gone) -> gone.forEach(this::markStopped));
 
   DeclaredShards(
-      Directory directory,
-      DirectorySync sync,
-      StoreQueue requests,
-      ShardAnnouncer announcer,
-      ShardEnvironment host) {
+      Directory directory, DirectorySync sync, StoreQueue requests, ShardEnvironment host) {
     this.directory = directory;
     this.sync = sync;
     this.requests = requests;
-    this.announcer = announcer;
     this.host = host;
   }
 
@@ -87,7 +81,7 @@ public final class DeclaredShards {
         requests.add(declarations, ownership.shard(), declaring);
       } else {
         sync.learn(ownership);
-        announcer.share(ownership);
+        sync.share(ownership);
         declaring.done.accept(ownership);
       }
     }
@@ -127,7 +121,7 @@ public final class DeclaredShards {
   }
 
   private void markStopped(Ownership ownership) {
-    announcer.reportGone(ownership);
+    sync.reportGone(ownership);
     sync.onGone(ownership);
   }
 

@@ -2,12 +2,15 @@ package io.roster.node.fleet.internal.shard;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,8 +18,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the {@link Directory} current, from the store's replies, other nodes' reports and a regular
- * reading of all ownerships. Confined to its node's thread.
+ * Keeps the {@link Directory} in step with the store and with those of the other nodes. It learns
+ * from the store's replies, from reports, and from a regular reading of all ownerships. Its own
+ * reports of one tick share frames. Confined to its node's thread.
  */
 final class DirectorySync {
 
@@ -28,27 +32,23 @@ final class DirectorySync {
   /** The nodes of a large cluster read less often, so that the store's load stays the same. */
   private static final long READ_NANOS_PER_NODE = Duration.ofSeconds(2).toNanos();
 
-  /** Acts on the changes of the directory. */
-  interface Listener {
-
-    /** The ownership of this shard is new, or gone. */
-    void onOwnership(ShardId id);
-
-    /** This declared worker was stopped. */
-    void onStopped(ShardId id);
-  }
-
   private final Directory directory;
   private final Router router;
   private final StoreQueue requests;
-  private final ShardAnnouncer announcer;
+  private final LocalShards shards;
   private final ShardEnvironment host;
-  private final Supplier<Listener> listener;
+  private final Supplier<ShardLifecycle> lifecycle;
 
   /** Shards whose ownership is being read, with the generation that was known before. */
   private final Map<ShardId, Long> sought = new HashMap<>();
 
-  private final StoreQueue.Kind<Ownership, List<Ownership>> lateRemovals;
+  private final List<Ownership> toAnnounce = new ArrayList<>();
+  private final List<Ownership> toShare = new ArrayList<>();
+  private final List<Ownership> toReportGone = new ArrayList<>();
+
+  private final StoreQueue.Kind<Ownership, List<Ownership>> lateRemovals =
+      new StoreQueue.Kind<>(
+          all -> store -> removeExactly(store, all), (_, gone) -> gone.forEach(this::reportGone));
   private final StoreQueue.Kind<ShardId, List<Ownership>> lookups =
       new StoreQueue.Kind<>(all -> store -> store.headers(all), this::onFound);
   private final StoreQueue.Kind<Boolean, List<Ownership>> readings;
@@ -61,19 +61,15 @@ final class DirectorySync {
       Directory directory,
       Router router,
       StoreQueue requests,
-      ShardAnnouncer announcer,
+      LocalShards shards,
       ShardEnvironment host,
-      Supplier<Listener> listener) {
+      Supplier<ShardLifecycle> lifecycle) {
     this.directory = directory;
     this.router = router;
     this.requests = requests;
-    this.announcer = announcer;
+    this.shards = shards;
     this.host = host;
-    this.listener = listener;
-    lateRemovals =
-        new StoreQueue.Kind<>(
-            all -> store -> removeExactly(store, all),
-            (_, gone) -> gone.forEach(announcer::reportGone));
+    this.lifecycle = lifecycle;
     readings = new StoreQueue.Kind<>(_ -> host::readHeaders, (_, all) -> onRead(all));
   }
 
@@ -100,7 +96,7 @@ final class DirectorySync {
     directory.clearTombstones();
     readAgain();
     // A node of any version then reads all ownerships.
-    announcer.broadcast(new ShardMessage.Resend());
+    broadcast(new ShardMessage.Resend());
   }
 
   /** Reads all ownerships if that is due. Envelopes are {@code waiting} for these shards. */
@@ -112,8 +108,9 @@ final class DirectorySync {
             : READ_SOON_NANOS;
     if (!directory.isReading() && (isReadDue || now - readNanos >= readAfter)) {
       isReadDue = false;
-      // The router may have missed their announcements.
-      announcer.askOwners(waiting.stream().flatMap(it -> directory.find(it).stream()).toList());
+      // The router may have missed their announcements. Sharing makes each owner repeat them.
+      waiting.forEach(shard -> directory.find(shard).ifPresent(toShare::add));
+      toShare.forEach(this::announceIfOpen);
       directory.beginReading();
       requests.add(readings, true, true);
     }
@@ -124,7 +121,7 @@ final class DirectorySync {
     readNanos = host.nowNanos();
     directory.endReading(stored).forEach(this::onChanged);
     if (directory.all().stream().filter(router::rewind).count() > 0) {
-      announcer.broadcast(new ShardMessage.Resend());
+      broadcast(new ShardMessage.Resend());
     }
   }
 
@@ -167,12 +164,12 @@ final class DirectorySync {
       removeStopped(ownership); // the node that has stopped it may have failed
     } else if (ownership != null) {
       directory.put(ownership);
-      announcer.share(ownership);
+      share(ownership);
     } else if (id.isDeclared()) {
       directory
           .find(id)
           .filter(it -> host.side().seesAllWorkers() || it.isOwnedBy(host.self()))
-          .ifPresent(announcer::reportGone);
+          .ifPresent(this::reportGone);
       directory.remove(id);
     } else {
       directory.remove(id);
@@ -195,12 +192,12 @@ final class DirectorySync {
   void onGone(Ownership ownership) {
     if (directory.markStopped(ownership)) {
       router.suspend(ownership.shard());
-      listener.get().onStopped(ownership.shard());
+      lifecycle.get().onStopped(ownership.shard());
     }
   }
 
   private void onChanged(ShardId id) {
-    listener.get().onOwnership(id);
+    lifecycle.get().onOwnership(id);
     if (id.isDeclared() && directory.find(id).isEmpty()) {
       router.remove(id);
     }
@@ -215,5 +212,49 @@ final class DirectorySync {
       throws StoreException {
     store.remove(workers);
     return workers;
+  }
+
+  // Reports to the other nodes
+
+  /** Tells a peer that may have missed anything. */
+  void announceAllTo(NodeId peer) {
+    List<Ownership> open =
+        shards.all().stream().filter(Shard::takesEnvelopes).map(Shard::ownership).toList();
+    inParts(open).forEach(part -> host.send(peer, new ShardMessage.Owns(part)));
+  }
+
+  void announceIfOpen(Ownership ownership) {
+    if (shards
+        .find(ownership.shard())
+        .filter(it -> it.ownership().equals(ownership) && it.takesEnvelopes())
+        .isPresent()) {
+      toAnnounce.add(ownership);
+      router.onOwner(ownership);
+    }
+  }
+
+  void share(Ownership stored) {
+    toShare.add(stored);
+  }
+
+  void reportGone(Ownership declared) {
+    toReportGone.add(declared);
+  }
+
+  void flush() {
+    inParts(toReportGone).forEach(part -> broadcast(new ShardMessage.Gone(part)));
+    inParts(toShare).forEach(part -> broadcast(new ShardMessage.Learned(part)));
+    inParts(toAnnounce).forEach(part -> broadcast(new ShardMessage.Owns(part)));
+    toReportGone.clear();
+    toShare.clear();
+    toAnnounce.clear();
+  }
+
+  private static List<List<Ownership>> inParts(List<Ownership> ownerships) {
+    return Lists.partition(List.copyOf(ownerships), WorkerStore.BATCH_MAX);
+  }
+
+  void broadcast(ShardMessage message) {
+    host.peers().forEach(peer -> host.send(peer, message));
   }
 }

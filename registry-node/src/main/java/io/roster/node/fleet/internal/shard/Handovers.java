@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * is tried again later. On a leaving node, it continues without its {@link Stragglers}. If the
  * target does not take it, the source opens it again.
  */
-final class Handovers implements ShardLifecycle.Moves {
+final class Handovers {
 
   /** Callers wait while their worker moves, so only so many workers move at once. */
   private static final int WORKERS_MAX = 1_000;
@@ -186,8 +186,7 @@ final class Handovers implements ShardLifecycle.Moves {
     return true;
   }
 
-  @Override
-  public void onChanged(Shard shard) {
+  void onChanged(Shard shard) {
     Move move = leaving.get(shard.ownership().shard());
     if (move == null || !move.ownership.equals(shard.ownership())) {
       return;
@@ -286,8 +285,8 @@ final class Handovers implements ShardLifecycle.Moves {
     lifecycle.review(id);
   }
 
-  @Override
-  public void onLost(ShardId shard) {
+  /** The shard is gone from this node. */
+  void onLost(ShardId shard) {
     retries.remove(shard);
     for (Move move : Arrays.asList(leaving.get(shard), arriving.get(shard))) {
       if (move != null && move.stage != Stage.SETTLING && move.stage != Stage.OPENING) {
@@ -299,8 +298,8 @@ final class Handovers implements ShardLifecycle.Moves {
     }
   }
 
-  @Override
-  public boolean isOffered(ShardId shard) {
+  /** Whether this node has offered the shard to another one, which may have opened it. */
+  boolean isOffered(ShardId shard) {
     Move move = leaving.get(shard);
     return move != null && (move.stage == Stage.OFFERED || move.stage == Stage.FORWARDING);
   }
@@ -328,8 +327,8 @@ final class Handovers implements ShardLifecycle.Moves {
         && host.hasRoomFor(workers);
   }
 
-  @Override
-  public boolean onOpened(ShardId id, Optional<Shard> opened) {
+  /** The store has answered an opening. Returns false if that was not for a hand-over. */
+  boolean onOpened(ShardId id, Optional<Shard> opened) {
     Move move = arriving.get(id);
     if (move == null || move.stage != Stage.OPENING) {
       return false;

@@ -36,9 +36,6 @@ public final class Router {
   /** What a router needs of its node. Thread-safe and non-blocking. */
   public interface Host {
 
-    /** Offers an envelope to a shard of this node. Returns false if that term is not open. */
-    boolean offer(Ownership ownership, ShardEnvelope envelope);
-
     /**
      * Sends a marker behind the envelopes for {@code ownership}. Returns false if there is no link.
      */
@@ -49,14 +46,16 @@ public final class Router {
   }
 
   private final NodeId self;
+  private final LocalShards shards;
   private final Host host;
   private final Map<ShardId, Route> routes = new ConcurrentHashMap<>();
   private final Set<Route> holding = ConcurrentHashMap.newKeySet();
   private final AtomicInteger held = new AtomicInteger();
   private volatile Supplier<Optional<String>> refusal = Optional::empty;
 
-  public Router(NodeId self, Host host) {
+  public Router(NodeId self, LocalShards shards, Host host) {
     this.self = self;
+    this.shards = shards;
     this.host = host;
   }
 
@@ -226,7 +225,7 @@ public final class Router {
         return false;
       }
       if (to.isOwnedBy(self)) {
-        return host.offer(to, envelope);
+        return shards.offer(to.shard(), to.term(), envelope);
       }
       used = to;
       return envelope.transmit(to);

@@ -25,33 +25,17 @@ import java.util.function.Supplier;
  * {@link ShardBalancer} decides when, for the shards that this class marks for a review. Confined
  * to its node's thread.
  */
-final class ShardLifecycle implements DirectorySync.Listener {
+final class ShardLifecycle {
 
   /** How long a lost shard waits for the results of its writes. */
   private static final long LINGER_NANOS = Duration.ofSeconds(1).toNanos();
-
-  /** The hand-overs, which control a shard while it moves. */
-  interface Moves {
-
-    /** The store has answered an opening. Returns false if that was not for a hand-over. */
-    boolean onOpened(ShardId id, Optional<Shard> opened);
-
-    void onChanged(Shard shard);
-
-    /** The shard is gone from this node. */
-    void onLost(ShardId shard);
-
-    /** Whether this node has offered the shard to another one, which may have opened it. */
-    boolean isOffered(ShardId shard);
-  }
 
   private final LocalShards shards;
   private final Directory directory;
   private final DirectorySync sync;
   private final StoreQueue requests;
-  private final ShardAnnouncer announcer;
   private final ShardEnvironment host;
-  private final Supplier<Moves> moves;
+  private final Supplier<Handovers> handovers;
 
   /** Shards that may have to be opened, started or moved. */
   private final Set<ShardId> unreviewed = new LinkedHashSet<>();
@@ -75,16 +59,14 @@ final class ShardLifecycle implements DirectorySync.Listener {
       Directory directory,
       DirectorySync sync,
       StoreQueue requests,
-      ShardAnnouncer announcer,
       ShardEnvironment host,
-      Supplier<Moves> moves) {
+      Supplier<Handovers> handovers) {
     this.shards = shards;
     this.directory = directory;
     this.sync = sync;
     this.requests = requests;
-    this.announcer = announcer;
     this.host = host;
-    this.moves = moves;
+    this.handovers = handovers;
   }
 
   boolean isEmpty() {
@@ -181,19 +163,19 @@ final class ShardLifecycle implements DirectorySync.Listener {
     Shard shard =
         shards.addIfAbsent(
             id, _ -> new Shard(ownership, host.type(ownership.type()).holdsAnswers(), host));
-    if (!moves.get().onOpened(id, Optional.of(shard))) {
+    if (!handovers.get().onOpened(id, Optional.of(shard))) {
       serve(shard, ownership);
     }
   }
 
   private void onNotOpened(ShardId id) {
     shards.find(id).ifPresent(shard -> lose(shard, Ending.REPLACED));
-    var _ = moves.get().onOpened(id, Optional.empty());
+    var _ = handovers.get().onOpened(id, Optional.empty());
   }
 
   void serve(Shard shard, Ownership ownership) {
     shard.open(ownership);
-    announcer.announceIfOpen(ownership);
+    sync.announceIfOpen(ownership);
     review(ownership.shard());
   }
 
@@ -206,13 +188,13 @@ final class ShardLifecycle implements DirectorySync.Listener {
     } else if (shard.size() == 0 && stopping.remove(shard)) {
       forget(shard);
     } else {
-      moves.get().onChanged(shard);
+      handovers.get().onChanged(shard);
       review(shard.ownership().shard());
     }
   }
 
-  @Override
-  public void onOwnership(ShardId id) {
+  /** The ownership of this shard is new, or gone. */
+  void onOwnership(ShardId id) {
     Optional<Ownership> ownership = directory.find(id);
     Shard shard = shards.find(id).orElse(null);
     if (shard != null && !ownership.equals(Optional.of(shard.ownership()))) {
@@ -220,15 +202,15 @@ final class ShardLifecycle implements DirectorySync.Listener {
           ownership.filter(it -> it.generation() == shard.ownership().generation()).isPresent();
       if (!isSame && id.isDeclared()) {
         lose(shard, Ending.STOPPED);
-      } else if (!moves.get().isOffered(id) && !busy.contains(id)) {
+      } else if (!handovers.get().isOffered(id) && !busy.contains(id)) {
         lose(shard, Ending.REPLACED);
       }
     }
     review(id);
   }
 
-  @Override
-  public void onStopped(ShardId id) {
+  /** This declared worker was stopped. */
+  void onStopped(ShardId id) {
     shards.find(id).ifPresent(shard -> lose(shard, Ending.STOPPED));
   }
 
@@ -260,7 +242,7 @@ final class ShardLifecycle implements DirectorySync.Listener {
     if (shards.remove(shard)) {
       stopping.remove(shard);
       lingering.put(shard, host.nowNanos());
-      moves.get().onLost(id);
+      handovers.get().onLost(id);
       sync.seek(id);
     }
   }

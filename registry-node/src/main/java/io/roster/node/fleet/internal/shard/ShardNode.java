@@ -17,9 +17,9 @@ import java.util.Set;
 
 /**
  * Drives the logic of one node's shards: it passes each input to the part that it concerns, and
- * ticks the parts in order. {@link DirectorySync} learns who owns what, {@link ShardBalancer}
- * decides, {@link ShardLifecycle} and {@link Handovers} act, and {@link ShardAnnouncer} tells the
- * other nodes. It also stores the unsaved states of lost shards. Confined to one thread.
+ * ticks the parts in order. {@link DirectorySync} learns and reports who owns what, {@link
+ * ShardBalancer} decides, and {@link ShardLifecycle} and {@link Handovers} act. It also stores the
+ * unsaved states of lost shards. Confined to one thread.
  */
 public final class ShardNode implements WorkingSide.Host {
 
@@ -28,7 +28,6 @@ public final class ShardNode implements WorkingSide.Host {
   private final Placement placement;
   private final Router router;
   private final ShardEnvironment host;
-  private final ShardAnnouncer announcer;
   private final DirectorySync sync;
   private final DeclaredShards declared;
   private final ShardLifecycle lifecycle;
@@ -55,11 +54,9 @@ public final class ShardNode implements WorkingSide.Host {
     this.host = host;
     requests = new StoreQueue(host.store());
     unsaved = new StoreQueue(host.store());
-    announcer = new ShardAnnouncer(shards, router, host);
-    sync = new DirectorySync(directory, router, requests, announcer, host, this::lifecycle);
-    declared = new DeclaredShards(directory, sync, requests, announcer, host);
-    lifecycle =
-        new ShardLifecycle(shards, directory, sync, requests, announcer, host, this::handovers);
+    sync = new DirectorySync(directory, router, requests, shards, host, this::lifecycle);
+    declared = new DeclaredShards(directory, sync, requests, host);
+    lifecycle = new ShardLifecycle(shards, directory, sync, requests, host, this::handovers);
     handovers = new Handovers(placement, shards, sync, lifecycle, host);
     balancer = new ShardBalancer(placement, directory, shards, sync, lifecycle, handovers, host);
     router.refuseWhile(() -> host.side().cutOff());
@@ -108,14 +105,14 @@ public final class ShardNode implements WorkingSide.Host {
   /** Sets the types that this node can run. */
   public void setTypes(Set<String> runnable) {
     balancer.onRings(placement.onTypes(self(), runnable));
-    announcer.broadcast(new ShardMessage.Types(runnable));
+    sync.broadcast(new ShardMessage.Types(runnable));
   }
 
   /** A node with the same store is linked, and may have missed anything. */
   public void onLinkUp(NodeId peer) {
     host.side().onLinkUp(peer);
     var _ = host.send(peer, new ShardMessage.Types(placement.typesOf(self())));
-    announcer.announceAllTo(peer);
+    sync.announceAllTo(peer);
     sync.readSoon();
   }
 
@@ -137,7 +134,7 @@ public final class ShardNode implements WorkingSide.Host {
       case ShardMessage.Owns(var ownerships) -> sync.onAnnounced(ownerships);
       case ShardMessage.Learned(var ownerships) -> {
         ownerships.forEach(sync::learn);
-        ownerships.forEach(announcer::announceIfOpen);
+        ownerships.forEach(sync::announceIfOpen);
       }
       case ShardMessage.Gone(var ownerships) -> ownerships.forEach(sync::onGone);
       case ShardMessage.Handover step -> handovers.onMessage(from, step);
@@ -190,7 +187,7 @@ public final class ShardNode implements WorkingSide.Host {
     List<ShardId> waiting = router.tick(host::obstacle);
     sync.tick(waiting, now);
     balancer.tick(now);
-    announcer.flush();
+    sync.flush();
     requests.run();
     unsaved.run();
     return !waiting.isEmpty() || !handovers.isIdle();

@@ -130,11 +130,6 @@ public final class DatabaseSide implements WorkingSide {
   }
 
   @Override
-  public boolean sharesStoreWith(NodeId peer) {
-    return true;
-  }
-
-  @Override
   public boolean mayOpen() {
     return standing == Standing.WORKING && !awaitsRoll && claims.isEmpty();
   }

@@ -62,12 +62,6 @@ public sealed class MemorySide implements WorkingSide permits QuorumSide {
     return false;
   }
 
-  /** After a split, the store merges later than gossip. */
-  @Override
-  public boolean sharesStoreWith(NodeId peer) {
-    return contains(peer);
-  }
-
   /** Until the store has merged, the terms of another side mean nothing here. */
   @Override
   public boolean heeds(NodeId peer) {

@@ -69,10 +69,10 @@ public final class QuorumSide extends MemorySide {
   }
 
   @Override
-  public boolean mayStillRun(NodeId lost) {
+  public boolean awaits(NodeId lost) {
     SideMessage.Shares last = heard.get(lost);
     boolean hasStopped = last != null && !last.mayRunWorkers() && host.peers().contains(lost);
-    return !hasStopped && voters.mayHoldLease(lost);
+    return !contains(lost) && !hasStopped && voters.mayHoldLease(lost);
   }
 
   /** By then, a worker that has lost the quorum has been killed. */

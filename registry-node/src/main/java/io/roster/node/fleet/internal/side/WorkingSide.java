@@ -91,8 +91,6 @@ public interface WorkingSide {
   /** Whether a worker that is not in the store exists on no side. */
   boolean seesAllWorkers();
 
-  boolean sharesStoreWith(NodeId peer);
-
   /** Whether to believe what a node announces. If not, it is asked to repeat that later. */
   boolean heeds(NodeId peer);
 
@@ -100,14 +98,9 @@ public interface WorkingSide {
 
   boolean mayOpen();
 
-  /** Whether a node outside the side may still run workers. */
-  default boolean mayStillRun(NodeId lost) {
-    return false;
-  }
-
   /** Whether another node has left the side, and its shards cannot be opened yet. */
   default boolean awaits(NodeId owner) {
-    return !contains(owner) && mayStillRun(owner);
+    return false;
   }
 
   /**
@@ -119,7 +112,7 @@ public interface WorkingSide {
 
   // Inputs
 
-  /** Nothing is opened before this. See {@link SideAdmission}. */
+  /** Nothing is opened before this, because the cluster may have another store. */
   void admit();
 
   default void onUp(NodeId peer) {}

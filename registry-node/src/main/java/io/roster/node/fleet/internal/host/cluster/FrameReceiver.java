@@ -12,12 +12,18 @@ import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.wire.FleetWire;
 import io.roster.node.fleet.internal.wire.ShardWire;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decodes the frames of other fleets, on the threads of the links. */
-public final class FrameReceiver {
+public record FrameReceiver(
+    TrafficReceiver shards,
+    StorePeers peers,
+    CallProbes probes,
+    WorkerFailures failures,
+    StandIn standIn,
+    Fallback fallback,
+    Runnable onInvalid) {
 
   private static final Logger LOG = LoggerFactory.getLogger(FrameReceiver.class);
 
@@ -25,33 +31,6 @@ public final class FrameReceiver {
   @FunctionalInterface
   public interface Fallback {
     void onFrame(NodeId from, ByteString payload) throws WireException;
-  }
-
-  private final TrafficReceiver shards;
-  private final StorePeers peers;
-  private final CallProbes probes;
-  private final WorkerFailures failures;
-  private final StandIn standIn;
-  private final Fallback fallback;
-  private final AtomicLong framesRefused = new AtomicLong();
-
-  public FrameReceiver(
-      TrafficReceiver shards,
-      StorePeers peers,
-      CallProbes probes,
-      WorkerFailures failures,
-      StandIn standIn,
-      Fallback fallback) {
-    this.shards = shards;
-    this.peers = peers;
-    this.probes = probes;
-    this.failures = failures;
-    this.standIn = standIn;
-    this.fallback = fallback;
-  }
-
-  public long framesRefused() {
-    return framesRefused.get();
   }
 
   public void onFrame(NodeId from, Frame frame) {
@@ -68,7 +47,7 @@ public final class FrameReceiver {
       }
       fallback.onFrame(from, frame.payload());
     } catch (WireException e) {
-      framesRefused.incrementAndGet();
+      onInvalid.run();
       LOG.warn("workers: dropped an invalid frame from {}: {}", from, e.getMessage());
     }
   }

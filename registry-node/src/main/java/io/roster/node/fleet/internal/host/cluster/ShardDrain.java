@@ -43,7 +43,6 @@ public final class ShardDrain {
   private final StandIn standIn;
   private final Jobs jobs;
   private final Duration timeout;
-  private final long timeoutNanos;
 
   // Guarded by this.
   private @Nullable CompletableFuture<DrainReport> requested;
@@ -77,7 +76,6 @@ public final class ShardDrain {
     this.standIn = standIn;
     this.jobs = jobs;
     this.timeout = timeout;
-    timeoutNanos = TimeUnit.NANOSECONDS.convert(Comparators.max(timeout, TIMEOUT_MIN));
   }
 
   /** Idempotent. A final drain cannot be cancelled. */
@@ -86,14 +84,15 @@ public final class ShardDrain {
     if (requested == null) {
       var result = new CompletableFuture<DrainReport>();
       requested = result;
-      setLeaving(
-          true,
+      long timeoutNanos = TimeUnit.NANOSECONDS.convert(Comparators.max(timeout, TIMEOUT_MIN));
+      loop.execute(
           () -> {
             running = result;
             jobs.drainWithin(timeout);
             before = workers.departures();
             deadlineNanos = loop.nowNanos() + timeoutNanos;
           });
+      members.setLeaving(true);
     }
     return requested.copy();
   }
@@ -111,21 +110,16 @@ public final class ShardDrain {
     var result = requested;
     requested = null;
     if (result != null) {
-      setLeaving(
-          false,
+      loop.execute(
           () -> {
             running = null;
             jobs.undrain();
             progress = new DrainReport(0, 0);
             result.cancel(false);
           });
+      members.setLeaving(false);
     }
     return result != null;
-  }
-
-  private void setLeaving(boolean isLeaving, Runnable onPart) {
-    loop.execute(onPart);
-    members.setLeaving(isLeaving);
   }
 
   public DrainReport progress() {

@@ -1,41 +1,55 @@
 package io.roster.node.fleet.internal.host.cluster;
 
 import io.roster.core.identity.NodeId;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.host.ShardLinks;
 import io.roster.node.fleet.internal.host.limit.Freeze;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.side.SeedSearch;
+import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.standin.StandIn;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Exchanges the ids of the stores on each new link, and lets the nodes with the same store take
- * part. Thread-safe.
+ * part. A new node joins its side only once the other members have named their stores. Thread-safe,
+ * except for {@link #tick}.
  */
 public final class StorePeers {
+  private static final long WAIT_NANOS_MIN = Duration.ofMillis(300).toNanos();
+  private static final long WAIT_NANOS_MAX = Duration.ofSeconds(5).toNanos();
 
   private final StoreIdentity identity;
   private final ShardLinks links;
   private final Freeze freeze;
   private final MemberWatch members;
   private final StandIn standIn;
+  private final WorkingSide side;
+  private final Membership membership;
+  private final SeedSearch seeds;
   private final Set<NodeId> heard = ConcurrentHashMap.newKeySet();
+  private boolean isAdmitted;
 
   public StorePeers(
       StoreIdentity identity,
       ShardLinks links,
       Freeze freeze,
       MemberWatch members,
-      StandIn standIn) {
+      StandIn standIn,
+      WorkingSide side,
+      Membership membership,
+      SeedSearch seeds) {
     this.identity = identity;
     this.links = links;
     this.freeze = freeze;
     this.members = members;
     this.standIn = standIn;
-  }
-
-  public boolean hasNamedStore(NodeId peer) {
-    return heard.contains(peer);
+    this.side = side;
+    this.membership = membership;
+    this.seeds = seeds;
   }
 
   public void onLinkUp(NodeId peer) {
@@ -60,5 +74,26 @@ public final class StorePeers {
       identity.onOtherId(peer, id);
     }
     heard.add(peer);
+  }
+
+  public void tick(long nowNanos) {
+    if (!isAdmitted && isDue(nowNanos)) {
+      isAdmitted = true;
+      side.admit();
+    }
+  }
+
+  private boolean isDue(long nowNanos) {
+    long age = nowNanos - seeds.startNanos();
+    return age >= WAIT_NANOS_MAX
+        || (age >= WAIT_NANOS_MIN && !seeds.isWaiting(membership, nowNanos) && hasHeardAll());
+  }
+
+  private boolean hasHeardAll() {
+    NodeId self = membership.self().id();
+    return membership.members().stream()
+        .filter(Member::isUp)
+        .map(Member::id)
+        .allMatch(id -> id.equals(self) || heard.contains(id));
   }
 }

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.job;
 
 import io.roster.core.identity.NodeId;
+import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.JobMessage;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -53,11 +54,12 @@ final class JobQueue {
   private static final Duration FULL_SCAN = Duration.ofSeconds(60);
 
   private final JobPorts ports;
+  private final ShardLoop loop;
   private final JobPolicy policy;
   private final JobCalls calls;
   private final JobSearch search;
   private final JobMeters meters;
-  private final JobRun.Shared shared;
+  private final JobCode<?, ?> code;
   private final BooleanSupplier isLeaving;
 
   private final JobTurns waiting = new JobTurns(KEYS_MAX);
@@ -86,14 +88,13 @@ final class JobQueue {
   JobQueue(JobType<?, ?> type, JobPorts ports, BooleanSupplier isLeaving) {
     this.ports = ports;
     this.isLeaving = isLeaving;
+    loop = ports.loop();
     policy = type.policy();
-    var code = new JobCode<>(type, ports.services().types());
-    var host = new Host();
-    calls = new JobCalls(ports, JobWorker.typeOf(code, host));
+    code = new JobCode<>(type, ports.services().types());
+    calls = new JobCalls(ports, JobWorker.typeOf(code, new Host()));
     search = new JobSearch(calls);
     meters = new JobMeters(ports.services().meters().registry, type.name());
-    shared = new JobRun.Shared(code, calls, meters, host);
-    scanNanos = ports.loop().nowNanos();
+    scanNanos = loop.nowNanos();
     foreignScanNanos = scanNanos;
   }
 
@@ -152,7 +153,7 @@ final class JobQueue {
   }
 
   private void start(String key, boolean isAlone) {
-    var run = new JobRun(shared, key, isAlone);
+    var run = new JobRun(this, code, calls, meters, key, isAlone);
     runs.put(key, run);
     run.take();
   }
@@ -171,7 +172,7 @@ final class JobQueue {
                     waiting.resume(owner.worker());
                   }
                 });
-    var _ = ports.loop().part().after(PROBE_DELAY, probe);
+    var _ = loop.part().after(PROBE_DELAY, probe);
   }
 
   void onLeaving() {
@@ -213,7 +214,7 @@ final class JobQueue {
       waiting.retain(calls::belongsHere);
       suspects.removeIf(key -> !calls.belongsHere(key));
     }
-    long now = ports.loop().nowNanos();
+    long now = loop.nowNanos();
     if (!isScanning
         && now - scanNanos >= scanInterval().toNanos()
         && ring.contains(ports.system().node())
@@ -284,7 +285,40 @@ final class JobQueue {
         && !unreadable.contains(key);
   }
 
-  private final class Host implements JobWorker.Host, JobRun.Host {
+  // What a run asks and reports
+
+  boolean isLeaving() {
+    return isLeaving.getAsBoolean();
+  }
+
+  /** Its outcome is stored, or will not be. Called once. */
+  void onReported(JobRun run) {
+    runs.remove(run.key, run);
+  }
+
+  /** Its code goes on after the timeout, or has ended after that. */
+  void onOverdue(boolean isOverdue) {
+    overdue += isOverdue ? 1 : -1;
+  }
+
+  /** The owner has not said whether it still exists. */
+  void onSilent(Addressee owner, long life) {
+    if (waiting.pause(owner.worker())) {
+      probeLater(owner, life);
+    }
+  }
+
+  void onSuspect(String key) {
+    suspects.add(key);
+  }
+
+  void onUnreadable(String key) {
+    if (unreadable.size() < KEYS_MAX && unreadable.add(key) && calls.belongsHere(key)) {
+      ownUnreadable++;
+    }
+  }
+
+  private final class Host implements JobWorker.Host {
 
     @Override
     public boolean isUp(NodeId node) {
@@ -294,30 +328,26 @@ final class JobQueue {
     @Override
     public void onReady(JobTurns.Entry job) {
       if (calls.belongsHere(job.key())) {
-        ports
-            .loop()
-            .execute(
-                () -> {
-                  unreadable.remove(job.key()); // another node has tried it since
-                  if (isNew(job.key())) {
-                    waiting.add(job);
-                  }
-                });
+        loop.execute(
+            () -> {
+              unreadable.remove(job.key()); // another node has tried it since
+              if (isNew(job.key())) {
+                waiting.add(job);
+              }
+            });
       }
     }
 
     @Override
     public void onCancelled(String key) {
-      ports
-          .loop()
-          .execute(
-              () -> {
-                waiting.remove(key);
-                JobRun run = runs.get(key);
-                if (run != null) {
-                  run.cancel();
-                }
-              });
+      loop.execute(
+          () -> {
+            waiting.remove(key);
+            JobRun run = runs.get(key);
+            if (run != null) {
+              run.cancel();
+            }
+          });
     }
 
     @Override
@@ -325,40 +355,6 @@ final class JobQueue {
       meters.givenUp.increment();
       String text = "%s is given up: %s".formatted(calls.keepers().nameOf(key), reason);
       ports.log().warn(LOG, keepers().alias() + " given up", text, null);
-    }
-
-    @Override
-    public boolean isLeaving() {
-      return isLeaving.getAsBoolean();
-    }
-
-    @Override
-    public void onReported(JobRun run) {
-      runs.remove(run.key, run);
-    }
-
-    @Override
-    public void onOverdue(boolean isOverdue) {
-      overdue += isOverdue ? 1 : -1;
-    }
-
-    @Override
-    public void onSilent(Addressee owner, long life) {
-      if (waiting.pause(owner.worker())) {
-        probeLater(owner, life);
-      }
-    }
-
-    @Override
-    public void onSuspect(String key) {
-      suspects.add(key);
-    }
-
-    @Override
-    public void onUnreadable(String key) {
-      if (unreadable.size() < KEYS_MAX && unreadable.add(key) && calls.belongsHere(key)) {
-        ownUnreadable++;
-      }
     }
   }
 }

@@ -10,9 +10,9 @@ import io.roster.core.signal.ExitReason;
 import io.roster.core.time.Timers;
 import io.roster.net.internal.mail.Packed;
 import io.roster.node.fleet.internal.host.job.JobAttempt.Outcome;
-import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.DeadLetter;
 import io.roster.node.fleet.internal.mail.JobMessage;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -23,27 +23,6 @@ import org.slf4j.LoggerFactory;
 
 /** One attempt, from the write of its start to the write of its outcome. Confined to the part. */
 final class JobRun {
-
-  /** The queue that has given it a place. */
-  interface Host {
-    boolean isLeaving();
-
-    /** Its outcome is stored, or will not be. Called once. */
-    void onReported(JobRun run);
-
-    /** Its code goes on after the timeout, or has ended after that. */
-    void onOverdue(boolean isOverdue);
-
-    /** The owner has not said whether it still exists. */
-    void onSilent(Addressee owner, long life);
-
-    void onSuspect(String key);
-
-    void onUnreadable(String key);
-  }
-
-  /** What the attempts of a type share. */
-  record Shared(JobCode<?, ?> code, JobCalls calls, JobMeters meters, Host host) {}
 
   private enum Stage {
     TAKING,
@@ -66,7 +45,7 @@ final class JobRun {
   private final JobCode<?, ?> code;
   private final JobCalls calls;
   private final JobMeters meters;
-  private final Host host;
+  private final JobQueue queue;
   private final JobPorts ports;
   private final NodeId self;
 
@@ -76,13 +55,19 @@ final class JobRun {
   private @Nullable Pid process;
   private Timers.Scheduled limit = () -> false;
 
-  JobRun(Shared shared, String key, boolean isAlone) {
+  JobRun(
+      JobQueue queue,
+      JobCode<?, ?> code,
+      JobCalls calls,
+      JobMeters meters,
+      String key,
+      boolean isAlone) {
     this.key = key;
     this.isAlone = isAlone;
-    code = shared.code;
-    calls = shared.calls;
-    meters = shared.meters;
-    host = shared.host;
+    this.code = code;
+    this.calls = calls;
+    this.meters = meters;
+    this.queue = queue;
     ports = calls.ports();
     self = ports.system().node();
   }
@@ -105,8 +90,8 @@ final class JobRun {
         result -> {
           switch (result) {
             case CallResult.Replied<Optional<JobMessage.Attempt>>(var taken) ->
-                taken.ifPresentOrElse(this::onTaken, () -> host.onReported(this));
-            case CallResult.Failed<?>(CallFailure.NotSent _) -> host.onReported(this);
+                taken.ifPresentOrElse(this::onTaken, () -> queue.onReported(this));
+            case CallResult.Failed<?>(CallFailure.NotSent _) -> queue.onReported(this);
             case CallResult.Failed<?> _ -> release(); // the start may be stored
           }
         });
@@ -115,8 +100,8 @@ final class JobRun {
   private void onTaken(JobMessage.Attempt attempt) {
     long life = code.lifeOf(attempt.job());
     if (attempt.mustWait()) {
-      host.onSuspect(key);
-      host.onReported(this);
+      queue.onSuspect(key);
+      queue.onReported(this);
     } else if (life == 0) {
       start(attempt);
     } else {
@@ -130,14 +115,14 @@ final class JobRun {
       case DELETED -> report(TRIES_MAX, JobMessage.Cancel::new);
       case UNKNOWN -> {
         warn("waits until worker %s replies".formatted(attempt.job().owner().worker()), null);
-        host.onSilent(attempt.job().owner(), code.lifeOf(attempt.job()));
+        queue.onSilent(attempt.job().owner(), code.lifeOf(attempt.job()));
         release();
       }
     }
   }
 
   private void start(JobMessage.Attempt attempt) {
-    if (stage == Stage.CANCELLED || host.isLeaving() || !ports.canStore().getAsBoolean()) {
+    if (stage == Stage.CANCELLED || queue.isLeaving() || !ports.canStore().getAsBoolean()) {
       release();
       return;
     }
@@ -156,11 +141,8 @@ final class JobRun {
     process =
         new JobAttempt(ports.system(), ports.services(), code, key, attempt)
             .start(outcome -> ports.loop().execute(() -> onEnded(outcome)));
-    limit =
-        ports
-            .system()
-            .timers()
-            .after(code.type().policy().timeout(), () -> ports.loop().execute(this::onTimeout));
+    Duration timeout = code.type().policy().timeout();
+    limit = ports.system().timers().after(timeout, () -> ports.loop().execute(this::onTimeout));
   }
 
   /** Otherwise an attempt that outlasts the drain would count as a crash. */
@@ -189,7 +171,7 @@ final class JobRun {
       return;
     }
     stage = Stage.OVERDUE;
-    host.onOverdue(true);
+    queue.onOverdue(true);
     meters.timedOut.increment();
     fail(JobFailure.of(new TimeoutException("no result within " + code.type().policy().timeout())));
     kill();
@@ -203,7 +185,7 @@ final class JobRun {
       meters.duration.record(ports.system().ticker().nowNanos() - startNanos, TimeUnit.NANOSECONDS);
     }
     if (before == Stage.OVERDUE) {
-      host.onOverdue(false);
+      queue.onOverdue(false);
       // The job may still wait for a retry, which would repeat what this attempt has done.
       endOf(outcome).ifPresent(it -> calls.report(key, TRIES_MAX, it, _ -> {}));
       return;
@@ -214,14 +196,14 @@ final class JobRun {
         report(Integer.MAX_VALUE, endOf(outcome).orElseThrow());
       }
       // The cause may be that this node stops.
-      case Outcome.Threw _ when before == Stage.CANCELLED || host.isLeaving() -> release();
+      case Outcome.Threw _ when before == Stage.CANCELLED || queue.isLeaving() -> release();
       case Outcome.Threw(JobFailure failure) -> {
         meters.threw.increment();
         fail(failure);
       }
       case Outcome.Unreadable(JobFailure cause) -> {
         warn("waits for code that can read its input: " + cause.reason(), null);
-        host.onUnreadable(key);
+        queue.onUnreadable(key);
         report(TRIES_MAX, reply -> new JobMessage.Unreadable(self, reply));
       }
     }
@@ -250,7 +232,7 @@ final class JobRun {
         reply -> new JobMessage.Failed(number, reason, reply),
         isStored -> {
           if (isStored) {
-            host.onReported(this);
+            queue.onReported(this);
           } else {
             release();
           }
@@ -262,7 +244,7 @@ final class JobRun {
   }
 
   private void report(int triesMax, Function<ReplyTo<Boolean>, JobMessage> message) {
-    calls.report(key, triesMax, message, _ -> host.onReported(this));
+    calls.report(key, triesMax, message, _ -> queue.onReported(this));
   }
 
   private void warn(String what, @Nullable Throwable thrown) {

@@ -151,10 +151,11 @@ public final class Freeze {
     }
   }
 
+  /** After a split, the memory store merges later than gossip. */
   private boolean sharesStore() {
-    return membership.members().stream()
-        .filter(Member::isUp)
-        .map(Member::id)
-        .allMatch(side::sharesStoreWith);
+    return side.seesAllWorkers()
+        || membership.members().stream()
+            .filter(Member::isUp)
+            .allMatch(it -> side.contains(it.id()));
   }
 }

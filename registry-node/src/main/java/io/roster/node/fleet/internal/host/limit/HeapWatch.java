@@ -3,7 +3,6 @@ package io.roster.node.fleet.internal.host.limit;
 import io.roster.core.internal.budget.HeapGauge;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.process.ProcessSystem;
-import io.roster.net.internal.codec.Snapshot;
 import io.roster.node.fleet.internal.activation.Activation;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
@@ -55,10 +54,6 @@ public final class HeapWatch {
   private long reliefNanos = System.nanoTime() - PAUSE_NANOS;
 
   /** The estimated memory of a running worker. */
-  public static long bytesOf(Snapshot state) {
-    return bytesOf(state.size());
-  }
-
   public static long bytesOf(long rowBytes) {
     return WORKER_BYTES + STATE_FACTOR * rowBytes;
   }

@@ -19,36 +19,19 @@ public final class HandlerWatch {
 
   private static final long ROUND_NANOS = Duration.ofMillis(250).toNanos();
 
-  /** A worker's process. The methods run on the fleet's part. */
-  interface Watched {
-
-    /**
-     * Identifies the current run of user code. If there is none, returns zero, and the worker adds
-     * itself again before its next run.
-     */
-    long currentRun();
-
-    /**
-     * Called in each round that finds a run.
-     *
-     * @param isReportDue true after five seconds, and again each time the duration has doubled
-     */
-    void onRunning(long run, Duration duration, boolean isReportDue);
-  }
-
   private record Run(long id, long sinceNanos, long reportAfterNanos) {}
 
   private static final Run NOT_SEEN = new Run(0, 0, 0);
 
-  private final Queue<Watched> added = new ConcurrentLinkedQueue<>();
-  private Map<Watched, Run> watched = new HashMap<>();
+  private final Queue<UserCodeRuns> added = new ConcurrentLinkedQueue<>();
+  private Map<UserCodeRuns, Run> watched = new HashMap<>();
   private long lastRoundNanos;
 
   public HandlerWatch(long nowNanos) {
     lastRoundNanos = nowNanos;
   }
 
-  void add(Watched worker) {
+  void add(UserCodeRuns worker) {
     added.add(worker);
   }
 
@@ -57,18 +40,18 @@ public final class HandlerWatch {
       return;
     }
     lastRoundNanos = nowNanos;
-    Map<Watched, Run> before = watched;
+    Map<UserCodeRuns, Run> before = watched;
     watched = new HashMap<>();
     // Taken first, because a worker can add itself again after its check.
-    var fresh = new ArrayList<Watched>();
-    for (Watched worker = added.poll(); worker != null; worker = added.poll()) {
+    var fresh = new ArrayList<UserCodeRuns>();
+    for (UserCodeRuns worker = added.poll(); worker != null; worker = added.poll()) {
       fresh.add(worker);
     }
     before.forEach((worker, run) -> check(worker, run, nowNanos));
     fresh.forEach(worker -> check(worker, NOT_SEEN, nowNanos));
   }
 
-  private void check(Watched worker, Run known, long nowNanos) {
+  private void check(UserCodeRuns worker, Run known, long nowNanos) {
     long id = worker.currentRun();
     if (id == 0) {
       return;

@@ -6,7 +6,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tracks when a worker's own code runs, and acts if a run takes long. Thread-safe. */
-final class UserCodeRuns implements HandlerWatch.Watched {
+final class UserCodeRuns {
 
   private static final Logger LOG = LoggerFactory.getLogger(UserCodeRuns.class);
 
@@ -38,14 +38,18 @@ final class UserCodeRuns implements HandlerWatch.Watched {
     Thread.interrupted(); // the code may have left the flag set; a kill has marked the process dead
   }
 
-  @Override
-  public synchronized long currentRun() {
+  /** Identifies the run. Zero if there is none: the next one then joins the watch again. */
+  synchronized long currentRun() {
     isWatched = isRunning;
     return isRunning ? runs : 0;
   }
 
-  @Override
-  public synchronized void onRunning(long id, Duration duration, boolean isReportDue) {
+  /**
+   * Called in each round of the {@link HandlerWatch} that finds a run.
+   *
+   * @param isReportDue true after five seconds, and again each time the duration has doubled
+   */
+  synchronized void onRunning(long id, Duration duration, boolean isReportDue) {
     if (!isRunning || runs != id) {
       return;
     }

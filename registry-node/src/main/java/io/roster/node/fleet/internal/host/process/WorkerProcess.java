@@ -459,7 +459,7 @@ public final class WorkerProcess
 
   @Override
   public void onRow(Snapshot row) {
-    long bytes = HeapWatch.bytesOf(row);
+    long bytes = HeapWatch.bytesOf(row.size());
     if (bytes != weight) {
       weigh(bytes);
     }

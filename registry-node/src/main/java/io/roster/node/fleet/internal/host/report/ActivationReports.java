@@ -88,11 +88,6 @@ public record ActivationReports(
   }
 
   @Override
-  public void onDropped(Activation worker, String reason) {
-    onWarning(worker, "dropped a message", reason);
-  }
-
-  @Override
   public void onExited(Activation worker, Cause cause, ExitReason reason, boolean hasServed) {
     running.onExited(worker, cause, reason, hasServed);
   }

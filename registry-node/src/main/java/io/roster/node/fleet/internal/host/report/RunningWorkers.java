@@ -46,6 +46,7 @@ public final class RunningWorkers {
       CacheBuilder.newBuilder().maximumSize(REMEMBERED_MAX).build();
 
   private final LongAdder started = new LongAdder();
+  private final LongAdder framesRefused = new LongAdder();
 
   // Confined to the part.
   private final Queue<MoveView> recent = EvictingQueue.create(MOVES_MAX);
@@ -127,6 +128,11 @@ public final class RunningWorkers {
     delays.forget(worker);
   }
 
+  /** Counts an invalid frame, for the {@link #stats}. Thread-safe. */
+  public void onFrameRefused() {
+    framesRefused.increment();
+  }
+
   private void report(Activation activation, String reason, Kind kind) {
     meters.ofType(activation.ownership().type()).onFailure(activation.name(), reason);
     failures.add(activation.name(), reason, kind == Kind.CANNOT_START);
@@ -179,7 +185,7 @@ public final class RunningWorkers {
     return Duration.ofNanos(part.nowNanos() - move.startNanos());
   }
 
-  public FleetStats stats(int running, List<Moving> active, long framesRefused) {
+  public FleetStats stats(int running, List<Moving> active) {
     return new FleetStats(
         running,
         started.sum(),
@@ -188,6 +194,6 @@ public final class RunningWorkers {
         aborted,
         active.stream().mapToInt(move -> Math.max(1, move.workers().size())).sum(),
         active.stream().map(this::age).max(Duration::compareTo).orElse(Duration.ZERO),
-        framesRefused);
+        framesRefused.sum());
   }
 }

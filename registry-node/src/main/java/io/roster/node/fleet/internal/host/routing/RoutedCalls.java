@@ -16,9 +16,12 @@ import io.roster.node.fleet.internal.activation.ShardEnvelope.Kind;
 import io.roster.node.fleet.internal.codec.MessageCodec;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls workers. A call is sent again only if a process was killed before the call reached it.
@@ -29,12 +32,17 @@ public final class RoutedCalls {
   /** Longer timeouts would overflow. */
   static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
 
+  /** Limits the calls for which no thread waits. */
+  private static final int PENDING_MAX = 65_536;
+
   private final ProcessSystem system;
   private final Envelopes envelopes;
   private final MessageCodec codec;
   private final CallerMeter meter;
   private final Part part;
-  private final PendingCalls pending = new PendingCalls();
+  private final Set<Pending<?>> pending = ConcurrentHashMap.newKeySet();
+  private final Semaphore capacity = new Semaphore(PENDING_MAX);
+  private volatile @Nullable String closedBecause;
 
   public RoutedCalls(
       ProcessSystem system, Envelopes envelopes, MessageCodec codec, CallerMeter meter, Part part) {
@@ -87,7 +95,7 @@ public final class RoutedCalls {
       throw e;
     }
     var call = new Pending<R>(to, request, message, Comparators.min(timeout, TIMEOUT_MAX));
-    Optional<CallFailure> refusal = pending.add(call);
+    Optional<CallFailure> refusal = add(call);
     if (refusal.isPresent()) {
       request.cancel();
       CallResult<R> refused = CallResult.failed(refusal.get());
@@ -95,11 +103,32 @@ public final class RoutedCalls {
       return CompletableFuture.completedFuture(refused);
     }
     call.attempt(request);
-    return call.future.cancelling(() -> call.accept(new CallFailure.Cancelled()));
+    return call.future.cancelling(() -> call.fail(new CallFailure.Cancelled()));
   }
 
-  /** A call for which no thread waits. It accepts a failure that ends it early. */
-  private final class Pending<R> implements Consumer<CallFailure> {
+  /** Adds a pending call, or returns why it must not be sent. */
+  private Optional<CallFailure> add(Pending<?> call) {
+    if (!capacity.tryAcquire()) {
+      return Optional.of(new CallFailure.Overloaded(null, PENDING_MAX));
+    }
+    pending.add(call);
+    String reason = closedBecause;
+    return reason != null && remove(call)
+        ? Optional.of(new CallFailure.NotSent(reason))
+        : Optional.empty();
+  }
+
+  /** Returns false if the call has ended already. */
+  private boolean remove(Pending<?> call) {
+    boolean wasPending = pending.remove(call);
+    if (wasPending) {
+      capacity.release();
+    }
+    return wasPending;
+  }
+
+  /** A call for which no thread waits. */
+  private final class Pending<R> {
     private final CallerFuture<CallResult<R>> future = new CallerFuture<>();
     private final long startNanos = System.nanoTime();
     private final Envelopes.Address to;
@@ -134,14 +163,13 @@ public final class RoutedCalls {
       }
     }
 
-    @Override
-    public void accept(CallFailure failure) {
+    void fail(CallFailure failure) {
       finish(CallResult.failed(failure));
       current.cancel();
     }
 
     private void finish(CallResult<R> result) {
-      if (pending.remove(this)) {
+      if (remove(this)) {
         meter.onEnded(to, System.nanoTime() - startNanos, result);
         future.complete(() -> result);
       }
@@ -159,6 +187,7 @@ public final class RoutedCalls {
 
   /** Fails the calls for which no thread waits. */
   public void close(String reason) {
-    pending.close(reason);
+    closedBecause = reason;
+    pending.forEach(call -> call.fail(new CallFailure.Unknown(reason)));
   }
 }

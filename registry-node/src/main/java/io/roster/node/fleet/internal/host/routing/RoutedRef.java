@@ -61,11 +61,6 @@ public record RoutedRef<M>(
     return locator.wake(to, timeout);
   }
 
-  /** See {@code Fleet.locate}. */
-  public CompletableFuture<CallResult<Pid>> locate(Optional<Pid> gone, Duration timeout) {
-    return locator.locate(to, gone, timeout);
-  }
-
   @Override
   public String toString() {
     return "worker " + to.worker();

@@ -52,7 +52,7 @@ public record WorkerLocator(
   }
 
   /** See {@code Fleet.locate}. */
-  CompletableFuture<CallResult<Pid>> locate(
+  public CompletableFuture<CallResult<Pid>> locate(
       Envelopes.Address to, Optional<Pid> gone, Duration timeout) {
     Optional<Pid> known = runningProcess(to).filter(pid -> !gone.equals(Optional.of(pid)));
     if (known.isPresent()) {

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects a database to a node. */
+/** Connects a database to a node: reads its status, and checks whether it has lost writes. */
 public final class DatabaseHost implements StoreHost {
 
   private static final Logger LOG = LoggerFactory.getLogger(DatabaseHost.class);
@@ -25,6 +25,7 @@ public final class DatabaseHost implements StoreHost {
   private static final int KEPT_MAX = 10_000;
   private static final long STATUS_NANOS = Duration.ofMillis(500).toNanos();
   private static final Duration STATUS_WAIT = Duration.ofSeconds(3);
+  private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
   private record Reading(Map<String, Long> ids, List<String> warnings, long kept) {}
 
@@ -32,11 +33,16 @@ public final class DatabaseHost implements StoreHost {
   private final StoreLanes lanes;
   private final WorkingSide side;
   private final ShardLoop loop;
-  private final GoneBackWatch watch;
+  private final Runnable onGoneBack;
 
   private CompletableFuture<Boolean> refreshed = CompletableFuture.completedFuture(true);
   private volatile Reading reading = new Reading(Map.of(), List.of(), 0);
   private volatile long readNanos = System.nanoTime() - STATUS_NANOS;
+
+  // Confined to the part.
+  private CompletableFuture<Boolean> check = CompletableFuture.completedFuture(true);
+  private Optional<Instant> knownLoss;
+  private long checkNanos;
 
   public DatabaseHost(
       Database database, StoreLanes lanes, WorkingSide side, Runnable onGoneBack, ShardLoop loop) {
@@ -44,7 +50,9 @@ public final class DatabaseHost implements StoreHost {
     this.lanes = lanes;
     this.side = side;
     this.loop = loop;
-    watch = new GoneBackWatch(database, lanes, onGoneBack, loop.nowNanos());
+    this.onGoneBack = onGoneBack;
+    knownLoss = database.goneBack();
+    checkNanos = loop.nowNanos();
   }
 
   @Override
@@ -54,7 +62,27 @@ public final class DatabaseHost implements StoreHost {
 
   @Override
   public void tick() {
-    watch.tick(loop.nowNanos());
+    long nowNanos = loop.nowNanos();
+    Optional<Instant> last = database.goneBack();
+    if (!last.equals(knownLoss)) {
+      knownLoss = last;
+      LOG.warn(
+          "the store at {} has gone back, as after a restore or a failover to a lagging standby:"
+              + " its latest writes are lost, and all workers reload their states",
+          database.location());
+      onGoneBack.run();
+    }
+    // The lane delays the attempt after a failure.
+    if (check.isCompletedExceptionally()
+        || (check.isDone() && nowNanos - checkNanos >= CHECK_NANOS)) {
+      checkNanos = nowNanos;
+      check =
+          lanes.check(
+              _ -> {
+                database.verify();
+                return true;
+              });
+    }
   }
 
   @Override

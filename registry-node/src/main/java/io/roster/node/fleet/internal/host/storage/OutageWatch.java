@@ -1,7 +1,6 @@
 package io.roster.node.fleet.internal.host.storage;
 
 import io.roster.core.server.CallFailure;
-import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.shard.LocalShards;
 import io.roster.node.fleet.internal.side.WorkingSide;
@@ -18,9 +17,8 @@ public final class OutageWatch {
   private final StoreHost store;
   private final WorkingSide side;
   private final LocalShards shards;
-  private final BooleanSupplier isEmpty;
+  private final BooleanSupplier isDrained;
   private final ShardLoop loop;
-  private final Membership membership;
   private volatile Optional<String> outage = Optional.empty();
   private long sweptNanos;
   private boolean hasLoggedProblem;
@@ -29,15 +27,13 @@ public final class OutageWatch {
       StoreHost store,
       WorkingSide side,
       LocalShards shards,
-      BooleanSupplier isEmpty,
-      ShardLoop loop,
-      Membership membership) {
+      BooleanSupplier isDrained,
+      ShardLoop loop) {
     this.store = store;
     this.side = side;
     this.shards = shards;
-    this.isEmpty = isEmpty;
+    this.isDrained = isDrained;
     this.loop = loop;
-    this.membership = membership;
     sweptNanos = loop.nowNanos();
   }
 
@@ -62,8 +58,7 @@ public final class OutageWatch {
             ? Optional.of("the store cannot be reached: " + problem.orElse("no recent reply"))
             : Optional.empty();
     // A leaving node closes the memory store once it has no shards.
-    boolean isDone = isEmpty.getAsBoolean() && membership.self().metadata().leaving();
-    if (problem.isPresent() != hasLoggedProblem && !isDone) {
+    if (problem.isPresent() != hasLoggedProblem && !isDrained.getAsBoolean()) {
       hasLoggedProblem = problem.isPresent();
       if (hasLoggedProblem) {
         LOG.warn("{}: {}", loop.self().name(), outage.orElseThrow());

@@ -111,11 +111,11 @@ public final class StoreLanes implements StoreClient {
         new Lane<>("commit-large", changes -> commitLarge(meter, changes), this::commitBatch);
     loads = new Lane<>("load", meter::loadSmall, () -> _ -> true);
     largeLoads = new Lane<>("load-large", meter::loadSome, () -> atMost(LARGE_LOADS_MAX));
-    queries = new Lane<>("store", this::query, StoreLanes::onlyOne);
-    urgent = new Lane<>("beat", this::query, StoreLanes::onlyOne);
-    searches = new Lane<>("search", this::query, StoreLanes::onlyOne);
+    queries = new Lane<>("store", this::query, () -> atMost(1));
+    urgent = new Lane<>("beat", this::query, () -> atMost(1));
+    searches = new Lane<>("search", this::query, () -> atMost(1));
     lanes.remove(searches); // a slow search is no outage
-    checks = new Lane<>("verify", this::query, StoreLanes::onlyOne);
+    checks = new Lane<>("verify", this::query, () -> atMost(1));
   }
 
   private List<Change.Result> commitLarge(StoreMeter meter, List<Change> changes)
@@ -153,10 +153,6 @@ public final class StoreLanes implements StoreClient {
       Ownership first = terms.putIfAbsent(change.ownership().shard(), change.ownership());
       return first == null || first.term() == change.ownership().term();
     };
-  }
-
-  private static <I> Predicate<I> onlyOne() {
-    return atMost(1);
   }
 
   private static <I> Predicate<I> atMost(int count) {
@@ -218,7 +214,7 @@ public final class StoreLanes implements StoreClient {
     return ask(queries, query);
   }
 
-  /** Like {@link #ask(Query)}, for the {@link GoneBackWatch}, which other work must not delay. */
+  /** Like {@link #ask(Query)}, for the check for lost writes, which other work must not delay. */
   <T> CompletableFuture<T> check(Query<T> query) {
     return ask(checks, query);
   }
