@@ -71,6 +71,9 @@ final class NameReader implements AutoCloseable {
   }
 
   private void onSynced(long id, long session) {
+    if (inbox.get() == null) {
+      unwatch(id); // the close may have reached the node before the first poll
+    }
     pollsAlone = session == 0;
     if (pollsAlone) {
       return;
@@ -135,7 +138,11 @@ final class NameReader implements AutoCloseable {
   public void close() {
     WatchInbox open = inbox.getAndSet(null);
     if (open != null && calls.polls.close(open)) {
-      var unused = calls.send(new RegistryRequest.Unwatch(open.watch), RegistryCalls.TIMEOUT);
+      unwatch(open.watch);
     }
+  }
+
+  private void unwatch(long watch) {
+    var unused = calls.send(new RegistryRequest.Unwatch(watch), RegistryCalls.TIMEOUT);
   }
 }

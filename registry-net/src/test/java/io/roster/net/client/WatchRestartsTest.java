@@ -37,6 +37,7 @@ class WatchRestartsTest {
   private final BlockingQueue<CompletableFuture<RegistryReply>> polls = new LinkedBlockingQueue<>();
   private final List<Long> opened = new CopyOnWriteArrayList<>();
   private final List<Long> ended = new CopyOnWriteArrayList<>();
+  private Runnable beforeOpen = () -> {};
   private final RegistryCalls calls =
       new RegistryCalls(
           (operation, _) ->
@@ -74,6 +75,17 @@ class WatchRestartsTest {
     assertThat(opened).hasSize(TURNS + 3);
   }
 
+  @Test
+  void a_close_that_overtakes_the_request_for_a_snapshot_leaves_no_watch_on_the_node() {
+    NameReader reader = reader("a/");
+    beforeOpen = reader::close;
+    session.complete(7L);
+
+    var _ = reader.snapshot();
+
+    assertThat(ended).hasSize(1).isEqualTo(opened);
+  }
+
   /** Restarts watches while all turns are taken, and checks their snapshots. */
   private List<NameReader> restart(long number, String... prefixes) throws Exception {
     for (int i = 0; i < TURNS; i++) {
@@ -104,12 +116,15 @@ class WatchRestartsTest {
     try {
       return switch (RegistryWire.REQUESTS.decode(((Operation.Registry) operation).request())) {
         case RegistryRequest.Poll poll -> {
+          beforeOpen.run();
           opened.add(poll.watch());
           var entry = new RegistryReply.Entry(poll.prefix() + "name", OWNER, Map.of());
           yield session.thenApply(it -> new Changes(List.of(entry), List.of(), true, it));
         }
         case RegistryRequest.Unwatch(long watch) -> {
-          ended.add(watch);
+          if (opened.contains(watch)) {
+            ended.add(watch);
+          }
           yield completedFuture(new RegistryReply.Done());
         }
         default -> {
