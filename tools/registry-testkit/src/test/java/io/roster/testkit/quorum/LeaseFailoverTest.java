@@ -195,6 +195,20 @@ class LeaseFailoverTest {
     assertThat(reply).isCompletedWithValueMatching(Granted.class::isInstance);
   }
 
+  @Test
+  void a_large_lease_that_expires_in_a_pause_of_its_adopter_claims_no_name_afterwards() {
+    adoptLargeLease(0);
+    Runnable resume = cluster.freeze(1);
+    simulation.runFor(TTL.plusSeconds(30));
+    assertThat(showsName(cluster.nodes.get(2))).isFalse();
+    simulation.invariant("no claim", () -> assertThat(isClaimed()).isFalse());
+
+    resume.run();
+    simulation.runFor(Duration.ofSeconds(15));
+
+    assertThat(cluster.nodes.subList(1, 3)).noneMatch(LeaseFailoverTest::showsName);
+  }
+
   private void adoptLargeLease(int voters) {
     start(voters);
     open(2, "rival");

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -265,10 +266,18 @@ final class LeaseNames {
    * Call it at an adoption. Claiming many names would slow the failover, and their reservations
    * keep them meanwhile, so that waits unless a request needs it.
    */
-  void postponeRestore() {
+  void postponeRestore(BooleanSupplier hasExpired) {
     isPostponed = record.names.size() > RESTORING_MAX;
     if (isPostponed) {
-      var _ = agenda.after(FAILOVER_NANOS, this::restoreNow);
+      var _ =
+          agenda.after(
+              FAILOVER_NANOS,
+              () -> {
+                // After a long pause, the other nodes may have given the names away.
+                if (!hasExpired.getAsBoolean()) {
+                  restoreNow();
+                }
+              });
     }
   }
 
