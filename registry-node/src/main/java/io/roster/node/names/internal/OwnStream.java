@@ -3,12 +3,12 @@ package io.roster.node.names.internal;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.internal.SplitMix;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage.Change;
 import io.roster.node.names.internal.table.ClaimRow;
 import io.roster.node.names.internal.table.ClaimTable;
-import io.roster.node.names.internal.table.RowMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,8 +47,7 @@ public final class OwnStream {
   }
 
   Optional<Claim> claim(ProcessName name) {
-    ClaimRow row = table.row(name.value());
-    return row == null ? Optional.empty() : row.claimOf(self);
+    return table.claimOf(name.value(), self);
   }
 
   boolean holds(ProcessName name, RegistrationId id) {
@@ -176,9 +175,9 @@ public final class OwnStream {
   /** The same on every node. A digest carries the sum over all claims. */
   public static long hash(Claim claim) {
     long hash = claim.name().value().hashCode();
-    hash = RowMap.mix(hash ^ claim.id().node().incarnation());
-    hash = RowMap.mix(hash ^ claim.id().number());
-    hash = RowMap.mix(hash ^ claim.epoch());
-    return RowMap.mix(hash ^ claim.owner().serial());
+    hash = SplitMix.next(hash ^ claim.id().node().incarnation());
+    hash = SplitMix.next(hash ^ claim.id().number());
+    hash = SplitMix.next(hash ^ claim.epoch());
+    return SplitMix.next(hash ^ claim.owner().serial());
   }
 }

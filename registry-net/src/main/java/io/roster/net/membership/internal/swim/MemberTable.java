@@ -2,6 +2,7 @@ package io.roster.net.membership.internal.swim;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.net.internal.SplitMix;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.wire.StreamMessage;
@@ -284,14 +285,8 @@ final class MemberTable {
     for (int i = 0; i < name.length(); i++) {
       mixed = (mixed ^ name.charAt(i)) * 0x100000001b3L;
     }
-    mixed = mix(mixed ^ member.id().incarnation());
-    mixed = mix(mixed + member.version());
-    return mix(mixed + Precedence.weight(member.state()));
-  }
-
-  private static long mix(long bits) {
-    long mixed = (bits ^ (bits >>> 30)) * 0xbf58476d1ce4e5b9L;
-    mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
-    return mixed ^ (mixed >>> 31);
+    mixed = SplitMix.mix(mixed ^ member.id().incarnation());
+    mixed = SplitMix.mix(mixed + member.version());
+    return SplitMix.mix(mixed + Precedence.weight(member.state()));
   }
 }

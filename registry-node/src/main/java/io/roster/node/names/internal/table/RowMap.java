@@ -3,6 +3,7 @@ package io.roster.node.names.internal.table;
 import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import io.roster.core.identity.Pid;
+import io.roster.net.internal.SplitMix;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Map;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * it copies objects. A {@code ConcurrentHashMap} has four objects for each row. Here a row is a few
  * bytes in the arrays of a {@link RowSegment}, and a lookup reads two places.
  */
-public final class RowMap implements Iterable<ClaimRow> {
+final class RowMap implements Iterable<ClaimRow> {
 
   /** With many segments, rebuilding one is a short pause. */
   private static final int SEGMENT_BITS = 6;
@@ -170,7 +171,7 @@ public final class RowMap implements Iterable<ClaimRow> {
   }
 
   private int hash(String name) {
-    return (int) mix(name.hashCode() ^ seed);
+    return (int) SplitMix.next(name.hashCode() ^ seed);
   }
 
   private static int segmentOf(int hash) {
@@ -185,13 +186,5 @@ public final class RowMap implements Iterable<ClaimRow> {
       }
     }
     return true;
-  }
-
-  /** The SplitMix64 finalizer. */
-  public static long mix(long value) {
-    long z = value + 0x9e3779b97f4a7c15L;
-    z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
-    z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
-    return z ^ (z >>> 31);
   }
 }
