@@ -152,7 +152,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             services.budget(),
             services.registry(),
             services.meters(),
-            messages));
+            messages,
+            HttpPort.GRACE));
   }
 
   private Upgrade.Setup upgrade(

@@ -66,4 +66,16 @@ public final class Waits {
     }
     return true;
   }
+
+  /** Waits until {@code goal} holds or the time is over. An interrupt stays set. */
+  public static boolean pollUninterruptibly(BooleanSupplier goal, Duration gap, Duration timeout) {
+    var spent = Stopwatch.createStarted();
+    while (!goal.getAsBoolean()) {
+      if (spent.elapsed().compareTo(timeout) >= 0) {
+        return false;
+      }
+      Uninterruptibles.sleepUninterruptibly(gap);
+    }
+    return true;
+  }
 }

@@ -14,13 +14,12 @@ import io.roster.node.admin.internal.StreamingHandler;
 import io.roster.node.admin.internal.list.ListPage;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.http.internal.HttpSocket;
+import io.roster.node.http.internal.HttpTokens;
 import io.roster.node.http.internal.JsonCall;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class AdminServer implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
-  private static final int TOKEN_BYTES = 32;
   static final int CONNECTIONS_MAX = 256;
 
   /** With this header, a request reaches Roster's route even if a module's route matches too. */
@@ -72,7 +70,8 @@ public final class AdminServer implements AutoCloseable {
     var security = options.security();
     var bind = options.admin();
     var tls = security.certificates().filter(_ -> !bind.getAddress().isLoopbackAddress());
-    var generated = generateToken(options);
+    boolean isOpen = options.adminToken().isEmpty() && security.secret().isDevelopment();
+    Optional<String> generated = isOpen ? Optional.empty() : Optional.of(HttpTokens.random());
     var tokens =
         Stream.concat(
             Stream.of(options.adminToken()).filter(token -> !token.isEmpty()), generated.stream());
@@ -98,15 +97,6 @@ public final class AdminServer implements AutoCloseable {
   public void close() {
     javalin.stop();
     tokenFile.ifPresent(TokenFile::close);
-  }
-
-  private static Optional<String> generateToken(NodeOptions options) {
-    if (options.adminToken().isEmpty() && options.security().secret().isDevelopment()) {
-      return Optional.empty();
-    }
-    var bytes = new byte[TOKEN_BYTES];
-    new SecureRandom().nextBytes(bytes);
-    return Optional.of(Base64.getUrlEncoder().withoutPadding().encodeToString(bytes));
   }
 
   private static Optional<TokenFile> write(InetSocketAddress address, String token) {

@@ -1,15 +1,16 @@
 package io.roster.node.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.common.base.Strings;
 import io.javalin.http.Context;
 import io.javalin.http.HttpResponseException;
 import io.roster.node.http.internal.HttpSocket;
 import java.net.InetAddress;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,14 +65,9 @@ record RequestGuard(List<String> tokens, boolean tls) {
   }
 
   private boolean carriesToken(Context context) {
-    var given =
-        Optional.ofNullable(context.header("Authorization"))
-            .orElse("")
-            .getBytes(StandardCharsets.UTF_8);
+    var given = Strings.nullToEmpty(context.header("Authorization")).getBytes(UTF_8);
     return tokens.stream()
-        .anyMatch(
-            token ->
-                MessageDigest.isEqual(given, ("Bearer " + token).getBytes(StandardCharsets.UTF_8)));
+        .anyMatch(token -> MessageDigest.isEqual(given, ("Bearer " + token).getBytes(UTF_8)));
   }
 
   static boolean namesThisMachine(@Nullable String host) {
@@ -79,7 +75,7 @@ record RequestGuard(List<String> tokens, boolean tls) {
       return false;
     }
     try {
-      var name = Optional.ofNullable(URI.create("http://" + host).getHost()).orElse("");
+      var name = Strings.nullToEmpty(URI.create("http://" + host).getHost());
       return name.equals("localhost")
           || (name.startsWith("[") && InetAddress.ofLiteral(name).isLoopbackAddress())
           || name.matches("127(\\.\\d{1,3}){3}");

@@ -43,8 +43,8 @@ final class StandardRoutes {
     routes.get("/health/ready", _ -> ready(view));
     routes.get("/members", request -> members(view.members(), request));
     routes.get("/verdict", _ -> view.verdict());
-    routes.get("/names/{name}", request -> name(view, request.segment("name")));
-    routes.get("/names/{name}/process", request -> process(view, request.segment("name")));
+    routes.get("/names/{name}", byName(view::name, "no such name: "));
+    routes.get("/names/{name}/process", byName(view::process, "no process of this node is named "));
     routes.get("/workers", request -> workers(view, request, failures));
     var moves = new ListPager<>(MoveRow.class, MoveRow::name);
     routes.get("/moves", request -> moves.answerInOrder(request, view.moves()));
@@ -110,15 +110,12 @@ final class StandardRoutes {
     return readiness.ready() ? readiness : new AdminRoutes.Answer(503, readiness);
   }
 
-  private static Object process(NodeView view, String name) {
-    return view.process(name)
-        .<Object>map(row -> row)
-        .orElseGet(() -> AdminRoutes.Answer.notFound("no process of this node is named " + name));
-  }
-
-  private static Object name(NodeView view, String name) {
-    return view.name(name)
-        .<Object>map(row -> row)
-        .orElseGet(() -> AdminRoutes.Answer.notFound("no such name: " + name));
+  private static <R> AdminRoutes.Handler byName(
+      Function<String, Optional<R>> lookup, String missing) {
+    return request -> {
+      String name = request.segment("name");
+      Optional<R> row = lookup.apply(name);
+      return row.isPresent() ? row.get() : AdminRoutes.Answer.notFound(missing + name);
+    };
   }
 }

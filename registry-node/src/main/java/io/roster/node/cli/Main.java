@@ -37,7 +37,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -225,29 +225,25 @@ public final class Main implements Runnable {
       var line = problem.getCommandLine();
       var got = unmatched.getUnmatched().getFirst();
       if (got.startsWith("-")) {
-        var options =
-            line.getCommandSpec().options().stream().map(o -> o.longestName()).sorted().toList();
-        return "expected one of " + String.join(", ", options) + ", got: " + got;
+        var options = line.getCommandSpec().options();
+        return expectedOneOf(options.stream().map(OptionSpec::longestName).sorted(), got);
       }
-      if (!line.getSubcommands().isEmpty()) {
-        return "expected one of "
-            + String.join(", ", line.getSubcommands().keySet())
-            + ", got: "
-            + got;
-      }
-      return "expected no further argument, got: " + got;
+      return line.getSubcommands().isEmpty()
+          ? "expected no further argument, got: " + got
+          : expectedOneOf(line.getSubcommands().keySet().stream(), got);
     }
-    var argument = problem.getArgSpec();
-    if (argument instanceof OptionSpec option && argument.auxiliaryTypes()[0].isEnum()) {
-      return "Invalid value for option '%s': expected one of %s, got: %s"
-          .formatted(
-              option.longestName(),
-              Arrays.stream(argument.auxiliaryTypes()[0].getEnumConstants())
-                  .map(value -> value.toString().toLowerCase(Locale.ROOT))
-                  .collect(Collectors.joining(", ")),
-              problem.getValue());
+    if (problem.getArgSpec() instanceof OptionSpec option && option.auxiliaryTypes()[0].isEnum()) {
+      var choices =
+          Arrays.stream(option.auxiliaryTypes()[0].getEnumConstants())
+              .map(value -> value.toString().toLowerCase(Locale.ROOT));
+      return "Invalid value for option '%s': %s"
+          .formatted(option.longestName(), expectedOneOf(choices, problem.getValue()));
     }
     return String.valueOf(problem.getMessage());
+  }
+
+  private static String expectedOneOf(Stream<String> choices, String got) {
+    return "expected one of " + String.join(", ", choices.toList()) + ", got: " + got;
   }
 
   private static int onFailure(

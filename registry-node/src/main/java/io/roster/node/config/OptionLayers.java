@@ -26,19 +26,15 @@ final class OptionLayers {
   private static final String OF_SPRING =
       "(spring|server|management|logging)\\..*|(?i)roster\\.(enabled|ready-?within|use-?data-?source|client\\.addresses)";
 
-  private final Config reference;
-  private final Set<String> keys;
-  private Config merged;
+  private final Config reference = OptionsReader.reference();
+  private final Set<String> keys = OptionsReader.defaults().keySet();
+  private Config merged = reference;
 
-  private OptionLayers(Config reference, Set<String> keys) {
-    this.reference = reference;
-    this.keys = keys;
-    this.merged = reference;
-  }
+  private OptionLayers() {}
 
   /** Merges a file, or none for the empty path, and then the other sources. */
   static Config merge(Path file, Map<String, String> environment, Map<String, Object> flags) {
-    var layers = new OptionLayers(OptionsReader.reference(), OptionsReader.defaults().keySet());
+    var layers = new OptionLayers();
     if (!file.toString().isEmpty()) {
       layers.addFile(file, environment);
     }

@@ -69,7 +69,8 @@ public final class OptionsReader {
   /** The default of every key: a string, number, boolean or list. */
   public static Map<String, Object> defaults() {
     var reference = reference();
-    return Maps.toMap(keys(reference), reference::getAnyRef);
+    var keys = reference.withOnlyPath("roster").entrySet().stream().map(Map.Entry::getKey);
+    return Maps.toMap(keys.sorted().toList(), reference::getAnyRef);
   }
 
   /**
@@ -335,12 +336,5 @@ public final class OptionsReader {
       throw new BadOption(
           key, expected, key.matches(".*(secret|token|store).*") ? "something else" : got);
     }
-  }
-
-  private static List<String> keys(Config reference) {
-    return reference.withOnlyPath("roster").entrySet().stream()
-        .map(Map.Entry::getKey)
-        .sorted()
-        .toList();
   }
 }

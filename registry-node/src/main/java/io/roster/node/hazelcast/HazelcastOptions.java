@@ -1,5 +1,7 @@
 package io.roster.node.hazelcast;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.roster.node.hazelcast.port.MemberSecurity;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -30,16 +32,12 @@ public record HazelcastOptions(
   }
 
   public HazelcastOptions {
-    if (clusterName.isBlank()) {
-      throw new IllegalArgumentException("expected a cluster name, got a blank one");
-    }
-    if (bind.isUnresolved() || bind.getAddress().isAnyLocalAddress()) {
-      throw new IllegalArgumentException(
-          "expected the address of one interface for the name store, got: " + bind);
-    }
-
-    if (!rebuildAfter.isPositive()) {
-      throw new IllegalArgumentException("expected a positive rebuildAfter, got: " + rebuildAfter);
-    }
+    checkArgument(!clusterName.isBlank(), "expected a cluster name, got a blank one");
+    checkArgument(
+        !bind.isUnresolved() && !bind.getAddress().isAnyLocalAddress(),
+        "expected the address of one interface for the name store, got: %s",
+        bind);
+    checkArgument(
+        rebuildAfter.isPositive(), "expected a positive rebuildAfter, got: %s", rebuildAfter);
   }
 }

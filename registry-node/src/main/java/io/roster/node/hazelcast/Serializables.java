@@ -10,6 +10,7 @@ import io.roster.node.hazelcast.internal.names.NameWrites;
 import io.roster.node.hazelcast.internal.workers.CopyOperations;
 import io.roster.node.hazelcast.internal.workers.HazelcastRecordStore;
 import io.roster.node.hazelcast.internal.workers.KeptRecords;
+import java.util.List;
 
 /** Creates the objects that members exchange by type id, so no class is loaded by name. */
 final class Serializables implements DataSerializableFactory {
@@ -23,10 +24,10 @@ final class Serializables implements DataSerializableFactory {
       case TypeIds.RECORD_MERGE_POLICY -> new RecordMergePolicy();
       case TypeIds.REPLICATED_BATCH -> new ReplicatedBatch();
       case TypeIds.KEPT_RECORDS -> new KeptRecords();
-      case TypeIds.COPY_COMMANDS -> new CopyOperations.Commands();
-      case TypeIds.COPY_OUTCOMES -> new CopyOperations.Outcomes();
-      case TypeIds.COPY_BACKUP -> new CopyOperations.Backup();
-      case TypeIds.COPY_WHOLE -> new CopyOperations.Whole();
+      case TypeIds.COPY_COMMANDS -> new CopyOperations.Commands(List.of());
+      case TypeIds.COPY_OUTCOMES -> new CopyOperations.Outcomes(List.of());
+      case TypeIds.COPY_BACKUP -> new CopyOperations.Backup(List.of());
+      case TypeIds.COPY_WHOLE -> new CopyOperations.Whole(List.of());
       case TypeIds.NAME_WRITES -> new NameWrites();
       default ->
           throw new IllegalArgumentException(

@@ -1,5 +1,7 @@
 package io.roster.node.names;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.roster.node.names.claim.Resolver;
 import java.time.Duration;
 
@@ -16,14 +18,12 @@ public record NamesOptions(Resolver resolver, Duration registerTimeout, Duration
       new NamesOptions(Resolver.KEEP_OLDER, Duration.ofSeconds(5), Duration.ofSeconds(3));
 
   public NamesOptions {
-    if (!registerTimeout.isPositive()) {
-      throw new IllegalArgumentException(
-          "expected registerTimeout to be positive, got: " + registerTimeout);
-    }
-    if (loserGrace.isNegative()) {
-      throw new IllegalArgumentException(
-          "expected loserGrace to be zero or more, got: " + loserGrace);
-    }
+    checkArgument(
+        registerTimeout.isPositive(),
+        "expected registerTimeout to be positive, got: %s",
+        registerTimeout);
+    checkArgument(
+        !loserGrace.isNegative(), "expected loserGrace to be zero or more, got: %s", loserGrace);
   }
 
   public NamesOptions withResolver(Resolver resolver) {

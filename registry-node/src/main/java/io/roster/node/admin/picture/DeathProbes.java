@@ -3,10 +3,7 @@ package io.roster.node.admin.picture;
 import io.roster.core.identity.NodeId;
 import io.roster.net.membership.Member;
 import io.roster.node.admin.picture.NodeStatus.State;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
+import io.roster.node.config.internal.IpAddresses;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,7 +35,7 @@ final class DeathProbes {
       results.put(dead.id(), running);
       Thread.startVirtualThread(
           () -> {
-            results.replace(dead.id(), running, new Result(probe(dead.gossipAddress()), nowMillis));
+            results.replace(dead.id(), running, new Result(probe(dead), nowMillis));
             onResult.run();
           });
     }
@@ -50,14 +47,7 @@ final class DeathProbes {
     results.keySet().retainAll(dead);
   }
 
-  private static State probe(InetSocketAddress address) {
-    try (var socket = new Socket()) {
-      socket.connect(address, TIMEOUT_MILLIS);
-      return State.CUT_OFF;
-    } catch (ConnectException refused) {
-      return State.DEAD;
-    } catch (IOException timedOutOrNoRoute) {
-      return State.CUT_OFF;
-    }
+  private static State probe(Member dead) {
+    return IpAddresses.refuses(dead.gossipAddress(), TIMEOUT_MILLIS) ? State.DEAD : State.CUT_OFF;
   }
 }

@@ -1,13 +1,17 @@
 package io.roster.node.config.internal;
 
+import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.Socket;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Hides differences between IPv4 and IPv6 addresses. */
+/** What this machine can tell about an address, in IPv4 and IPv6 alike. */
 public final class IpAddresses {
 
   private static final InetAddress IPV4_LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
@@ -40,6 +44,16 @@ public final class IpAddresses {
   /** Whether traffic to or from this address stays on this machine. */
   public static boolean isOwn(InetAddress address) {
     return address.isLoopbackAddress() || isPresent(address);
+  }
+
+  /** Whether the host refuses a connection. A timeout or a missing route is no refusal. */
+  public static boolean refuses(InetSocketAddress address, int timeoutMillis) {
+    try (var socket = new Socket()) {
+      socket.connect(address, timeoutMillis);
+      return false;
+    } catch (IOException e) {
+      return e instanceof ConnectException;
+    }
   }
 
   private static boolean isPresent(InetAddress address) {

@@ -76,13 +76,7 @@ final class MemberAcceptor {
   }
 
   private synchronized void closeOldest() {
-    pending
-        .oldest()
-        .ifPresent(
-            peer -> {
-              pending.remove(peer);
-              close(peer);
-            });
+    pending.oldest().ifPresent(this::drop);
   }
 
   private void serve(SocketChannel peer, String from) {
@@ -98,10 +92,14 @@ final class MemberAcceptor {
       LOG.debug("name store: lost a connection from {} in its handshake", from, e);
     } finally {
       if (!taken) {
-        removePending(peer);
-        close(peer);
+        drop(peer);
       }
     }
+  }
+
+  private void drop(SocketChannel peer) {
+    removePending(peer);
+    close(peer);
   }
 
   private synchronized void removePending(SocketChannel peer) {

@@ -1,5 +1,6 @@
 package io.roster.node.hazelcast.port;
 
+import com.google.common.primitives.Bytes;
 import io.roster.net.options.Cookie;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -76,11 +77,7 @@ final class SecretProof {
   }
 
   private static void send(Wire wire, byte type, byte[] body) throws IOException {
-    var message = new byte[2 + body.length];
-    message[0] = type;
-    message[1] = (byte) body.length;
-    System.arraycopy(body, 0, message, 2, body.length);
-    wire.write(message);
+    wire.write(Bytes.concat(new byte[] {type, (byte) body.length}, body));
   }
 
   private byte[] nonce() {

@@ -53,6 +53,9 @@ public final class HttpPort implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
 
+  /** The time that services get to return after an outage: an announcement's usual time to live. */
+  public static final Duration GRACE = Duration.ofSeconds(15);
+
   static final int UNTRUSTED_MAX = 1_024;
   private static final String BEARER = "Bearer ";
   private static final Duration READY_POLL = Duration.ofMillis(100);
@@ -80,19 +83,11 @@ public final class HttpPort implements AutoCloseable {
   private volatile long readyNanos;
   private final Javalin javalin;
 
-  /** Opens the port of the options. It refuses all requests until {@link #serveWhen}. */
+  /**
+   * Opens the port of the options. It refuses all requests until {@link #serveWhen}, and those of
+   * Prometheus for {@code grace} longer.
+   */
   public HttpPort(
-      NodeOptions options,
-      ProcessSystem system,
-      ByteBudget budget,
-      RegistryService registry,
-      NodeMeters node,
-      MessageRoutes messages)
-      throws IOException {
-    this(options, system, budget, registry, node, messages, PrometheusRoute.GRACE);
-  }
-
-  HttpPort(
       NodeOptions options,
       ProcessSystem system,
       ByteBudget budget,

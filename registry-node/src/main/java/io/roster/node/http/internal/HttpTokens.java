@@ -60,9 +60,7 @@ public final class HttpTokens {
   public static String issue(
       Path file, String name, List<Verb> verbs, List<String> prefixes, List<String> messages)
       throws IOException {
-    var random = new byte[32];
-    new SecureRandom().nextBytes(random);
-    String token = "roster_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+    String token = "roster_" + random();
     String line =
         PortRequest.JSON.toJson(
             new HttpToken(name, verbs, prefixes, messages, HttpToken.hash(token)));
@@ -77,6 +75,13 @@ public final class HttpTokens {
         StandardOpenOption.CREATE,
         StandardOpenOption.APPEND);
     return token;
+  }
+
+  /** Returns 256 random bits as text for a header or a URL. */
+  public static String random() {
+    var bytes = new byte[32];
+    new SecureRandom().nextBytes(bytes);
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
   /** A new token works at once. A changed or deleted line takes effect within a second. */

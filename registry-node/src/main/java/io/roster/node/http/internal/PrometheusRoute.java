@@ -28,9 +28,6 @@ import org.slf4j.LoggerFactory;
 final class PrometheusRoute {
   private static final Logger LOG = LoggerFactory.getLogger(PrometheusRoute.class);
 
-  /** The time that services get to return after an outage: an announcement's usual time to live. */
-  static final Duration GRACE = Duration.ofSeconds(15);
-
   static final int BYTES_MAX = 8 << 20;
   private static final int PAGE = 1_000;
   private static final Duration WARNING_GAP = Duration.ofMinutes(10);

@@ -1,12 +1,11 @@
 package io.roster.node.locks.internal;
 
-import com.google.common.base.Stopwatch;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessInfo;
 import io.roster.core.process.ProcessSystem;
+import io.roster.net.internal.Waits;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -118,10 +117,7 @@ public final class LockHolders implements AutoCloseable {
   }
 
   private void poll(Duration timeout, BooleanSupplier isDone) {
-    var waited = Stopwatch.createStarted();
-    while (!isClosed && !isDone.getAsBoolean() && waited.elapsed().compareTo(timeout) < 0) {
-      Uninterruptibles.sleepUninterruptibly(POLL);
-    }
+    var _ = Waits.pollUninterruptibly(() -> isClosed || isDone.getAsBoolean(), POLL, timeout);
   }
 
   public boolean isClosed() {

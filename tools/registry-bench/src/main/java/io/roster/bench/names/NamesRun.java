@@ -41,9 +41,7 @@ final class NamesRun implements AutoCloseable {
   private final Once<NamesCluster> started = new Once<>(this::start);
   private final Once<Rates> warm = new Once<>(() -> started.get().warmUp());
   private final Once<Filled> filled = new Once<>(this::fill);
-  private final Once<double[]> lookups = new Once<>(this::lookUp);
   private final Once<Killed> killed = new Once<>(this::kill);
-  private final Once<Joined> joined = new Once<>(this::join);
 
   /** Filling measures the heap only if a row for it comes first. Otherwise all bytes are NaN. */
   private boolean weighs;
@@ -107,18 +105,8 @@ final class NamesRun implements AutoCloseable {
     return filled.get();
   }
 
-  /** The lookups per second of a node and of a bare map. */
-  List<Rounds> lookups() throws Exception {
-    var passes = Doubles.asList(lookups.get());
-    return Lists.partition(passes, passes.size() / 2).stream().map(Rounds::new).toList();
-  }
-
   Killed killed() throws Exception {
     return killed.get();
-  }
-
-  Joined joined() throws Exception {
-    return joined.get();
   }
 
   Rates startLeaseClients() throws Exception {
@@ -280,9 +268,11 @@ final class NamesRun implements AutoCloseable {
     return List.of(new Rounds(inside), new Rounds(outside));
   }
 
-  private double[] lookUp() throws Exception {
+  /** The lookups per second of a node and of a bare map. */
+  List<Rounds> lookUp() throws Exception {
     var _ = filled.get();
-    return cluster.node(0).askList("lookups " + all);
+    var passes = Doubles.asList(cluster.node(0).askList("lookups " + all));
+    return Lists.partition(passes, passes.size() / 2).stream().map(Rounds::new).toList();
   }
 
   /** The names of one of the first three nodes: a range from each stage of filling. */
@@ -322,7 +312,7 @@ final class NamesRun implements AutoCloseable {
     return new Killed(free, waits[0], waits[1], waits[2], cluster.takeFailed("the kill"));
   }
 
-  private Joined join() throws Exception {
+  Joined join() throws Exception {
     var _ = killed.get();
     cluster.tellAll("stop");
     cluster.report("registering the names of the killed node again");

@@ -179,9 +179,10 @@ final class NamesWorkloads implements AutoCloseable {
   }
 
   private Group lookup() {
-    var map = new Baseline("ConcurrentHashMap", Map.of("get", _ -> run.lookups().get(1)));
+    var rates = new Once<>(run::lookUp);
+    var map = new Baseline("ConcurrentHashMap", Map.of("get", _ -> rates.get().get(1)));
     var work =
-        Workload.rate("whereis among %,d names".formatted(plan.names()), _ -> run.lookups().get(0));
+        Workload.rate("whereis among %,d names".formatted(plan.names()), _ -> rates.get().get(0));
     return Group.of("lookup", work.versus(map, "get", 0.8));
   }
 
@@ -200,10 +201,11 @@ final class NamesWorkloads implements AutoCloseable {
   }
 
   private Group join() {
+    var joined = new Once<>(run::join);
     return Group.of(
         "join",
-        atMost(5, "join: the node finds every name", Unit.SECONDS, _ -> run.joined().inSync()),
-        Workload.single("join: the node is ready", Unit.SECONDS, _ -> run.joined().ready()));
+        atMost(5, "join: the node finds every name", Unit.SECONDS, _ -> joined.get().inSync()),
+        Workload.single("join: the node is ready", Unit.SECONDS, _ -> joined.get().ready()));
   }
 
   private Group heal() {

@@ -61,12 +61,8 @@ record Rates(NamesPlan plan, NamesCluster cluster, LoadNode driver) {
   }
 
   /** Runs three rounds. Throws if anything failed. */
-  Rounds rate(String workload) throws InterruptedException {
-    var rates = new double[NamesCluster.ROUNDS];
-    for (int i = 0; i < rates.length; i++) {
-      rates[i] = round(workload);
-    }
-    var rate = Rounds.of(rates);
+  Rounds rate(String workload) throws Exception {
+    var rate = Rounds.repeat(NamesCluster.ROUNDS, () -> round(workload));
     long failed = cluster.takeFailed("the rounds");
     if (failed > 0) {
       throw new IllegalStateException(

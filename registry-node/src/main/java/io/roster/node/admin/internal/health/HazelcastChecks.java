@@ -1,5 +1,6 @@
 package io.roster.node.admin.internal.health;
 
+import io.roster.net.internal.Waits;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.internal.NodeParts;
@@ -7,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** The checks of {@code roster doctor} that concern the Hazelcast members of all nodes. */
 public record HazelcastChecks(NodeParts parts) {
@@ -31,7 +31,9 @@ public record HazelcastChecks(NodeParts parts) {
   private Check copies() {
     boolean isComplete =
         CompletableFuture.supplyAsync(
-                this::awaitCopies,
+                () ->
+                    Waits.pollUninterruptibly(
+                        parts.arbiter()::hasAllCopies, COPIES_POLL, COPIES_WAIT),
                 task -> Thread.ofPlatform().daemon().name("doctor-copies").start(task))
             .exceptionally(_ -> false) // the member has stopped meanwhile
             .completeOnTimeout(false, COPIES_WAIT.toMillis(), TimeUnit.MILLISECONDS)
@@ -46,16 +48,5 @@ public record HazelcastChecks(NodeParts parts) {
         parts.arbiter().members().size() > 1
             ? "every state has its copies on other nodes"
             : "there is no other node that could hold a copy");
-  }
-
-  private boolean awaitCopies() {
-    long deadline = System.nanoTime() + COPIES_WAIT.toNanos();
-    while (!parts.arbiter().hasAllCopies()) {
-      if (System.nanoTime() - deadline > 0) {
-        return false;
-      }
-      LockSupport.parkNanos(COPIES_POLL.toNanos());
-    }
-    return true;
   }
 }

@@ -90,10 +90,7 @@ public record LiveView(
 
   @Override
   public List<NameRow> names() {
-    return parts.names().claims().stream()
-        .sorted(Comparator.comparing(Claim::name))
-        .map(LiveView::row)
-        .toList();
+    return sorted(parts.names().streamClaims());
   }
 
   @Override
@@ -123,16 +120,13 @@ public record LiveView(
     var members = members();
     var up =
         parts.membership().members().stream().filter(Member::isUp).map(Member::id).collect(toSet());
-    var names =
-        parts
-            .names()
-            .streamClaims()
-            .filter(claim -> !up.contains(claim.owner().node()))
-            .sorted(Comparator.comparing(Claim::name))
-            .map(LiveView::row)
-            .toList();
+    var names = sorted(parts.names().streamClaims().filter(it -> !up.contains(it.owner().node())));
     var workers = sorted(parts.fleet().stored().active(_ -> false));
     return new Doctor.Snapshot(members, names, workers, certificate(), readiness());
+  }
+
+  private static List<NameRow> sorted(Stream<Claim> claims) {
+    return claims.sorted(Comparator.comparing(Claim::name)).map(LiveView::row).toList();
   }
 
   private static List<WorkerRow> sorted(List<WorkerView> workers) {

@@ -3,6 +3,8 @@ package io.roster.node.admin.internal.list;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Maps;
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.roster.node.admin.AdminRoutes.Request;
@@ -48,14 +50,8 @@ public record ListQuery(
         limitMax == NO_LIMIT ? "at least 1" : "1 to " + limitMax,
         limit);
     var where = new TreeMap<String, String>();
-    request
-        .query()
-        .forEach(
-            (name, value) -> {
-              if (name.startsWith(WHERE)) {
-                where.put(name.substring(WHERE.length()), value);
-              }
-            });
+    Maps.filterKeys(request.query(), name -> name.startsWith(WHERE))
+        .forEach((name, value) -> where.put(name.substring(WHERE.length()), value));
     return new ListQuery(
         name(request, "after"),
         (int) Math.min(limit, limitMax),
@@ -83,14 +79,11 @@ public record ListQuery(
   }
 
   private static boolean hasValue(JsonElement json, Predicate<String> isWanted) {
-    if (json.isJsonArray()) {
-      return json.getAsJsonArray().asList().stream().anyMatch(it -> hasValue(it, isWanted));
-    }
-    if (json.isJsonObject()) {
-      return json.getAsJsonObject().asMap().values().stream()
-          .anyMatch(it -> hasValue(it, isWanted));
-    }
-    return json.isJsonPrimitive() && isWanted.test(json.getAsString());
+    return switch (json) {
+      case JsonArray array -> array.asList().stream().anyMatch(it -> hasValue(it, isWanted));
+      case JsonObject row -> row.asMap().values().stream().anyMatch(it -> hasValue(it, isWanted));
+      default -> json.isJsonPrimitive() && isWanted.test(json.getAsString());
+    };
   }
 
   /** The query string of the page that follows the row with this key. */

@@ -6,32 +6,20 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.roster.core.time.Ticker;
 import io.roster.net.membership.internal.crypto.Rejection;
 import io.roster.net.membership.internal.udp.GossipStats;
+import io.roster.node.common.internal.meters.CachedScan;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
-import org.jspecify.annotations.Nullable;
 
 /** Exports the gossip statistics as metrics. Thread-safe. */
-public final class GossipMetrics {
+public record GossipMetrics(MeterRegistry registry, Supplier<GossipStats> latest) {
 
   /** All meters of one scrape share one snapshot. */
   private static final long FRESH_NANOS = Duration.ofMillis(500).toNanos();
 
-  private final MeterRegistry registry;
-  private final Supplier<GossipStats> source;
-  private final Ticker ticker;
-  private @Nullable GossipStats latest;
-  private long latestNanos;
-
-  private GossipMetrics(MeterRegistry registry, Supplier<GossipStats> source, Ticker ticker) {
-    this.registry = registry;
-    this.source = source;
-    this.ticker = ticker;
-  }
-
   public static void install(MeterRegistry registry, Supplier<GossipStats> source, Ticker ticker) {
-    new GossipMetrics(registry, source, ticker).install();
+    new GossipMetrics(registry, new CachedScan<>(source, ticker, _ -> FRESH_NANOS)).install();
   }
 
   private void install() {
@@ -66,24 +54,16 @@ public final class GossipMetrics {
   private void counter(
       String name, String description, ToDoubleFunction<GossipStats> value, String... tags) {
     // A meter references its source weakly, so pass the registry as the source.
-    FunctionCounter.builder("roster.gossip." + name, registry, _ -> value.applyAsDouble(now()))
+    FunctionCounter.builder(
+            "roster.gossip." + name, registry, _ -> value.applyAsDouble(latest.get()))
         .description(description)
         .tags(tags)
         .register(registry);
   }
 
   private void gauge(String name, String description, ToDoubleFunction<GossipStats> value) {
-    Gauge.builder("roster.gossip." + name, registry, _ -> value.applyAsDouble(now()))
+    Gauge.builder("roster.gossip." + name, registry, _ -> value.applyAsDouble(latest.get()))
         .description(description)
         .register(registry);
-  }
-
-  private synchronized GossipStats now() {
-    long nowNanos = ticker.nowNanos();
-    if (latest == null || nowNanos - latestNanos >= FRESH_NANOS) {
-      latest = source.get();
-      latestNanos = nowNanos;
-    }
-    return latest;
   }
 }

@@ -5,7 +5,6 @@ import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.nodes.PingResult;
-import io.roster.net.rpc.ProcessType;
 import io.roster.net.rpc.RemoteFunction;
 import io.roster.net.rpc.RpcResult;
 import io.roster.node.admin.AdminRoutes;
@@ -45,25 +44,12 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
   record TopicRow(String topic, int subscribers) {}
 
   public void install(AdminRoutes routes) {
-    var tools = parts.toolbox();
-    routes.get(
-        "/nodes",
-        list(NodeRow.class, NodeRow::node, () -> tools.nodes().list().stream().map(this::row)));
+    routes.get("/nodes", list(NodeRow.class, NodeRow::node, this::nodes));
     routes.post("/nodes/connect", this::connect);
     routes.post("/nodes/{node}/ping", this::ping);
     routes.post("/nodes/{node}/disconnect", this::disconnect);
-    routes.get(
-        "/functions",
-        list(
-            FunctionRow.class,
-            FunctionRow::function,
-            () -> tools.rpc().functions().stream().map(this::row)));
-    routes.get(
-        "/process-types",
-        list(
-            ProcessTypeRow.class,
-            ProcessTypeRow::type,
-            () -> tools.rpc().processTypes().stream().map(this::row)));
+    routes.get("/functions", list(FunctionRow.class, FunctionRow::function, this::functions));
+    routes.get("/process-types", list(ProcessTypeRow.class, ProcessTypeRow::type, this::types));
     routes.post("/nodes/{node}/functions/{name}", request -> call(function(request), request));
     routes.get("/groups", this::allGroups);
     routes.get("/groups/{scope}/{group}", this::members);
@@ -77,6 +63,10 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
     return request -> new ListPager<>(type, name).answer(request, rows.get());
   }
 
+  private Stream<NodeRow> nodes() {
+    return parts.toolbox().nodes().list().stream().map(this::row);
+  }
+
   private NodeRow row(NodeId node) {
     var relay = parts.transport().relays().get(node.name());
     return new NodeRow(
@@ -86,13 +76,17 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
         parts.transport().protocol(node.name()));
   }
 
-  private FunctionRow row(RemoteFunction<?, ?> function) {
-    return new FunctionRow(
-        function.name(), function.argument().getSimpleName(), function.result().getSimpleName());
+  private Stream<FunctionRow> functions() {
+    return parts.toolbox().rpc().functions().stream()
+        .map(
+            it ->
+                new FunctionRow(
+                    it.name(), it.argument().getSimpleName(), it.result().getSimpleName()));
   }
 
-  private ProcessTypeRow row(ProcessType<?> type) {
-    return new ProcessTypeRow(type.name(), type.argument().getSimpleName());
+  private Stream<ProcessTypeRow> types() {
+    return parts.toolbox().rpc().processTypes().stream()
+        .map(it -> new ProcessTypeRow(it.name(), it.argument().getSimpleName()));
   }
 
   private Object locks(Request request) {
@@ -108,12 +102,8 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
 
   private Object connect(Request request) {
     var seed = HostPort.parse(request.required("address"));
-    return answer(
-        seed,
-        parts
-            .toolbox()
-            .nodes()
-            .connect(new InetSocketAddress(seed.host(), seed.port()), CallTimeout.of(request)));
+    var address = new InetSocketAddress(seed.host(), seed.port());
+    return answer(seed, parts.toolbox().nodes().connect(address, CallTimeout.of(request)));
   }
 
   private Object ping(Request request) {

@@ -90,7 +90,7 @@ public final class AdminConsole {
             ? LocalAdminPorts.substituteFor(first).orElse(first)
             : first;
     if (!chosen.equals(first)) {
-      err().println("no node at " + HostPort.of(first) + ", using " + HostPort.of(chosen));
+      note("no node at " + HostPort.of(first) + ", using " + HostPort.of(chosen));
     }
     return HostPort.of(chosen).toString();
   }
@@ -102,9 +102,7 @@ public final class AdminConsole {
   }
 
   private Optional<Certificates> certificates() {
-    return Optional.ofNullable(certificates)
-        .or(() -> variable("ROSTER_CLUSTER_CERTS").map(UserValues::path))
-        .map(Certificates::in);
+    return path(certificates, "ROSTER_CLUSTER_CERTS").map(Certificates::in);
   }
 
   private String token(AdminAddress node) {
@@ -127,6 +125,10 @@ public final class AdminConsole {
     return Optional.ofNullable(System.getenv(name))
         .map(UserValues::unquoted)
         .filter(value -> !value.isEmpty());
+  }
+
+  public static Optional<Path> path(@Nullable Path flag, String variable) {
+    return Optional.ofNullable(flag).or(() -> variable(variable).map(UserValues::path));
   }
 
   public static <T> T option(String name, Supplier<T> reader) {
@@ -191,24 +193,27 @@ public final class AdminConsole {
 
   /** Prints a line and returns the exit code for success. */
   public int print(String line) {
-    out().println(line);
-    out().flush();
+    println(out(), line);
     return RosterCommand.OK;
   }
 
   /** Prints a line beside the result. With {@code --json}, it goes to standard error. */
   public void hint(String line) {
-    var to = isJson() ? spec.commandLine().getErr() : out();
-    to.println(line);
-    to.flush();
+    println(isJson() ? spec.commandLine().getErr() : out(), line);
   }
 
-  /** For progress and warnings. */
-  public PrintWriter err() {
-    return spec.commandLine().getErr();
+  /** Prints progress or a warning to standard error. */
+  public void note(String line) {
+    println(spec.commandLine().getErr(), line);
   }
 
   public PrintWriter out() {
     return spec.commandLine().getOut();
+  }
+
+  /** Flushes the line, because the reader may be waiting for it. */
+  public static void println(PrintWriter to, String line) {
+    to.println(line);
+    to.flush();
   }
 }

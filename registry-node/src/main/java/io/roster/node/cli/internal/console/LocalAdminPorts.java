@@ -1,10 +1,8 @@
 package io.roster.node.cli.internal.console;
 
 import io.roster.node.admin.TokenFile;
-import java.io.IOException;
-import java.net.ConnectException;
+import io.roster.node.config.internal.IpAddresses;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -19,7 +17,8 @@ final class LocalAdminPorts {
 
   /** Tries only ports with a token file of this user, because others may not belong to a node. */
   static Optional<InetSocketAddress> substituteFor(InetSocketAddress first) {
-    return substituteFor(first, it -> TokenFile.find(it).isPresent(), LocalAdminPorts::refuses);
+    return substituteFor(
+        first, it -> TokenFile.find(it).isPresent(), it -> IpAddresses.refuses(it, CONNECT_MILLIS));
   }
 
   static Optional<InetSocketAddress> substituteFor(
@@ -34,14 +33,5 @@ final class LocalAdminPorts {
     return others.isEmpty() || !isDown.test(first)
         ? Optional.empty()
         : others.stream().filter(isDown.negate()).findFirst();
-  }
-
-  private static boolean refuses(InetSocketAddress address) {
-    try (var socket = new Socket()) {
-      socket.connect(address, CONNECT_MILLIS);
-      return false;
-    } catch (IOException e) {
-      return e instanceof ConnectException;
-    }
   }
 }

@@ -2,6 +2,7 @@ package io.roster.node.cli.internal.launch;
 
 import com.google.common.collect.ImmutableMap;
 import io.roster.node.admin.Json;
+import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.launch.ClusterLayout.Node;
 import io.roster.node.cli.internal.launch.ClusterLayout.Port;
 import java.io.PrintWriter;
@@ -71,15 +72,14 @@ record ClusterOutput(PrintWriter out, PrintWriter err, boolean isJson) {
 
   /** For progress, warnings and what the nodes print. */
   void note(String line) {
-    err.println(line);
-    err.flush();
+    AdminConsole.println(err, line);
   }
 
   private void print(String event, Map<String, ?> values, String text) {
-    out.println(
+    AdminConsole.println(
+        out,
         isJson
             ? Json.line(ImmutableMap.builder().put("event", event).putAll(values).buildOrThrow())
             : text);
-    out.flush();
   }
 }

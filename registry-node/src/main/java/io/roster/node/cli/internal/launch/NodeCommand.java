@@ -228,15 +228,11 @@ public final class NodeCommand implements RosterCommand {
   }
 
   private void note(String line) {
-    var err = spec.commandLine().getErr();
-    err.println(line);
-    err.flush();
+    AdminConsole.println(spec.commandLine().getErr(), line);
   }
 
   private void println(String line) {
-    var out = spec.commandLine().getOut();
-    out.println(line);
-    out.flush();
+    AdminConsole.println(spec.commandLine().getOut(), line);
   }
 
   private static String page(RosterNode node) {

@@ -107,7 +107,7 @@ public final class AdminCommands {
             .request("POST", path, json.orElse("{}"), Duration.ofMillis(timeoutMs).plusSeconds(5));
     var typed = response.getAsJsonObject().get("typedReply");
     if (!admin.isJson() && typed != null) {
-      admin.err().println("with the names of variants: " + typed);
+      admin.note("with the names of variants: " + typed);
     }
     return admin.print(response, result -> result.get("reply").toString());
   }

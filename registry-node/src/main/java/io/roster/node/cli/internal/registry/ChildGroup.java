@@ -3,7 +3,7 @@ package io.roster.node.cli.internal.registry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Stopwatch;
-import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.net.internal.Waits;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.internal.console.StopSignals;
 import java.io.IOException;
@@ -110,17 +110,13 @@ final class ChildGroup {
   int end(Duration grace) {
     var spent = Stopwatch.createStarted();
     terminate();
-    while (signal("0") && spent.elapsed().compareTo(grace) < 0) {
-      Uninterruptibles.sleepUninterruptibly(POLL);
-    }
+    var _ = Waits.pollUninterruptibly(() -> !signal("0"), POLL, grace.minus(spent.elapsed()));
     command.destroyForcibly();
     var _ = signal("KILL");
     // Only now, so that no member of the group gets SIGTERM twice.
     descendants.forEach(ProcessHandle::destroy);
-    while (descendants.stream().anyMatch(ProcessHandle::isAlive)
-        && spent.elapsed().compareTo(grace) < 0) {
-      Uninterruptibles.sleepUninterruptibly(POLL);
-    }
+    BooleanSupplier areGone = () -> descendants.stream().noneMatch(ProcessHandle::isAlive);
+    var _ = Waits.pollUninterruptibly(areGone, POLL, grace.minus(spent.elapsed()));
     descendants.forEach(ProcessHandle::destroyForcibly);
     guard.destroyForcibly();
     return command.onExit().join().exitValue();

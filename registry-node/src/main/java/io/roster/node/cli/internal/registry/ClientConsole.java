@@ -1,12 +1,13 @@
 package io.roster.node.cli.internal.registry;
 
 import static io.roster.node.cli.internal.console.AdminConsole.option;
+import static io.roster.node.cli.internal.console.AdminConsole.path;
+import static io.roster.node.cli.internal.console.AdminConsole.println;
 import static io.roster.node.cli.internal.console.AdminConsole.variable;
 
 import com.google.common.base.CharMatcher;
 import io.roster.net.client.RosterClient;
 import io.roster.net.internal.input.Secrets;
-import io.roster.net.internal.input.UserValues;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
 import io.roster.node.admin.Json;
@@ -118,10 +119,6 @@ final class ClientConsole {
         LinkOptions.of(name, Cookie.of(secret.isEmpty() ? Cookie.DEVELOPMENT : secret)));
   }
 
-  private static Optional<Path> path(@Nullable Path flag, String variable) {
-    return Optional.ofNullable(flag).or(() -> variable(variable).map(UserValues::path));
-  }
-
   private Optional<String> givenAddresses() {
     return Optional.ofNullable(addresses).or(() -> variable("ROSTER_CONNECT"));
   }
@@ -156,14 +153,12 @@ final class ClientConsole {
 
   /** Prints progress or a warning to standard error. */
   void note(String text) {
-    err().println("roster: " + plain(text));
-    err().flush();
+    println(err(), "roster: " + plain(text));
   }
 
   /** Prints one line: the text, or with {@code --json} the event. */
   void print(PrintWriter to, String text, Object event) {
-    to.println(json.isOn() ? Json.line(event) : plain(text));
-    to.flush();
+    println(to, json.isOn() ? Json.line(event) : plain(text));
   }
 
   /** Metadata must not control the terminal. */

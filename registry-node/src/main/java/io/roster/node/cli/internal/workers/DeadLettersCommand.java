@@ -84,7 +84,7 @@ public final class DeadLettersCommand implements RosterCommand {
       unconfirmed.addAll(part.getAsJsonArray("unconfirmed"));
       next = part.get("next").getAsString();
       if (!next.isEmpty()) {
-        admin.err().printf("%s %d so far%n", verb, letters).flush();
+        admin.note("%s %d so far".formatted(verb, letters));
       }
     } while (!next.isEmpty());
     var result = new JsonObject();

@@ -62,7 +62,7 @@ public final class ExportCommand implements RosterCommand {
     try {
       if (freezes) {
         mustUnfreeze = !client.get(FREEZE).getAsJsonObject().get("frozen").getAsBoolean();
-        admin.err().println("freezing the cluster; 'roster unfreeze' ends that");
+        admin.note("freezing the cluster; 'roster unfreeze' ends that");
         warnOfUnreached(client.request("POST", FREEZE, "", TIMEOUT));
       }
       ExportTally tally = download(client, partial);
@@ -99,7 +99,7 @@ public final class ExportCommand implements RosterCommand {
   private ExportTally download(AdminClient client, Path partial) {
     try (InputStream body = client.download("/stored-workers?frozen=" + freezes, TIMEOUT);
         var channel = FileChannel.open(partial, WRITE)) {
-      var tally = new ExportTally(new ExportReader(body), admin.err(), "exporting");
+      var tally = new ExportTally(new ExportReader(body), admin::note, "exporting");
       var out = new ExportWriter(Channels.newOutputStream(channel), tally.info());
       for (var worker = tally.next(); worker.isPresent(); worker = tally.next()) {
         out.write(worker.get());
@@ -124,11 +124,9 @@ public final class ExportCommand implements RosterCommand {
 
   private void warnOfUnreached(JsonElement response) {
     for (JsonElement node : response.getAsJsonObject().getAsJsonArray("unreached")) {
-      admin
-          .err()
-          .println(
-              "warning: node %s has failed. If it is only cut off, it still takes writes."
-                  .formatted(node.getAsString()));
+      admin.note(
+          "warning: node %s has failed. If it is only cut off, it still takes writes."
+              .formatted(node.getAsString()));
     }
   }
 }

@@ -5,7 +5,6 @@ import io.roster.node.fleet.internal.export.wire.ExportInfo;
 import io.roster.node.fleet.internal.export.wire.ExportReader;
 import io.roster.node.fleet.internal.store.Imported;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
@@ -15,6 +14,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Reads the workers of an export, counts them, and reports the progress every second. */
 final class ExportTally {
@@ -22,7 +22,7 @@ final class ExportTally {
   private static final long PROGRESS_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final ExportReader reader;
-  private final PrintWriter progress;
+  private final Consumer<String> progress;
   private final String activity;
   private long reportedNanos = System.nanoTime();
   private long ids;
@@ -30,7 +30,7 @@ final class ExportTally {
   private long kept;
   private long bytes;
 
-  ExportTally(ExportReader reader, PrintWriter progress, String activity) {
+  ExportTally(ExportReader reader, Consumer<String> progress, String activity) {
     this.reader = reader;
     this.progress = progress;
     this.activity = activity;
@@ -41,9 +41,8 @@ final class ExportTally {
     if (System.nanoTime() - reportedNanos >= PROGRESS_NANOS) {
       reportedNanos = System.nanoTime();
       long total = Math.max(workers(), info().workersEstimate());
-      progress.println(
+      progress.accept(
           String.format(Locale.ROOT, "%s: %,d of about %,d workers", activity, workers(), total));
-      progress.flush();
     }
     Optional<Imported> next = reader.next();
     next.ifPresent(this::count);

@@ -65,7 +65,7 @@ final class FillViewCommand implements RosterCommand {
       page.getAsJsonArray("unconfirmed").forEach(id -> fail(id, "it does not answer"));
       after = page.get("last").getAsString();
       if (progress.tryAcquire()) {
-        note(
+        admin.note(
             "%d of %s ids, up to %s"
                 .formatted(filled + skipped + failed, page.get("total"), page.get("last")));
       }
@@ -87,13 +87,8 @@ final class FillViewCommand implements RosterCommand {
 
   private void fail(JsonElement id, String reason) {
     if (++failed <= LISTED_MAX) {
-      note("id " + id + ": " + reason);
+      admin.note("id " + id + ": " + reason);
     }
-  }
-
-  private void note(String line) {
-    admin.err().println(line);
-    admin.err().flush();
   }
 
   private int report() {
@@ -106,7 +101,7 @@ final class FillViewCommand implements RosterCommand {
             result,
             _ -> "filled: %d, without a view: %d, failed: %d".formatted(filled, skipped, failed));
     if (filled == 0 && failed == 0 && skipped > 0) {
-      note("the type has no view on its nodes, so roster_states has no rows of it");
+      admin.note("the type has no view on its nodes, so roster_states has no rows of it");
     }
     return failed > 0 ? FAILED : OK;
   }

@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.roster.node.admin.Json;
+import io.roster.node.admin.internal.AdminGson;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.internal.console.AdminClient;
@@ -99,7 +100,7 @@ public final class ImportCommand implements RosterCommand {
 
   private ExportTally read(FileChannel channel, String activity) throws IOException {
     var reader = new ExportReader(Channels.newInputStream(channel.position(0)));
-    return new ExportTally(reader, admin.err(), activity);
+    return new ExportTally(reader, admin::note, activity);
   }
 
   /** Keeps the file's workers from starting, and returns the name of that hold. */
@@ -113,7 +114,7 @@ public final class ImportCommand implements RosterCommand {
             .upload(HOLDS + "?replace=" + replaces, names.bytes()::writeTo, ExportCommand.TIMEOUT)
             .getAsJsonObject();
     if (hold.get("oldNodes").getAsBoolean()) {
-      admin.err().println(OLD_NODES);
+      admin.note(OLD_NODES);
     }
     return hold.get("name").getAsString();
   }
@@ -123,7 +124,7 @@ public final class ImportCommand implements RosterCommand {
       AdminClient client, FileChannel channel, long workers, @Nullable JsonArray holds) {
     try {
       if (holds == null) {
-        admin.err().println(OLD_NODES);
+        admin.note(OLD_NODES);
         sendParts(client, channel);
         return;
       }
@@ -136,8 +137,7 @@ public final class ImportCommand implements RosterCommand {
           .map(JsonElement::getAsString)
           .filter(other -> !other.equals(hold))
           .forEach(
-              other ->
-                  admin.err().println("warning: besides this one, " + ImportHolds.describe(other)));
+              other -> admin.note("warning: besides this one, " + ImportHolds.describe(other)));
     } catch (IOException | CommandFailure e) {
       throw CommandFailure.failed(
           String.format(
@@ -194,8 +194,8 @@ public final class ImportCommand implements RosterCommand {
     json.addProperty("same", same);
     json.addProperty("replaced", replaced);
     json.addProperty("different", different);
-    json.add("differentExamples", array(examples));
-    json.add("unknownTypes", array(unknownTypes));
+    json.add("differentExamples", AdminGson.COMPACT.toJsonTree(examples));
+    json.add("unknownTypes", AdminGson.COMPACT.toJsonTree(unknownTypes));
     String counts =
         String.format(
             Locale.ROOT,
@@ -206,7 +206,7 @@ public final class ImportCommand implements RosterCommand {
             different);
     admin.print(json, _ -> checked.text(file) + System.lineSeparator() + counts);
     if (!unknownTypes.isEmpty()) {
-      admin.err().println("warning: no node can run these types yet: " + unknownTypes);
+      admin.note("warning: no node can run these types yet: " + unknownTypes);
     }
     if (different > 0) {
       throw CommandFailure.failed(
@@ -221,11 +221,5 @@ public final class ImportCommand implements RosterCommand {
                   : "--replace replaces them"));
     }
     return OK;
-  }
-
-  private static JsonArray array(Iterable<String> texts) {
-    var array = new JsonArray();
-    texts.forEach(array::add);
-    return array;
   }
 }

@@ -25,10 +25,22 @@ import org.jspecify.annotations.Nullable;
 record JsonValues(LocalCodec<?> codec) implements TypeAdapterFactory {
 
   @Override
-  @SuppressWarnings("unchecked") // the adapter gets only instances of the type it was chosen for
   public <T> @Nullable TypeAdapter<T> create(Gson gson, TypeToken<T> type) {
     Function<Object, ?> shown = shown(type.getRawType());
-    return shown == null ? null : (TypeAdapter<T>) new Adapter(gson, shown);
+    if (shown == null) {
+      return null;
+    }
+    return new TypeAdapter<T>() {
+      @Override
+      public void write(JsonWriter out, @Nullable T value) throws IOException {
+        gson.getAdapter(Object.class).write(out, value == null ? null : shown.apply(value));
+      }
+
+      @Override
+      public T read(JsonReader in) {
+        throw new IllegalStateException("invariant: JsonBinding reads this type");
+      }
+    };
   }
 
   private @Nullable Function<Object, ?> shown(Class<?> raw) {
@@ -53,25 +65,5 @@ record JsonValues(LocalCodec<?> codec) implements TypeAdapterFactory {
 
   private static Object orNull(Optional<?> value) {
     return value.isPresent() ? value.get() : JsonNull.INSTANCE;
-  }
-
-  private static final class Adapter extends TypeAdapter<Object> {
-    private final Gson gson;
-    private final Function<Object, ?> shown;
-
-    Adapter(Gson gson, Function<Object, ?> shown) {
-      this.gson = gson;
-      this.shown = shown;
-    }
-
-    @Override
-    public void write(JsonWriter out, @Nullable Object value) throws IOException {
-      gson.getAdapter(Object.class).write(out, value == null ? null : shown.apply(value));
-    }
-
-    @Override
-    public Object read(JsonReader in) {
-      throw new IllegalStateException("invariant: JsonBinding reads this type");
-    }
   }
 }

@@ -1,6 +1,7 @@
 package io.roster.node.common.internal.meters;
 
 import io.roster.core.time.Ticker;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,15 +16,20 @@ public final class CachedScan<T> implements Supplier<T> {
 
   private final Supplier<T> scan;
   private final Ticker ticker;
-  private final int ratio;
+  private final LongUnaryOperator ageNanos;
   private @Nullable T result;
   private long expiresNanos;
 
   /** A result is reused for {@code ratio} times as long as its scan took, at most five seconds. */
   public CachedScan(Supplier<T> scan, Ticker ticker, int ratio) {
+    this(scan, ticker, tookNanos -> Math.min(AGE_NANOS_MAX, ratio * tookNanos));
+  }
+
+  /** {@code ageNanos} gets the time that a scan took, and returns how long to reuse its result. */
+  public CachedScan(Supplier<T> scan, Ticker ticker, LongUnaryOperator ageNanos) {
     this.scan = scan;
     this.ticker = ticker;
-    this.ratio = ratio;
+    this.ageNanos = ageNanos;
   }
 
   @Override
@@ -32,7 +38,7 @@ public final class CachedScan<T> implements Supplier<T> {
     if (result == null || startNanos - expiresNanos >= 0) {
       result = scan.get();
       long endNanos = ticker.nowNanos();
-      expiresNanos = endNanos + Math.min(AGE_NANOS_MAX, ratio * (endNanos - startNanos));
+      expiresNanos = endNanos + ageNanos.applyAsLong(endNanos - startNanos);
     }
     return result;
   }

@@ -57,11 +57,7 @@ public final class CopyOperations {
     private List<MemoryCommand> commands;
     private PartitionCopy.Executed executed = new PartitionCopy.Executed(List.of(), List.of());
 
-    public Commands() {
-      this(List.of());
-    }
-
-    Commands(List<MemoryCommand> commands) {
+    public Commands(List<MemoryCommand> commands) {
       this.commands = commands;
     }
 
@@ -119,11 +115,7 @@ public final class CopyOperations {
 
     private List<MemoryOutcome> outcomes;
 
-    public Outcomes() {
-      this(List.of());
-    }
-
-    Outcomes(List<MemoryOutcome> outcomes) {
+    public Outcomes(List<MemoryOutcome> outcomes) {
       this.outcomes = outcomes;
     }
 
@@ -175,11 +167,7 @@ public final class CopyOperations {
   /** What a batch of commands has changed. */
   public static final class Backup extends WithFacts implements BackupOperation {
 
-    public Backup() {
-      this(List.of());
-    }
-
-    Backup(List<MemoryFact> facts) {
+    public Backup(List<MemoryFact> facts) {
       super(facts);
     }
 
@@ -192,11 +180,7 @@ public final class CopyOperations {
   /** Replaces a copy. */
   public static final class Whole extends WithFacts {
 
-    public Whole() {
-      this(List.of());
-    }
-
-    Whole(List<MemoryFact> facts) {
+    public Whole(List<MemoryFact> facts) {
       super(facts);
     }
 

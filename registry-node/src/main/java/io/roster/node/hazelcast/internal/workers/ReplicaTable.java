@@ -7,6 +7,7 @@ import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -15,41 +16,34 @@ public record ReplicaTable(Node node) {
 
   /** The members of all replicas of all partitions. A failed migration changes none. */
   List<Optional<Address>> replicas() {
-    return Stream.of(node.getPartitionService().getInternalPartitions())
-        .flatMap(partition -> replicas(partition, IPartition.MAX_BACKUP_COUNT + 1))
-        .toList();
+    return replicasByPartition(IPartition.MAX_BACKUP_COUNT + 1).flatMap(List::stream).toList();
   }
 
   /** The number of partitions of which this member has a copy. Further replicas hold no data. */
   int held() {
     var self = Optional.of(node.getThisAddress());
     return (int)
-        Stream.of(node.getPartitionService().getInternalPartitions())
-            .filter(
-                partition -> replicas(partition, MemoryPartitions.COPIES).anyMatch(self::equals))
-            .count();
+        replicasByPartition(MemoryPartitions.COPIES).filter(it -> it.contains(self)).count();
   }
 
   /** The copies of the partition that has the fewest. Empty until partitions are assigned. */
   public Optional<Integer> fewestCopies() {
-    var service = node.getPartitionService();
-    if (!service.isPartitionAssignmentDone()) {
+    if (!node.getPartitionService().isPartitionAssignmentDone()) {
       return Optional.empty();
     }
-    return Stream.of(service.getInternalPartitions())
-        .map(
-            partition ->
-                (int)
-                    replicas(partition, MemoryPartitions.COPIES)
-                        .flatMap(Optional::stream)
-                        .filter(holder -> node.getClusterService().getMember(holder) != null)
-                        .count())
+    Predicate<Address> isMember = holder -> node.getClusterService().getMember(holder) != null;
+    return replicasByPartition(MemoryPartitions.COPIES)
+        .map(it -> (int) it.stream().flatMap(Optional::stream).filter(isMember).count())
         .min(Integer::compare);
   }
 
-  private static Stream<Optional<Address>> replicas(IPartition partition, int count) {
-    return IntStream.range(0, count)
-        .mapToObj(index -> Optional.ofNullable(partition.getReplicaAddress(index)));
+  private Stream<List<Optional<Address>>> replicasByPartition(int count) {
+    return Stream.of(node.getPartitionService().getInternalPartitions())
+        .map(
+            partition ->
+                IntStream.range(0, count)
+                    .mapToObj(index -> Optional.ofNullable(partition.getReplicaAddress(index)))
+                    .toList());
   }
 
   /** Lets a graceful shutdown continue as if the master had confirmed the hand-over. */

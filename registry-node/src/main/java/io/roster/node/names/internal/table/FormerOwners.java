@@ -19,16 +19,14 @@ public final class FormerOwners {
   private static final int REMEMBERED_MAX = 16_384;
   private static final int DOUBTED_MAX = 4_096;
 
-  /** The last owner of the names that have most recently lost theirs. */
-  private final SequencedMap<ProcessName, Tenure> last = new LinkedHashMap<>();
+  /** The last epoch of the names that have most recently lost their owner. */
+  private final SequencedMap<ProcessName, Long> last = new LinkedHashMap<>();
 
   private final Map<RegistrationId, Claim> doubted = new LinkedHashMap<>();
 
-  private record Tenure(long epoch, long since) {}
-
   /** Call it when lookups stop showing {@code claim}. */
   void ended(Claim claim) {
-    last.putLast(claim.name(), new Tenure(claim.epoch(), claim.since()));
+    last.putLast(claim.name(), claim.epoch());
     if (last.size() > REMEMBERED_MAX) {
       last.pollFirstEntry();
     }
@@ -39,9 +37,9 @@ public final class FormerOwners {
     if (shown.isPresent() && shown.get().since() == claim.since()) {
       return false;
     }
-    Tenure before = last.get(claim.name());
+    Long before = last.get(claim.name());
     return (shown.isPresent() && claim.epoch() < shown.get().epoch())
-        || (before != null && claim.epoch() <= before.epoch);
+        || (before != null && claim.epoch() <= before);
   }
 
   /** Returns false at the limit. So many at once are the conflicts of a heal, which are current. */
