@@ -2,7 +2,6 @@ package io.roster.testkit.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.core.identity.ProcessName;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryReply.Failed;
@@ -170,61 +169,6 @@ class LeaseFailoverTest {
         .isInstanceOfSatisfying(
             RegistryReply.Failed.class,
             it -> assertThat(it.problem()).isEqualTo(RegistryReply.Problem.UNAVAILABLE));
-  }
-
-  @ParameterizedTest(name = "{0} voters")
-  @ValueSource(ints = {0, 3})
-  void a_large_lease_keeps_its_names_until_it_claims_them_after_the_failover(int voters) {
-    adoptLargeLease(voters);
-
-    assertThat(ask(2, acquire("rival", 0, 0))).isInstanceOf(Taken.class);
-    simulation.runFor(Duration.ofSeconds(5));
-
-    assertThat(isClaimed()).isTrue();
-  }
-
-  @Test
-  void a_request_for_a_name_of_a_large_lease_does_not_wait_for_the_failover() {
-    adoptLargeLease(0);
-    simulation.runFor(Duration.ofMillis(500));
-    assertThat(isClaimed()).isFalse();
-
-    var reply = submit(1, acquire("large", 0, 0));
-    simulation.runFor(Duration.ofMillis(500));
-
-    assertThat(reply).isCompletedWithValueMatching(Granted.class::isInstance);
-  }
-
-  @Test
-  void a_large_lease_that_expires_in_a_pause_of_its_adopter_claims_no_name_afterwards() {
-    adoptLargeLease(0);
-    Runnable resume = cluster.freeze(1);
-    simulation.runFor(TTL.plusSeconds(30));
-    assertThat(showsName(cluster.nodes.get(2))).isFalse();
-    simulation.invariant("no claim", () -> assertThat(isClaimed()).isFalse());
-
-    resume.run();
-    simulation.runFor(Duration.ofSeconds(15));
-
-    assertThat(cluster.nodes.subList(1, 3)).noneMatch(LeaseFailoverTest::showsName);
-  }
-
-  private void adoptLargeLease(int voters) {
-    start(voters);
-    open(2, "rival");
-    openWithName(0, "large");
-    for (int i = 0; i < 300; i++) {
-      var _ = submit(0, new Acquire("large", "name" + i, false, Map.of(), 0, 0));
-    }
-    simulation.runFor(Duration.ofSeconds(2));
-    cluster.crash(0);
-    assertThat(ask(1, new Renew("large"))).isEqualTo(new Done());
-  }
-
-  private boolean isClaimed() {
-    return cluster.nodes.stream()
-        .skip(1)
-        .anyMatch(node -> node.table.localOwner(new ProcessName(NAME)).isPresent());
   }
 
   private void start(int voters) {

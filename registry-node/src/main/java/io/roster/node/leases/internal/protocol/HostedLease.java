@@ -91,10 +91,6 @@ final class HostedLease {
     return agenda.now() < deadlineNanos;
   }
 
-  boolean hasExpired() {
-    return phase != Phase.STARTING && !isRunning();
-  }
-
   long remainingNanos() {
     return deadlineNanos - agenda.now();
   }

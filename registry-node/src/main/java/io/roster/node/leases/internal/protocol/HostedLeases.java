@@ -139,7 +139,6 @@ final class HostedLeases {
     if (!byKey.containsKey(record.key)) {
       startProcess(OptionalLong.empty(), _ -> {})
           .ifPresent(process -> bid(record, process, () -> remainingNanos(record), _ -> {}));
-      find(record.key).ifPresent(lease -> lease.names.postponeRestore(lease::hasExpired));
     }
   }
 

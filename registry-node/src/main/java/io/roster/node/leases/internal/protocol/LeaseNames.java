@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +35,6 @@ final class LeaseNames {
   private static final int DEFERRED_MAX = 1_024;
   private static final int RESTORING_MAX = 256;
   private static final long RETRY_NANOS = 100_000_000L;
-
-  /** How long the name store and the clients need to recover from the failure of a node. */
-  private static final long FAILOVER_NANOS = 2_000_000_000L;
 
   /** For the list of locks. */
   private static final Map<String, String> LOCK_OWNER = Map.of("owner", "lease");
@@ -66,7 +62,6 @@ final class LeaseNames {
   private final List<Runnable> awaitingRestore = new ArrayList<>();
   private int deferred;
   private int restoring;
-  private boolean isPostponed;
 
   private record Missing(Mode mode, long token, Map<String, String> metadata) {}
 
@@ -131,7 +126,6 @@ final class LeaseNames {
     if (held != null && claimed.contains(name)) {
       repeat(held, metadata, reply);
     } else if (charged.containsKey(name)) {
-      restoreNow();
       reply.accept(LeaseReplies.NOT_HERE); // until it is restored
     } else if (charged.size() >= NAMES_MAX) {
       reply.accept(LeaseReplies.limit(NAMES_MAX, "names and locks of a lease"));
@@ -262,25 +256,6 @@ final class LeaseNames {
     restoreMore();
   }
 
-  /**
-   * Call it at an adoption. Claiming many names would slow the failover, and their reservations
-   * keep them meanwhile, so that waits unless a request needs it.
-   */
-  void postponeRestore(BooleanSupplier hasExpired) {
-    isPostponed = record.names.size() > RESTORING_MAX;
-    if (isPostponed) {
-      var _ =
-          agenda.after(
-              FAILOVER_NANOS,
-              () -> {
-                // After a long pause, the other nodes may have given the names away.
-                if (!hasExpired.getAsBoolean()) {
-                  restoreNow();
-                }
-              });
-    }
-  }
-
   /** Makes the claims follow the record, after an adoption or a merge. */
   void reconcile() {
     for (ProcessName name : List.copyOf(charged.keySet())) {
@@ -321,18 +296,13 @@ final class LeaseNames {
     restoreMore();
   }
 
-  private void restoreNow() {
-    isPostponed = false;
-    restoreMore();
-  }
-
   private void restoreMore() {
     if (missing.isEmpty() && !awaitingRestore.isEmpty()) {
       var tasks = List.copyOf(awaitingRestore);
       awaitingRestore.clear();
       tasks.forEach(Runnable::run);
     }
-    if (missing.isEmpty() || isPostponed || restoring > RESTORING_MAX / 2) {
+    if (missing.isEmpty() || restoring > RESTORING_MAX / 2) {
       return;
     }
     for (var entry : missing.entrySet()) {
