@@ -57,10 +57,17 @@ public record JvmLaunch(
     }
   }
 
-  /** Limits the heap, and uses one GC thread and one compiler because many JVMs share few cores. */
+  /**
+   * Limits the heap, and uses one GC thread and one compiler because many JVMs share few cores. The
+   * code cache keeps its usual size: in a small one, the first traffic causes a full collection.
+   */
   public JvmLaunch withSmallJvm(int heapMb) {
     return withJvmOptions(
-        List.of("-Xmx" + heapMb + "m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        List.of(
+            "-Xmx" + heapMb + "m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:ReservedCodeCacheSize=240m"));
   }
 
   public JvmLaunch withJvmOptions(List<String> more) {
