@@ -123,10 +123,20 @@ final class Partitions implements NameRegistry {
 
   /** A partition may choose not to run, as at the supervisor's start. */
   private static boolean isSuccess(ChildResult started) {
-    return started instanceof ChildResult.Started
-        || started instanceof ChildResult.Ignored
-        || started instanceof ChildResult.Running
-        || started instanceof ChildResult.Restarting;
+    return switch (started) {
+      case ChildResult.Started unused -> true;
+      case ChildResult.Ignored unused -> true;
+      case ChildResult.Running unused -> true;
+      case ChildResult.Restarting unused -> true;
+      case ChildResult.StandingBy unused -> false;
+      case ChildResult.Failed unused -> false;
+      case ChildResult.AlreadyStarted unused -> false;
+      case ChildResult.AlreadyPresent unused -> false;
+      case ChildResult.Done unused -> false;
+      case ChildResult.NotFound unused -> false;
+      case ChildResult.MaxChildren unused -> false;
+      case ChildResult.BadSpec unused -> false;
+    };
   }
 
   @Override

@@ -26,10 +26,13 @@ public sealed interface StartResult<H> {
 
   /** Returns the handle or throws {@link StartException}. */
   default H orElseThrow() {
-    if (this instanceof Started<H>(Pid pid, H handle)) {
-      return handle;
-    }
-    throw new StartException(this);
+    return switch (this) {
+      case Started<H>(Pid pid, H handle) -> handle;
+      case Ignored<H> unused -> throw new StartException(this);
+      case AlreadyStarted<H> unused -> throw new StartException(this);
+      case Failed<H> unused -> throw new StartException(this);
+      case TimedOut<H> unused -> throw new StartException(this);
+    };
   }
 
   /** The failure as an exit reason; {@code Normal} for {@link Started} and {@link Ignored}. */

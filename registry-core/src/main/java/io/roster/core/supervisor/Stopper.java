@@ -78,9 +78,11 @@ record Stopper(ProcessContext self, Children children) {
     if (isBrutal(child)) {
       return Duration.ZERO;
     }
-    return child.policy().shutdown() instanceof Shutdown.Within(Duration time)
-        ? time
-        : StartOptions.UNLIMITED;
+    return switch (child.policy().shutdown()) {
+      case Shutdown.Brutal() -> Duration.ZERO;
+      case Shutdown.Unbounded() -> StartOptions.UNLIMITED;
+      case Shutdown.Within(Duration time) -> time;
+    };
   }
 
   void reportIfBad(Child child, Pid pid, ExitReason reason) {

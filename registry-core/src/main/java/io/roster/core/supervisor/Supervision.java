@@ -216,21 +216,31 @@ record Supervision(
     switch (result) {
       case StartResult.Started<?>(Pid pid, var handle) -> children.runs(child, pid);
       case StartResult.Ignored<?>() -> stopPermanently(child);
-      default -> {
-        if (waitsForName(child, result)) {
-          standBy(child, holder(result));
-        } else {
-          child.down();
-        }
-      }
+      case StartResult.AlreadyStarted<?> unused -> recordFailedStart(child, result);
+      case StartResult.Failed<?> unused -> recordFailedStart(child, result);
+      case StartResult.TimedOut<?> unused -> recordFailedStart(child, result);
+    }
+  }
+
+  private void recordFailedStart(Child child, StartResult<?> result) {
+    if (waitsForName(child, result)) {
+      standBy(child, holder(result));
+    } else {
+      child.down();
     }
   }
 
   private static boolean waitsForName(Child child, StartResult<?> result) {
     return child.policy().standsBy()
-        && (result instanceof StartResult.AlreadyStarted
-            || (result instanceof StartResult.Failed<?>(ExitReason.Crashed crashed)
-                && crashed.detail() instanceof NameNotTaken));
+        && switch (result) {
+          case StartResult.AlreadyStarted<?> unused -> true;
+          case StartResult.Failed<?>(ExitReason reason) ->
+              reason instanceof ExitReason.Crashed crashed
+                  && crashed.detail() instanceof NameNotTaken;
+          case StartResult.Started<?> unused -> false;
+          case StartResult.Ignored<?> unused -> false;
+          case StartResult.TimedOut<?> unused -> false;
+        };
   }
 
   private static Optional<Pid> holder(StartResult<?> result) {
@@ -240,10 +250,15 @@ record Supervision(
   }
 
   static Optional<ExitReason> failureOf(Child child, StartResult<?> result) {
+    if (waitsForName(child, result)) {
+      return Optional.empty();
+    }
     return switch (result) {
       case StartResult.Started<?> started -> Optional.empty();
       case StartResult.Ignored<?> ignored -> Optional.empty();
-      default -> waitsForName(child, result) ? Optional.empty() : Optional.of(result.reason());
+      case StartResult.AlreadyStarted<?> unused -> Optional.of(result.reason());
+      case StartResult.Failed<?> unused -> Optional.of(result.reason());
+      case StartResult.TimedOut<?> unused -> Optional.of(result.reason());
     };
   }
 
@@ -354,14 +369,21 @@ record Supervision(
       var report = new SupervisorReport.ChildEnded(self.pid(), child.id(), pid, reason, restarted);
       self.system().report(report);
     }
-    switch (decision.verdict()) {
-      case RESTART -> {
-        return restart(child);
+    return switch (decision.verdict()) {
+      case RESTART -> restart(child);
+      case STANDS_BY -> {
+        standBy(child, winner(reason));
+        yield endOf(decision);
       }
-      case STANDS_BY -> standBy(child, winner(reason));
-      case STAYS_DOWN -> {}
-      case FORGOTTEN -> children.remove(child);
-    }
+      case STAYS_DOWN -> endOf(decision);
+      case FORGOTTEN -> {
+        children.remove(child);
+        yield endOf(decision);
+      }
+    };
+  }
+
+  private static Optional<ExitReason> endOf(RestartRule.Decision decision) {
     return decision.endsSupervisor() ? Optional.of(ExitReason.shutdown()) : Optional.empty();
   }
 
