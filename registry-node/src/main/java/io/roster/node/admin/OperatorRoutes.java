@@ -152,7 +152,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     try {
       Object reply =
           HttpFailure.valueOf(to.call(call::message, CallTimeout.of(request)), "call " + name);
-      body.put("reply", JsonCall.write(reply, messages::write));
+      body.putAll(JsonCall.write(reply, it -> messages.writeUnder("reply", it)).asMap());
       var typed = JsonCall.write(reply, messages::writeReply);
       if (!typed.equals(body.get("reply"))) {
         body.put("typedReply", typed);
@@ -193,7 +193,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     return admin
         .keptStates()
         .read(new ProcessName(request.segment("worker")), request.segment("id"))
-        .<Object>map(state -> Map.of("state", messages.write(state)))
+        .<Object>map(state -> messages.writeUnder("state", state))
         .orElseGet(() -> noState(request));
   }
 

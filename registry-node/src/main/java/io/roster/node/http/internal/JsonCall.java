@@ -105,7 +105,7 @@ public final class JsonCall {
   }
 
   /** A reply that cannot be written is no fault of the request, which has run. */
-  public static JsonElement write(Object reply, Function<Object, JsonElement> writer) {
+  public static <T extends JsonElement> T write(Object reply, Function<Object, T> writer) {
     try {
       return writer.apply(reply);
     } catch (RuntimeException | StackOverflowError e) {

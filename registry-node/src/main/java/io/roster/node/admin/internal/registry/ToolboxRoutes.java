@@ -147,7 +147,7 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
           "%s raised %s: %s".formatted(function.name(), raised.type(), raised.message()));
     }
     return result instanceof RpcResult.Returned<?> returned
-        ? Map.of("result", messages.write(returned.value()))
+        ? messages.writeUnder("result", returned.value())
         : Answer.conflict(function.name() + ": " + Words.of(result));
   }
 

@@ -9,6 +9,7 @@ import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.JsonArgument;
 import io.roster.node.cli.internal.console.ListOptions;
 import io.roster.node.cli.internal.workers.ExportCommand;
+import io.roster.node.common.internal.json.JsonMessages;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -106,10 +107,11 @@ public final class AdminCommands {
             .client()
             .request("POST", path, json.orElse("{}"), Duration.ofMillis(timeoutMs).plusSeconds(5));
     var typed = response.getAsJsonObject().get("typedReply");
-    if (!admin.isJson() && typed != null) {
+    var reply = JsonMessages.readable(response.getAsJsonObject(), "reply");
+    if (!admin.isJson() && typed != null && !typed.equals(reply)) {
       admin.note("with the names of variants: " + typed);
     }
-    return admin.print(response, result -> result.get("reply").toString());
+    return admin.print(response, _ -> reply.toString());
   }
 
   @Command(description = "Sends a message to the process with a global name. Expects no reply.")

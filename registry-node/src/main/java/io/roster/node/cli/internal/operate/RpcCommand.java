@@ -5,6 +5,7 @@ import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.JsonArgument;
 import io.roster.node.cli.internal.console.ListOptions;
+import io.roster.node.common.internal.json.JsonMessages;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,6 +49,6 @@ public final class RpcCommand implements RosterCommand {
         "/nodes/%s/functions/%s?timeout=%s"
             .formatted(AdminClient.segment(node), AdminClient.segment(function), timeoutMs),
         json.orElse("{}"),
-        answer -> answer.get("result").toString());
+        answer -> JsonMessages.readable(answer, "result").toString());
   }
 }

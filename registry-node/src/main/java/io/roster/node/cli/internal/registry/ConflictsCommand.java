@@ -10,6 +10,7 @@ import io.roster.node.cli.Table;
 import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.ListOptions;
+import io.roster.node.common.internal.json.JsonMessages;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -102,8 +103,9 @@ public final class ConflictsCommand implements RosterCommand {
       @Mixin AdminConsole admin,
       @Parameters(paramLabel = "WORKER", description = "The worker's name.") String worker,
       @Parameters(paramLabel = "STATE", description = "The state's id.") String id) {
-    return admin.print(
-        admin.client().get(path(worker, id)).getAsJsonObject().get("state").toString());
+    var kept = admin.client().get(path(worker, id)).getAsJsonObject();
+    var state = admin.isJson() ? kept.get("state") : JsonMessages.readable(kept, "state");
+    return admin.print(state.toString());
   }
 
   @Command(description = "Deletes a kept state.")

@@ -13,6 +13,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.annotations.SerializedName;
 import com.google.protobuf.Message;
+import com.google.protobuf.Value;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.internal.codec.Conversion;
 import io.roster.net.internal.codec.LocalCodec;
@@ -44,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * @param gson creates empty collections, and reads the remaining classes, such as {@code URI}
  * @param replyTo fills every reply handle; empty unless the message is a call
  */
-record JsonBinding(Gson gson, LocalCodec<?> codec, Optional<ReplyTo<Object>> replyTo) {
+record JsonBinding(
+    Gson gson, LocalCodec<?> codec, JsonProtobuf protobuf, Optional<ReplyTo<Object>> replyTo) {
 
   private static final Map<Class<?>, Object> EMPTY =
       Map.of(
@@ -76,7 +78,7 @@ record JsonBinding(Gson gson, LocalCodec<?> codec, Optional<ReplyTo<Object>> rep
       Object form = read(added.form(), field);
       return create(field, () -> added.from().apply(form));
     }
-    if (field.json().isJsonNull()) {
+    if (field.json().isJsonNull() && raw != Value.class) {
       return Optional.ofNullable(EMPTY.get(raw)).orElseThrow(() -> field.expected("a value"));
     }
     return JsonScalars.read(raw, field).orElseGet(() -> composite(type, field));
@@ -109,7 +111,7 @@ record JsonBinding(Gson gson, LocalCodec<?> codec, Optional<ReplyTo<Object>> rep
     } else if (raw.isInterface() && raw.isSealed()) {
       return variant(raw, field);
     } else if (Message.class.isAssignableFrom(raw)) {
-      return JsonProtobuf.read(raw.asSubclass(Message.class), field);
+      return protobuf.read(raw.asSubclass(Message.class), field);
     }
     return raw == Object.class ? any(field) : create(field, () -> gson.fromJson(field.json(), raw));
   }
@@ -146,7 +148,8 @@ record JsonBinding(Gson gson, LocalCodec<?> codec, Optional<ReplyTo<Object>> rep
       TypeToken<?> declared = type.resolveType(component.getGenericType());
       JsonField value = field.member(key, given.getOrDefault(key, JsonNull.INSTANCE));
       Class<?> raw = declared.getRawType();
-      if (!value.json().isJsonNull() || EMPTY.containsKey(raw) || raw == ReplyTo.class) {
+      boolean hasValue = raw == Value.class ? given.containsKey(key) : !value.json().isJsonNull();
+      if (hasValue || EMPTY.containsKey(raw) || raw == ReplyTo.class) {
         values.add(read(declared.getType(), value));
         continue;
       }

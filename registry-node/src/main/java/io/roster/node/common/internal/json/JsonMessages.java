@@ -4,6 +4,7 @@ import com.google.common.primitives.Primitives;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
 import com.google.protobuf.Message;
@@ -21,9 +22,12 @@ import java.util.Optional;
  */
 public final class JsonMessages {
 
+  private static final String BY_FIELDS = "ByFields";
+
   private final Map<String, Class<?>> types;
   private final MessageTypes codec;
   private final Gson plain;
+  private final Gson byFields;
   private final Gson states;
   private final Gson replies;
 
@@ -46,6 +50,7 @@ public final class JsonMessages {
     states = builder.registerTypeAdapterFactory(new JsonVariants()).create();
     JsonSerializer<Message> protobuf =
         (message, _, out) -> out.serialize(JsonProtobuf.fieldsOf(message));
+    byFields = plain.newBuilder().registerTypeHierarchyAdapter(Message.class, protobuf).create();
     replies =
         builder
             .enableComplexMapKeySerialization()
@@ -111,7 +116,8 @@ public final class JsonMessages {
 
   private Object bind(String name, Class<?> type, String json, Optional<ReplyTo<Object>> replyTo) {
     try {
-      return new JsonBinding(plain, codec.unwrap(LocalCodec.class), replyTo)
+      var protobuf = new JsonProtobuf(new PackedTypes(type, types.values()));
+      return new JsonBinding(plain, codec.unwrap(LocalCodec.class), protobuf, replyTo)
           .read(type, JsonParsing.parse(json));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
@@ -122,6 +128,29 @@ public final class JsonMessages {
   /** Shows NaN and infinity as text. */
   public JsonElement write(Object answer) {
     return plain.toJsonTree(answer);
+  }
+
+  /**
+   * Writes a value under {@code key}, where a protobuf message has the private fields of its class.
+   * A value with such a message is therefore repeated under {@code keyByFields}, for people.
+   */
+  public JsonObject writeUnder(String key, Object value) {
+    var body = new JsonObject();
+    JsonElement readable = byFields.toJsonTree(value);
+    try {
+      body.add(key, write(value));
+    } catch (RuntimeException | StackOverflowError _) {
+      body.add(key, readable); // the private fields of a map lead to its descriptors
+    }
+    if (!readable.equals(body.get(key))) {
+      body.add(key + BY_FIELDS, readable);
+    }
+    return body;
+  }
+
+  /** The form for people of what {@link #writeUnder} has written. */
+  public static JsonElement readable(JsonObject body, String key) {
+    return body.get(body.has(key + BY_FIELDS) ? key + BY_FIELDS : key);
   }
 
   /** Like {@link #write}, but names variants. */
