@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.roster.core.identity.Pid;
 import io.roster.core.process.ExitWatch;
 import io.roster.core.process.PendingStart;
+import io.roster.core.process.StartName;
 import io.roster.core.process.StartResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
@@ -76,6 +77,10 @@ final class Child {
 
   String id() {
     return spec.id();
+  }
+
+  StartName name() {
+    return spec.options().name();
   }
 
   ChildPolicy policy() {

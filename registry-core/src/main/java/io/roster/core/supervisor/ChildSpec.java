@@ -91,7 +91,8 @@ public record ChildSpec(
 
   /**
    * Makes a named child wait while another process has its name, at its start or after a name
-   * conflict. Waiting does not count towards the restart limit.
+   * conflict, and while its node has no quorum. Without this, a child that has lost its name stays
+   * down. Waiting does not count towards the restart limit.
    */
   public ChildSpec standingBy() {
     return withPolicy(policy.asStandby());

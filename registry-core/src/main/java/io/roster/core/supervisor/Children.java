@@ -3,6 +3,7 @@ package io.roster.core.supervisor;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.StartName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,11 +33,14 @@ final class Children {
   private final Map<String, Child> byId = new HashMap<>();
   private final Map<Pid, Child> byPid = new HashMap<>();
 
-  /** Restarting children by their last pid. */
+  /** Restarting and standby children by their last pid. */
   private final Map<Pid, Child> restarting = new HashMap<>();
 
   /** Standby children by the monitor on their name's holder. */
   private final Map<Ref, Child> standingBy = new HashMap<>();
+
+  /** The number of dynamic standby children for each name, in any status. */
+  private final Map<StartName, Integer> standbyNames = new HashMap<>();
 
   private final Set<Child> significant = new HashSet<>();
 
@@ -55,6 +59,8 @@ final class Children {
   void add(Child child) {
     if (hasUniqueIds) {
       byId.put(child.id(), child);
+    } else if (child.policy().standsBy()) {
+      standbyNames.merge(child.name(), 1, Integer::sum);
     }
     if (child.policy().significant()) {
       significant.add(child);
@@ -75,6 +81,9 @@ final class Children {
     }
     byId.remove(child.id(), child);
     child.pid().ifPresent(byPid::remove);
+    if (child.policy().standsBy()) {
+      standbyNames.computeIfPresent(child.name(), (name, count) -> count == 1 ? null : count - 1);
+    }
     significant.remove(child);
     removeRestarting(child);
     if (child.earlier == null) {
@@ -148,6 +157,11 @@ final class Children {
     if (!restarting.isEmpty()) {
       child.former().ifPresent(restarting::remove);
     }
+  }
+
+  /** Whether another dynamic standby child has or wants the same name. */
+  boolean hasTwin(Child child) {
+    return standbyNames.getOrDefault(child.name(), 0) > 1;
   }
 
   void standsBy(Ref holder, Child child) {

@@ -47,10 +47,11 @@ public final class DynamicSupervisorRef {
   }
 
   /**
-   * Starts a child. Its id need not be unique.
+   * Starts a child. Its id need not be unique. Of the children that are {@linkplain
+   * ChildSpec#standingBy standing by}, the supervisor keeps one for each name.
    *
    * @return {@code Started}, {@code Ignored}, {@code Failed}, {@code AlreadyStarted} (its name is
-   *     taken), {@code MaxChildren} or {@code BadSpec}
+   *     taken), {@code StandingBy}, {@code MaxChildren} or {@code BadSpec}
    */
   public ChildResult startChild(ChildSpec spec) {
     return ask(replyTo -> new Op.StartChild(spec, replyTo));
@@ -90,7 +91,8 @@ public final class DynamicSupervisorRef {
   }
 
   /**
-   * Stops a child and removes its specification.
+   * Stops a child and removes its specification. A child that restarts or stands by is found by its
+   * last pid.
    *
    * @return {@code Done} or {@code NotFound}
    */

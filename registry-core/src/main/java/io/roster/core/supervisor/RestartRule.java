@@ -46,9 +46,11 @@ final class RestartRule {
     if (!reason.isRelinquished()) {
       return Verdict.RESTART;
     }
-    boolean lostName =
-        reason instanceof ExitReason.NameConflict || reason instanceof ExitReason.QuorumLost;
-    return policy.standsBy() && lostName ? Verdict.STANDS_BY : Verdict.STAYS_DOWN;
+    return policy.standsBy() && hasLostName(reason) ? Verdict.STANDS_BY : Verdict.STAYS_DOWN;
+  }
+
+  static boolean hasLostName(ExitReason reason) {
+    return reason instanceof ExitReason.NameConflict || reason instanceof ExitReason.QuorumLost;
   }
 
   /**

@@ -106,7 +106,7 @@ record Supervision(
   }
 
   Optional<ExitReason> checkName(Child child) {
-    var holder = child.spec().options().name().holder(self.system());
+    var holder = child.name().holder(self.system());
     if (holder.isEmpty()) {
       return takeName(child);
     }
@@ -235,8 +235,9 @@ record Supervision(
         && switch (result) {
           case StartResult.AlreadyStarted<?> unused -> true;
           case StartResult.Failed<?>(ExitReason reason) ->
-              reason instanceof ExitReason.Crashed crashed
-                  && crashed.detail() instanceof NameNotTaken;
+              RestartRule.hasLostName(reason)
+                  || (reason instanceof ExitReason.Crashed crashed
+                      && crashed.detail() instanceof NameNotTaken);
           case StartResult.Started<?> unused -> false;
           case StartResult.Ignored<?> unused -> false;
           case StartResult.TimedOut<?> unused -> false;
@@ -262,8 +263,10 @@ record Supervision(
     };
   }
 
-  static ChildResult resultOf(Child child, StartResult<?> result) {
-    if (waitsForName(child, result)) {
+  private ChildResult resultOf(Child child, StartResult<?> result) {
+    boolean twinRuns =
+        !children.holds(child) && holder(result).flatMap(children::byPid).isPresent();
+    if (waitsForName(child, result) && !twinRuns) {
       return new ChildResult.StandingBy(holder(result));
     }
     return switch (result) {
@@ -451,6 +454,14 @@ record Supervision(
    * busy loop.
    */
   private void standBy(Child child, Optional<Pid> holder) {
+    if (children.hasTwin(child)) {
+      // Otherwise a child that is started on demand would leave a standby for each request.
+      stopPermanently(child);
+      return;
+    }
+    if (config.dynamic()) {
+      children.restarts(child); // so that its last pid can terminate it
+    }
     boolean another = holder.isPresent() && !holder.equals(child.holder());
     child.standingBy(holder);
     if (another) {

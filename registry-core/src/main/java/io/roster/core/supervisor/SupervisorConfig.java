@@ -36,9 +36,6 @@ record SupervisorConfig(
     if (spec.policy().standsBy() && spec.options().name() instanceof StartName.Anonymous) {
       return "expected a name for a standby child, got none: " + spec.id();
     }
-    if (spec.policy().standsBy() && dynamic) {
-      return "expected no standby child under a dynamic supervisor, got: " + spec.id();
-    }
     return "";
   }
 

@@ -135,9 +135,8 @@ class RefusalTest {
   }
 
   @ParameterizedTest(name = "with a name: {0}, dynamic: {1}, refused: {2}")
-  @CsvSource({"true, false, false", "true, true, true", "false, false, true", "false, true, true"})
-  void a_standby_child_requires_a_name_and_a_static_supervisor(
-      boolean named, boolean dynamic, boolean refused) {
+  @CsvSource({"true, false, false", "true, true, false", "false, false, true", "false, true, true"})
+  void a_standby_child_requires_a_name(boolean named, boolean dynamic, boolean refused) {
     ChildSpec spec = named ? SPEC.named("orders").standingBy() : SPEC.standingBy();
 
     Optional<ChildResult> told =

@@ -230,9 +230,59 @@ class StandbyTest {
   }
 
   @Test
-  void a_dynamic_child_cannot_stand_by() {
-    DynamicSupervisorRef supervisor = node.system().start(DynamicSupervisor.create());
+  void a_dynamic_child_returns_after_a_lost_quorum() {
+    Pid first = dynamic().startChild(standby()).orElseThrow();
+    events.next();
 
-    assertThat(supervisor.startChild(standby())).isInstanceOf(ChildResult.BadSpec.class);
+    node.system().exit(first, new ExitReason.QuorumLost("names"));
+
+    Pid second = ((Began) events.next()).pid();
+    assertThat(node.system().whereis(ONLY)).contains(second);
+  }
+
+  @Test
+  void a_dynamic_supervisor_keeps_one_standby_child_for_each_name() {
+    DynamicSupervisorRef supervisor = dynamic();
+    Pid holder = holder();
+    for (int i = 0; i < 3; i++) {
+      assertThat(supervisor.startChild(standby()))
+          .isEqualTo(new ChildResult.StandingBy(Optional.of(holder)));
+    }
+    assertThat(supervisor.children()).hasSize(1);
+
+    node.system().exit(holder, ExitReason.killed());
+
+    Pid own = ((Began) events.next()).pid();
+    assertThat(supervisor.startChild(standby())).isEqualTo(new ChildResult.AlreadyStarted(own));
+    assertThat(supervisor.terminateChild(own)).isEqualTo(new ChildResult.Done());
+    assertThat(supervisor.children()).isEmpty();
+  }
+
+  @Test
+  void a_dynamic_standby_child_is_terminated_by_its_last_pid() {
+    DynamicSupervisorRef supervisor = dynamic();
+    Pid loser = supervisor.startChild(standby()).orElseThrow();
+    node.system().names().unregister(ONLY, loser);
+    node.system().exit(loser, new ExitReason.NameConflict(ONLY, holder()));
+    LocalNode.eventually(
+        "it stands by",
+        () -> supervisor.children().getFirst().status() == ChildInfo.Status.STANDING_BY);
+
+    assertThat(supervisor.terminateChild(loser)).isEqualTo(new ChildResult.Done());
+    assertThat(supervisor.children()).isEmpty();
+  }
+
+  @Test
+  void a_child_that_loses_the_quorum_in_its_init_stands_by() {
+    var lost = new ExitReason.QuorumLost("names");
+    var spec =
+        ChildSpec.worker("w", () -> new TestWorker("w", events, false, () -> Init.stop(lost)));
+
+    assertThat(dynamic().startChild(spec.named("only").standingBy()))
+        .isEqualTo(new ChildResult.StandingBy(Optional.empty()));
+  }
+
+  private DynamicSupervisorRef dynamic() {
+    return node.system().start(DynamicSupervisor.create().withLimit(RestartLimit.of(0, LONG)));
   }
 }
