@@ -3,6 +3,7 @@ package io.roster.node;
 import com.google.common.base.Throwables;
 import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.node.config.BadOption;
+import io.roster.node.config.internal.ModulePath;
 import io.roster.worker.RosterModule;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -12,12 +13,15 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.function.Consumer;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.stream.Stream;
 
 /** Finds modules on the class path and in jars. */
 final class ModuleLoader {
@@ -28,30 +32,52 @@ final class ModuleLoader {
     return load(RosterModule.class.getClassLoader());
   }
 
-  /** The class loaders are never closed, because module code may run until the JVM exits. */
-  static List<RosterModule> fromJars(List<Path> jars) {
+  /**
+   * Each value is a {@link ModulePath}. The class loaders are never closed, because module code may
+   * run until the JVM exits.
+   */
+  static List<RosterModule> fromJars(List<Path> values) {
     var modules = new ArrayList<RosterModule>();
-    for (var jar : jars) {
-      var loader =
-          new URLClassLoader(
-              "module " + jar, new URL[] {url(jar)}, RosterModule.class.getClassLoader());
-      var found = fromJar(jar, loader);
+    for (var value : values) {
+      var path = ModulePath.of(value);
+      URL[] urls = path.classPath().stream().map(ModuleLoader::url).toArray(URL[]::new);
+      var loader = new URLClassLoader("module " + value, urls, RosterModule.class.getClassLoader());
+      var skipped = new ArrayList<LinkageError>();
+      var found = fromPath(path, loader, skipped::add);
       if (found.isEmpty()) {
         throw new BadOption(
             "roster.modules",
             "a jar with a public class that implements RosterModule and has a public constructor without parameters",
-            jar);
+            "%s%s. %s"
+                .formatted(
+                    value,
+                    skipped.isEmpty() ? "" : " (" + skipped.getFirst() + ")",
+                    ModulePath.REMEDY));
       }
       modules.addAll(found);
     }
     return modules;
   }
 
-  private static List<RosterModule> fromJar(Path jar, ClassLoader loader) {
+  /** Jars in folders are not scanned, because that would load every class of every library. */
+  private static List<RosterModule> fromPath(
+      ModulePath path, ClassLoader loader, Consumer<LinkageError> skipped) {
     try (var _ = new ContextLoader(loader).enter()) {
       var listed =
           load(loader).stream().filter(m -> loader.equals(m.getClass().getClassLoader())).toList();
-      return listed.isEmpty() ? scan(jar, loader) : listed;
+      if (path.entries().size() == 1 && !listed.isEmpty()) {
+        return listed;
+      }
+      var listedNames = listed.stream().map(module -> module.getClass().getName()).toList();
+      var scanned =
+          path.namedJars().stream()
+              .map(ModuleLoader::classNames)
+              .filter(names -> Collections.disjoint(names, listedNames))
+              .flatMap(List::stream)
+              .distinct()
+              .flatMap(name -> moduleConstructor(name, loader, skipped).stream())
+              .map(ModuleLoader::instantiate);
+      return Stream.concat(listed.stream(), scanned).toList();
     }
   }
 
@@ -65,16 +91,13 @@ final class ModuleLoader {
         .toList();
   }
 
-  /** Instantiates the module classes of a jar that lists none in {@code META-INF/services}. */
-  private static List<RosterModule> scan(Path jar, ClassLoader loader) {
+  private static List<String> classNames(Path jar) {
     try (var file = new JarFile(jar.toFile())) {
       return file.stream()
           .map(JarEntry::getName)
           .filter(name -> name.endsWith(".class"))
           .sorted()
           .map(name -> name.substring(0, name.length() - ".class".length()).replace('/', '.'))
-          .flatMap(name -> moduleConstructor(name, loader).stream())
-          .map(ModuleLoader::instantiate)
           .toList();
     } catch (IOException e) {
       throw new BadOption("roster.modules", "a readable jar", jar + " (" + e.getMessage() + ")");
@@ -82,7 +105,7 @@ final class ModuleLoader {
   }
 
   private static Optional<Constructor<? extends RosterModule>> moduleConstructor(
-      String name, ClassLoader loader) {
+      String name, ClassLoader loader, Consumer<LinkageError> skipped) {
     try {
       Class<?> type = Class.forName(name, false, loader);
       int modifiers = type.getModifiers();
@@ -91,18 +114,22 @@ final class ModuleLoader {
               && !Modifier.isAbstract(modifiers)
           ? Optional.of(type.asSubclass(RosterModule.class).getConstructor())
           : Optional.empty();
-    } catch (ReflectiveOperationException | NoClassDefFoundError e) {
-      return Optional.empty(); // a jar may have classes for libraries that the node lacks
+    } catch (NoClassDefFoundError e) {
+      skipped.accept(e); // a jar may have classes for libraries that the node lacks
+      return Optional.empty();
+    } catch (ReflectiveOperationException e) {
+      return Optional.empty();
     }
   }
 
   private static RosterModule instantiate(Constructor<? extends RosterModule> constructor) {
     try {
       return constructor.newInstance();
-    } catch (ReflectiveOperationException | ExceptionInInitializerError e) {
+    } catch (ReflectiveOperationException | LinkageError e) {
       throw new IllegalArgumentException(
-          "cannot create module %s: %s"
-              .formatted(constructor.getName(), Throwables.getRootCause(e)),
+          "cannot create module %s: %s%s"
+              .formatted(
+                  constructor.getName(), Throwables.getRootCause(e), ModulePath.adviceFor(e)),
           e);
     }
   }
@@ -112,8 +139,9 @@ final class ModuleLoader {
       return ServiceLoader.load(RosterModule.class, loader).stream()
           .map(ServiceLoader.Provider::get)
           .toList();
-    } catch (ServiceConfigurationError e) {
-      throw new IllegalArgumentException("cannot load a module: " + e.getMessage(), e);
+    } catch (ServiceConfigurationError | NoClassDefFoundError e) {
+      throw new IllegalArgumentException(
+          "cannot load a module: " + e.getMessage() + ModulePath.adviceFor(e), e);
     }
   }
 

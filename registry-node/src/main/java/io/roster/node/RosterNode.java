@@ -1,5 +1,6 @@
 package io.roster.node;
 
+import com.google.common.base.Throwables;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
@@ -28,6 +29,7 @@ import io.roster.node.admin.RouteTable;
 import io.roster.node.cluster.internal.Admission;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.config.internal.ModulePath;
 import io.roster.node.fleet.Fleet;
 import io.roster.node.fleet.KeptStates;
 import io.roster.node.groups.Groups;
@@ -241,15 +243,18 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
         node.publishLinkAddress();
         node.stopOnFatalEvents();
         return node;
-      } catch (Exception e) {
+      } catch (Exception | LinkageError e) {
         if (node == null) {
           StopThread.run(options.name().value(), stops::stopAll);
         } else {
           node.crash();
           node.stopped.join(); // the shutdown hook may already be stopping the node
         }
+        String cause =
+            e instanceof LinkageError ? Throwables.getRootCause(e).toString() : e.getMessage();
+        String advice = jars.isEmpty() ? "" : ModulePath.adviceFor(e);
         throw new NodeStartException(
-            "node " + options.name() + " cannot start: " + e.getMessage(), e);
+            "node " + options.name() + " cannot start: " + cause + advice, e);
       }
     }
 

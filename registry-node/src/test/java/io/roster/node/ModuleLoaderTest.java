@@ -3,7 +3,10 @@ package io.roster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.node.config.NodeOptions;
+import io.roster.node.config.internal.ModulePath;
 import io.roster.worker.RosterModule;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +16,9 @@ import java.util.Objects;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ModuleLoaderTest {
 
@@ -33,6 +39,30 @@ final class ModuleLoaderTest {
     run("javac", "-proc:none", "-d", classes, file.toString());
     run("jar", "--create", "--file", jar.toString(), "-C", classes, ".");
     return jar;
+  }
+
+  /** A jar with the class {@code name}, compiled against {@code Api.jar}. */
+  private Path jarOf(String name, String source, boolean isListed) throws IOException {
+    var file = Files.writeString(folder.resolve(name + ".java"), source);
+    var classes = folder.resolve(name);
+    var jar = folder.resolve(name + ".jar");
+    var path =
+        System.getProperty("java.class.path") + File.pathSeparator + folder.resolve("Api.jar");
+    run("javac", "-proc:none", "-cp", path, "-d", classes.toString(), file.toString());
+    if (isListed) {
+      var services = Files.createDirectories(classes.resolve("META-INF/services"));
+      Files.writeString(services.resolve(RosterModule.class.getName()), name);
+    }
+    run("jar", "--create", "--file", jar.toString(), "-C", classes.toString(), ".");
+    return jar;
+  }
+
+  private Path api() throws IOException {
+    return jarOf("Api", MODULE.formatted("public class Api", ""), false);
+  }
+
+  private static Path joined(Path first, Object second) {
+    return Path.of(first + File.pathSeparator + second);
   }
 
   private static void run(String tool, String... args) {
@@ -62,6 +92,69 @@ final class ModuleLoaderTest {
     assertThat(loader.loadClass("shop.Shop$Item").getClassLoader()).isSameAs(jars.get(1));
     assertThat(loader.getResource("shop/Shop$Item.class")).isNotNull();
     assertThat(Collections.list(loader.getResources("shop/Shop.class"))).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void joined_jars_see_each_other_and_each_gives_its_modules_once(boolean isListed)
+      throws IOException {
+    var api = api();
+    var server = jarOf("Server", "public class Server extends Api {}", isListed);
+
+    for (var value : List.of(joined(server, api), joined(api, joined(server, api)))) {
+      assertThat(ModuleLoader.fromJars(List.of(value)))
+          .map(RosterModule::name)
+          .containsExactlyInAnyOrder("Server", "Api");
+    }
+  }
+
+  @Test
+  void a_folder_gives_libraries_of_which_each_module_has_its_own_copy() throws IOException {
+    var api = api();
+    var server = jarOf("Server", "public class Server extends Api {}", false);
+    var lib = Files.createDirectory(folder.resolve("my lib"));
+    Files.move(api, lib.resolve("api.jar"));
+
+    var modules = ModuleLoader.fromJars(List.of(joined(server, lib), joined(server, lib + "/*")));
+
+    assertThat(modules).map(RosterModule::name).containsExactly("Server", "Server");
+    assertThat(modules).map(module -> module.getClass().getSuperclass()).doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "extends Api,'',false",
+    "extends Api,'',true",
+    "'',Object api = new Api();,false",
+    "'',Object api = new Api();,true",
+    "'',static Object api = new Api();,false",
+    "'',public String name() { return new Api().name(); },false"
+  })
+  void separate_modules_stay_apart_and_the_failure_tells_the_remedy(
+      String parent, String body, boolean isListed) throws IOException {
+    var api = api();
+    var server = jarOf("Server", MODULE.formatted("public class Server " + parent, body), isListed);
+    var builder = RosterNode.builder(NodeOptions.loopback("a").withModules(List.of(api, server)));
+
+    assertThatThrownBy(() -> builder.withModulesFound().start().close())
+        .isInstanceOf(Exception.class)
+        .hasMessageContainingAll("Api", "--module server.jar:api.jar");
+  }
+
+  @Test
+  void an_existing_jar_may_have_the_separator_in_its_name() throws IOException {
+    var jar = Files.move(api(), joined(folder.resolve("a"), "b.jar"));
+
+    assertThat(ModuleLoader.fromJars(List.of(jar))).hasSize(1);
+  }
+
+  @Test
+  void a_missing_library_is_refused_by_name() throws IOException {
+    var value = joined(api(), "gone.jar");
+
+    assertThatThrownBy(() -> ModuleLoader.fromJars(List.of(value)))
+        .hasMessageContaining("got: gone.jar");
+    assertThatThrownBy(() -> ModulePath.requireJars(value)).hasMessageContaining("got: gone.jar");
   }
 
   @Test

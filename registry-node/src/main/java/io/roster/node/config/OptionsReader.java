@@ -15,6 +15,7 @@ import io.roster.net.internal.input.Quantities;
 import io.roster.net.internal.input.Secrets;
 import io.roster.net.internal.input.UserValues;
 import io.roster.net.tls.Certificates;
+import io.roster.node.config.internal.ModulePath;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -214,9 +215,12 @@ public final class OptionsReader {
 
   private static List<Path> jars(List<String> files) {
     var jars = files.stream().map(UserValues::path).toList();
-    jars.forEach(
-        jar ->
-            checkArgument(Files.isReadable(jar), "expected jars that can be read, got: %s", jar));
+    jars.stream()
+        .flatMap(value -> ModulePath.of(value).entries().stream())
+        .forEach(
+            jar ->
+                checkArgument(
+                    Files.isReadable(jar), "expected jars that can be read, got: %s", jar));
     return jars;
   }
 

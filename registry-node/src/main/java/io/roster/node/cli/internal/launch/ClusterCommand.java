@@ -12,6 +12,7 @@ import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.StopSignals;
 import io.roster.node.cli.internal.launch.ClusterLayout.Node;
 import io.roster.node.cli.internal.launch.ClusterLayout.Port;
+import io.roster.node.config.internal.ModulePath;
 import io.roster.node.http.internal.HttpToken.Verb;
 import io.roster.node.http.internal.HttpTokens;
 import java.io.IOException;
@@ -25,7 +26,6 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.jar.JarFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -54,10 +54,7 @@ public final class ClusterCommand implements RosterCommand {
       description = "1 to " + ClusterLayout.NODES_MAX + " nodes, named a, b and so on. Default: 3.")
   private int nodes = 3;
 
-  @Option(
-      names = "--module",
-      paramLabel = "JAR",
-      description = "Jar with a RosterModule, for every node. Repeatable.")
+  @Option(names = "--module", paramLabel = "JAR", description = ModulePath.HELP)
   private List<Path> modules = new ArrayList<>();
 
   @Option(
@@ -79,7 +76,7 @@ public final class ClusterCommand implements RosterCommand {
   public Integer call() throws IOException, InterruptedException {
     var layout = new ClusterLayout(nodes, port);
     Duration delay = AdminConsole.option("--restart-after", this::restartDelay);
-    modules.forEach(ClusterCommand::requireJar);
+    modules.forEach(ModulePath::requireJars);
     layout.nodes().forEach(ClusterCommand::requireFreePorts);
     var output =
         new ClusterOutput(spec.commandLine().getOut(), spec.commandLine().getErr(), json.isOn());
@@ -116,18 +113,6 @@ public final class ClusterCommand implements RosterCommand {
     Duration delay = Quantities.duration(restartAfter, ChronoUnit.SECONDS);
     checkArgument(!delay.isNegative(), "expected 0 or more, got: %s", restartAfter);
     return delay;
-  }
-
-  private static void requireJar(Path jar) {
-    String problem = "option --module: expected a readable jar, got: " + jar;
-    if (!Files.isRegularFile(jar)) {
-      throw CommandFailure.usage(problem + " (not a file)");
-    }
-    try {
-      new JarFile(jar.toFile()).close();
-    } catch (IOException e) {
-      throw CommandFailure.usage(problem + " (" + e.getMessage() + ")");
-    }
   }
 
   /** Before any node starts, because it would join the nodes that have these ports. */

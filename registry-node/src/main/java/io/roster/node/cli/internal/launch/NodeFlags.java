@@ -1,6 +1,7 @@
 package io.roster.node.cli.internal.launch;
 
 import io.roster.node.config.OptionsReader;
+import io.roster.node.config.internal.ModulePath;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +124,7 @@ public final class NodeFlags {
             "DIR",
             "data-dir",
             "Directory for data that survives a restart. Default: none."),
-        flag("--module", "JAR", "modules", "Jar with a RosterModule. Repeatable.").type(List.class),
+        flag("--module", "JAR", "modules", ModulePath.HELP).type(List.class),
         number("--weight", "weight", "Share of the workers. 0: none. Default: 1."),
         list("--role", "WORD", "roles", "Role for placing workers. Repeatable."));
   }
