@@ -6,7 +6,6 @@ import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.Ticker;
-import io.roster.net.internal.entry.ClientAcceptor;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.tracing.Tracings;
 import io.roster.net.membership.internal.udp.GossipMembership;
@@ -35,8 +34,6 @@ import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopStack;
-import io.roster.node.internal.WorkerResolver;
-import io.roster.node.leases.internal.ClientRegistrySession;
 import io.roster.node.names.ForwardingNameStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -101,16 +98,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
 
     // clients
     var fleet = services.fleet();
-    var clients =
-        new ClientAcceptor(
-            system,
-            services.listeners(),
-            services.types(),
-            new WorkerResolver(services.registry().directory(), fleet.refs(), fleet.search()),
-            address ->
-                new ClientRegistrySession(
-                    services.registry(), options.clientOwns(), system.timers(), address));
-    clients.serve(transport);
+    var clients = services.acceptClients(transport, options.clientOwns(), system.timers());
     arbiter.looking(fleet.admin().side()::hasStrangers);
     fleet.admin().standingWatch().whileOutside(side -> clients.sendAway(links.addressesOf(side)));
     links.open(clients::members);

@@ -8,6 +8,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.junit.TestNode.State;
+import io.roster.net.client.RosterClient;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.tracing.Tracings;
 import io.roster.node.NodeModule;
@@ -85,6 +86,7 @@ public final class TestCluster implements AutoCloseable {
   private final Topology topology;
   private final TestClock clock;
   private final IdleWait idle;
+  private final TestClients clients;
   private final Map<TestNode, RosterNode> handles = new ConcurrentHashMap<>();
   private final Map<TestNode, NodeFleet> fleets = new ConcurrentHashMap<>();
   private final List<OwnSession> sessions = new ArrayList<>();
@@ -101,6 +103,7 @@ public final class TestCluster implements AutoCloseable {
     // Starts at a whole millisecond, which is the precision of durable timers.
     clock = new TestClock(Instant.ofEpochMilli(System.currentTimeMillis()), loop.testTime);
     idle = new IdleWait(loop, () -> topology.nodes().stream().map(node -> node.system).toList());
+    clients = new TestClients(loop, clock, this::workingFirst);
   }
 
   /** Starts nodes named a, b, c and so on, each with these modules. */
@@ -116,8 +119,11 @@ public final class TestCluster implements AutoCloseable {
   static List<NodeOptions> optionsOf(int nodes, boolean hasQuorum) {
     checkArgument(nodes >= 1, "expected one node or more, got: %s", nodes);
     List<String> names = IntStream.range(0, nodes).mapToObj(TestCluster::nameAt).toList();
-    String[] voters = hasQuorum ? names.toArray(String[]::new) : new String[0];
-    return names.stream().map(name -> NodeOptions.loopback(name).withQuorum(voters)).toList();
+    return names.stream().map(name -> optionsOf(name, hasQuorum ? names : List.of())).toList();
+  }
+
+  private static NodeOptions optionsOf(String name, List<String> voters) {
+    return NodeOptions.loopback(name).withQuorum(voters.toArray(String[]::new)).withClientOwns("*");
   }
 
   /**
@@ -156,10 +162,7 @@ public final class TestCluster implements AutoCloseable {
    * it is on the working side of a split.
    */
   public RosterNode node() {
-    return running()
-        .sorted(
-            Comparator.comparing((TestNode node) -> standing(node) == Standing.OUTSIDE)
-                .thenComparing(node -> !Quorum.of(node.system).isHeld()))
+    return workingFirst()
         .findFirst()
         .map(this::handle)
         .orElseThrow(() -> new IllegalStateException("expected a running node, got: " + this));
@@ -168,6 +171,22 @@ public final class TestCluster implements AutoCloseable {
   /** The running or paused node with this name. */
   public RosterNode node(String name) {
     return handle(find(name));
+  }
+
+  /** A new client of {@link #node()}. See {@link #client(String)}. */
+  public RosterClient client() {
+    return client(node().id().name().value());
+  }
+
+  /**
+   * A new client with the cluster's modules, connected to this node. It moves to another when its
+   * node is killed, pauses or leaves, and reaches all sides of a split. It closes with the cluster.
+   *
+   * <p>It may own any name, unless the test has supplied the {@link NodeOptions}.
+   */
+  public synchronized RosterClient client(String node) {
+    awaitIdle();
+    return clients.connect(find(node, State.RUNNING), modules);
   }
 
   /**
@@ -221,7 +240,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Adds a node, or restarts one that was killed or has left. It has the first node's voters. */
   public RosterNode addNode(String name) {
-    return addNode(NodeOptions.loopback(name).withQuorum(voters.toArray(String[]::new)));
+    return addNode(optionsOf(name, voters));
   }
 
   /**
@@ -345,6 +364,7 @@ public final class TestCluster implements AutoCloseable {
   private void moveWorkersAndLeave(TestNode node, NodeServices services, Set<?> callers) {
     idle.awaitFirst();
     var drained = services.fleet().drainToLeave();
+    node.dismissClients();
     runProtocols(
         SETTLE_MAX.plus(node.options.drainTimeout()),
         () ->
@@ -427,8 +447,11 @@ public final class TestCluster implements AutoCloseable {
       long first = Math.min(loop.testTime.untilNext(remaining), SCAN.toNanos());
       loop.protocolTime.advance(first);
       idle.await();
-      // A longer step would outlast the leases of a quorum, or of the code in a node.
-      boolean hasLeases = hasQuorum() || sessions.stream().anyMatch(OwnSession::mayBeRenewing);
+      // A longer step would outlast the leases of a quorum, a client or the code in a node.
+      boolean hasLeases =
+          hasQuorum()
+              || running().anyMatch(node -> node.clientPort.mayBeRenewing())
+              || sessions.stream().anyMatch(OwnSession::mayBeRenewing);
       long step = loop.testTime.untilNext(hasLeases ? first : remaining);
       if (step > first) {
         loop.protocolTime.advance(step - first);
@@ -547,6 +570,13 @@ public final class TestCluster implements AutoCloseable {
     return topology.nodes().stream().filter(TestNode::isRunning);
   }
 
+  private Stream<TestNode> workingFirst() {
+    return running()
+        .sorted(
+            Comparator.comparing((TestNode node) -> standing(node) == Standing.OUTSIDE)
+                .thenComparing(node -> !Quorum.of(node.system).isHeld()));
+  }
+
   private RosterNode handle(TestNode node) {
     return requireNonNull(handles.get(node));
   }
@@ -568,7 +598,7 @@ public final class TestCluster implements AutoCloseable {
     return node;
   }
 
-  /** Kills all nodes. */
+  /** Closes the clients and kills all nodes. */
   @Override
   public synchronized void close() {
     if (isClosed) {
@@ -579,6 +609,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private void stopNodes() {
+    clients.close();
     topology.nodes().forEach(node -> node.inbox.close());
     try (loop;
         topology) {

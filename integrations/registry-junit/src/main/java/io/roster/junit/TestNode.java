@@ -8,6 +8,7 @@ import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessInfo;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Tracing;
+import io.roster.net.internal.entry.ClientAcceptor;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
@@ -40,12 +41,14 @@ final class TestNode {
   final ProcessSystem system;
   final MemberView view;
   final StoreAccess stores;
+  final TestClientPort clientPort;
 
   /** Changed on the loop. */
   volatile State state = State.RUNNING;
 
   private final StopStack stops = new StopStack();
   private List<Pid> suspended = List.of();
+  private Optional<ClientAcceptor> acceptor = Optional.empty();
 
   TestNode(
       NodeOptions options, long incarnation, ClusterLoop loop, Topology topology, Tracing tracing) {
@@ -69,6 +72,7 @@ final class TestNode {
     var self = new Member(id, noPort, MemberState.ALIVE, 0, metadata);
     view = new MemberView(self, inbox, topology::update);
     stores = new StoreAccess(inbox, topology.firstSide(), view);
+    clientPort = new TestClientPort(id, inbox, loop);
   }
 
   NodeName name() {
@@ -100,8 +104,16 @@ final class TestNode {
             clock,
             new FleetStorage(database, stores, _ -> inbox, Optional.empty()));
     var services = NodeServices.start(ports, modules, options, stops);
+    var clients = services.acceptClients(clientPort, options.clientOwns(), inbox);
+    services.fleet().admin().standingWatch().whileOutside(_ -> clients.sendAway(List.of()));
+    acceptor = Optional.of(clients);
     view.onStarted(system);
     return services;
+  }
+
+  /** Asks the clients to move, and accepts no more. Their requests still get replies. */
+  void dismissClients() {
+    var _ = acceptor.orElseThrow().leave();
   }
 
   /** Leaves out processes that the test has suspended, so that they stay so. */

@@ -78,6 +78,7 @@ final class Topology implements AutoCloseable {
           node.inbox.close();
           node.state = state;
           nodes.remove(node);
+          node.clientPort.disconnectAll("the node has stopped");
           if (state == State.LEFT) {
             nodes.stream()
                 .filter(TestNode::isRunning)
@@ -94,6 +95,7 @@ final class Topology implements AutoCloseable {
           node.state = State.PAUSED;
           node.inbox.hold();
           node.suspendProcesses();
+          node.clientPort.disconnectAll("the node is paused");
         });
   }
 

@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
+import io.roster.net.internal.call.ClientPlatform;
 import io.roster.net.internal.dns.HostLookups;
 import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.options.LinkOptions;
@@ -67,6 +68,7 @@ final class ClientConnection implements AutoCloseable {
   private final String label;
   private final ClientDialer dialer;
   private final Timers timers;
+  private final Timers callTimers;
   private final NodeSearch search;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition connected = lock.newCondition();
@@ -109,11 +111,12 @@ final class ClientConnection implements AutoCloseable {
       TopicListeners listeners,
       NodeAddresses addresses,
       HostLookups.Source<InetSocketAddress> dns,
-      ClientDialer dialer,
+      ClientPlatform platform,
       LinkOptions options) {
     this.label = system.node().name().value();
-    this.dialer = dialer;
-    this.timers = system.timers();
+    this.dialer = platform.dialer();
+    this.timers = platform.timers();
+    this.callTimers = system.timers();
     this.search =
         new NodeSearch(
             addresses, new HostLookups<>("dns@" + label, dns), options.times(), new Dials());
@@ -207,7 +210,8 @@ final class ClientConnection implements AutoCloseable {
           }
           long id = nextId++;
           future.id = id;
-          var expiry = after(timeout, () -> expire(id));
+          Timers clock = operation instanceof Operation.Registry ? timers : callTimers;
+          var expiry = clock.after(timeout, future::abandon);
           send(new Pending(id, operation, traceparent, deadlineNanos, expiry, future));
         });
     return future;

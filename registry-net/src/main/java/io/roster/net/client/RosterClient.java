@@ -22,6 +22,7 @@ import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.Library;
 import io.roster.net.internal.Unloading;
 import io.roster.net.internal.Waits;
+import io.roster.net.internal.call.ClientPlatform;
 import io.roster.net.internal.call.FailureCode;
 import io.roster.net.internal.call.InNodeLink;
 import io.roster.net.internal.call.OnceCalls;
@@ -98,7 +99,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
   private final Supplier<String> traceparent;
   private final AtomicLong nextAlias = new AtomicLong();
 
-  private RosterClient(Builder builder) {
+  private RosterClient(Builder builder, Function<ProcessSystem, ClientPlatform> platforms) {
     var modules = ModuleSetup.of(builder.modules);
     this.types = builder.messageTypes(modules);
     this.tracing = Tracings.detect(modules.provided());
@@ -106,24 +107,25 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
     // A ReplyTo needs a process system. No process runs in this one.
     this.handles = ProcessSystem.builder(new NodeId(new NodeName(builder.label), 1)).build();
     this.listeners = TopicListeners.of(handles);
-    this.once = new OnceCalls(handles, types, InstantSource.system(), true);
-    this.dialer = new NettyClientDialer(builder.label, builder.options);
+    ClientPlatform platform = platforms.apply(handles);
+    this.once = new OnceCalls(handles, types, platform.clock(), true);
+    this.dialer = platform.dialer();
     this.connection =
         new ClientConnection(
             handles,
             listeners,
             new NodeAddresses(builder.addresses, builder.discovers),
             HostLookups::ofSystem,
-            dialer,
+            platform,
             builder.options);
     this.calls =
         new RegistryCalls(
             (operation, timeout) -> connection.request(operation, timeout, ""),
             connection::refusal,
             connection::departure,
-            handles.timers(),
+            platform.timers(),
             connection::isOnIoThread);
-    this.registry = new SessionRegistry(calls, handles.ticker(), builder.label);
+    this.registry = new SessionRegistry(calls, platform.ticker(), builder.label);
   }
 
   /**
@@ -189,6 +191,16 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
   /** Every address that the client would try. */
   public Set<InetSocketAddress> addresses() {
     return connection.addresses();
+  }
+
+  /** A reference to whichever process owns this global name at each use. */
+  public <M> ClientRef<M> ref(String name) {
+    return new ClientRef<>(this, ClientTarget.global(name));
+  }
+
+  /** A reference to {@code <name, node>}: the owner of a local name on that node. */
+  public <M> ClientRef<M> ref(String name, String node) {
+    return new ClientRef<>(this, ClientTarget.onNode(name, new NodeName(node)));
   }
 
   @Override
@@ -606,7 +618,21 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
       if (addresses.isEmpty()) {
         throw new IllegalArgumentException("expected an address of a node, got: none");
       }
-      return new RosterClient(this);
+      return new RosterClient(this, this::realPlatform);
+    }
+
+    private ClientPlatform realPlatform(ProcessSystem system) {
+      var dialer = new NettyClientDialer(label, options);
+      return new ClientPlatform(dialer, system.ticker(), system.timers(), InstantSource.system());
+    }
+
+    /**
+     * Opens a client of a test cluster.
+     *
+     * @hidden Internal: only Roster calls it.
+     */
+    public RosterClient openOn(ClientPlatform platform) {
+      return new RosterClient(this, system -> platform);
     }
   }
 }

@@ -11,6 +11,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
+import io.roster.net.internal.call.ClientPlatform;
 import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
@@ -26,6 +27,7 @@ import io.roster.worker.TopicSubscription;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -354,7 +356,7 @@ class ClientConnectionTest {
         TopicListeners.of(system),
         new NodeAddresses(seeds, true),
         _ -> dns.join(),
-        new Dialer(),
+        new ClientPlatform(new Dialer(), system.ticker(), system.timers(), InstantSource.system()),
         LinkOptions.of("test", Cookie.of("0123456789abcdef")));
   }
 

@@ -6,12 +6,15 @@ import io.roster.core.identity.Pid;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.time.Timers;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.entry.ClientAcceptor;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.remote.RemoteSignals;
 import io.roster.net.internal.topic.TopicListeners;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.rpc.Rpc;
+import io.roster.net.transport.ClientPort;
 import io.roster.net.transport.Transport;
 import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.config.NodeOptions;
@@ -23,6 +26,7 @@ import io.roster.node.fleet.internal.mail.JobMessage;
 import io.roster.node.groups.Groups;
 import io.roster.node.groups.Topics;
 import io.roster.node.groups.internal.PublicationTap;
+import io.roster.node.leases.internal.ClientRegistrySession;
 import io.roster.node.leases.internal.OwnSession;
 import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.locks.Locks;
@@ -33,6 +37,7 @@ import io.roster.node.names.internal.table.Replica;
 import io.roster.node.quorum.internal.QuorumLease;
 import io.roster.node.toolbox.Toolbox;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
 /** What applications use of a node. It is the same in production and in a test cluster. */
@@ -124,6 +129,19 @@ public record NodeServices(
     return new NodeServices(
         ports, budget, listeners, types, names, toolbox, fleet, meters, quorum, replica, locks,
         registry, own);
+  }
+
+  /** Serves the clients at {@code port}. {@code timers} end the polls of their watches. */
+  public ClientAcceptor acceptClients(ClientPort port, List<String> ownable, Timers timers) {
+    var clients =
+        new ClientAcceptor(
+            ports.system(),
+            listeners,
+            types,
+            new WorkerResolver(registry.directory(), fleet.refs(), fleet.search()),
+            address -> new ClientRegistrySession(registry, ownable, timers, address));
+    clients.serve(port);
+    return clients;
   }
 
   /** The current process or thread, and the top-level processes that wait for it. */
