@@ -25,6 +25,7 @@ import com.hazelcast.spi.impl.executionservice.impl.ExecutionServiceImpl;
 import com.hazelcast.spi.impl.operationservice.Operation;
 import com.hazelcast.spi.impl.operationservice.impl.Invocation;
 import com.hazelcast.spi.impl.operationservice.impl.InvocationFuture;
+import io.roster.node.hazelcast.internal.detour.DetourNetworking;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
@@ -173,7 +174,7 @@ public record HazelcastInternals(HazelcastInstance instance) {
    */
   private void wakeWriters() {
     if (node().getServer() instanceof TcpServer server
-        && server.getNetworking() instanceof NioNetworking networking) {
+        && DetourNetworking.unwrap(server.getNetworking()) instanceof NioNetworking networking) {
       NioThread[] writers = networking.getOutputThreads(); // null once the member has stopped
       if (writers != null) {
         for (NioThread writer : writers) {

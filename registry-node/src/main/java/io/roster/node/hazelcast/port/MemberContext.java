@@ -19,6 +19,8 @@ import com.hazelcast.internal.server.tcp.LocalAddressRegistry;
 import com.hazelcast.internal.server.tcp.ServerSocketRegistry;
 import com.hazelcast.internal.server.tcp.TcpServer;
 import com.hazelcast.nio.MemberSocketInterceptor;
+import io.roster.net.internal.detour.Detour;
+import io.roster.node.hazelcast.internal.detour.DetourNetworking;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
@@ -61,6 +63,18 @@ final class MemberContext extends DefaultNodeContext {
           }
         };
     var server = (TcpServer) super.createServer(node, closesPort, addresses);
+    if (Detour.OF_THIS_JVM.isPresent()) {
+      // Only a server gives access to Hazelcast's networking. The first one has started nothing.
+      server =
+          new TcpServer(
+              node.getConfig(),
+              server.getContext(),
+              closesPort,
+              addresses,
+              node.getNodeEngine().getMetricsRegistry(),
+              new DetourNetworking(server.getNetworking(), Detour.OF_THIS_JVM.get()),
+              node.getNodeExtension().createChannelInitializerFn(server.getContext()));
+    }
     try {
       MemberAcceptor.start(port, server, members);
     } catch (IOException e) {

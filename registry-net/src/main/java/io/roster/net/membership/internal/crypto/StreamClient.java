@@ -1,5 +1,6 @@
 package io.roster.net.membership.internal.crypto;
 
+import io.roster.net.internal.detour.Detour;
 import io.roster.net.membership.wire.MalformedGossip;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -33,7 +34,11 @@ public final class StreamClient {
   public byte[] request(InetSocketAddress to, byte[] request, Duration timeout) throws IOException {
     try (var socket = new Socket()) {
       int millis = Math.toIntExact(Math.max(1, timeout.toMillis()));
-      socket.connect(to, millis);
+      if (Detour.OF_THIS_JVM.isPresent()) {
+        Detour.OF_THIS_JVM.get().connect(socket, to, millis);
+      } else {
+        socket.connect(to, millis);
+      }
       socket.setSoTimeout(millis);
       byte[] challenge = read(new DataInputStream(socket.getInputStream()));
       try {

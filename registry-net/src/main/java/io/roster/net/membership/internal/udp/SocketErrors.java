@@ -21,8 +21,10 @@ final class SocketErrors {
    * So this class learns the message from a port that is bound but not listening.
    */
   static boolean isRefused(Throwable failure) {
+    String message = String.valueOf(failure.getMessage());
+    // A detour reports in English.
     return failure instanceof ConnectException
-        && String.valueOf(failure.getMessage()).startsWith(REFUSED);
+        && (message.startsWith(REFUSED) || message.startsWith(REFUSED_DEFAULT));
   }
 
   /** Whether a peer or the network caused the error, and not a bug in this node. */

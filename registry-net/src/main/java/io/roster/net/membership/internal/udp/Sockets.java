@@ -12,6 +12,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.roster.net.internal.detour.Detour;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -101,6 +102,7 @@ record Sockets(Channel server, Channel datagrams) {
                   .handler(new ChannelInboundHandlerAdapter())
                   .bind(same),
               same);
+      Detour.OF_THIS_JVM.ifPresent(detour -> detour.divertDatagrams(datagrams));
       return new Sockets(server, datagrams);
     } catch (IOException e) {
       server.close().awaitUninterruptibly();

@@ -11,6 +11,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.roster.net.internal.detour.Detour;
 import io.roster.net.membership.internal.crypto.Ciphers;
 import io.roster.net.membership.internal.crypto.Decryptor;
 import io.roster.net.membership.internal.crypto.Encryptor;
@@ -133,7 +134,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
   public void channelInactive(ChannelHandlerContext ctx) {
     // A local close does not indicate a problem with the peer.
     if (stream > 0 && decryptor != null && !authenticated && port.isOpen(stream)) {
-      port.unanswered(ctx.channel().remoteAddress());
+      port.unanswered(Detour.targetOf(ctx.channel()));
     }
     port.closed(stream, false);
   }

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.roster.net.internal.detour.Detour;
 import io.roster.net.membership.internal.crypto.Ciphers;
 import io.roster.net.membership.internal.swim.GossipInput;
 import io.roster.net.membership.wire.KeyOrder;
@@ -82,7 +83,12 @@ final class StreamPort {
             .channel(NioSocketChannel.class)
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(timeout.toMillis()))
-            .handler(initializer(channel -> handler.install(channel.pipeline())));
+            .handler(
+                initializer(
+                    channel -> {
+                      Detour.OF_THIS_JVM.ifPresent(detour -> detour.divertConnection(channel));
+                      handler.install(channel.pipeline());
+                    }));
     ChannelFuture connecting = outbound.connect(bootstrap, to);
     channels.put(stream, connecting.channel());
     connecting.addListener(

@@ -23,6 +23,7 @@ import io.netty.util.NetUtil;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.carrier.ContextLoader;
+import io.roster.net.internal.detour.Detour;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.internal.link.LinkEffect;
 import io.roster.net.transport.internal.link.LinkMachine;
@@ -203,6 +204,10 @@ final class Connector {
           pipeline.addLast(new TlsDetector(certificates.map(own -> () -> tls(own.serverEngine()))));
         } else {
           certificates.ifPresent(own -> pipeline.addLast(tls(own.clientEngine())));
+          // A client in a node's JVM reaches all nodes too.
+          if (self instanceof Dialler.Node) {
+            Detour.OF_THIS_JVM.ifPresent(detour -> detour.divertConnection(channel));
+          }
         }
         channel.config().setWriteBufferWaterMark(WATER_MARK);
         pipeline.addLast(new FrameDecoder());
