@@ -1,7 +1,8 @@
 package io.roster.testkit.cluster;
 
+import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * Child processes that do not outlive this JVM. Thread-safe.
  *
  * <p>{@link #close} or a shutdown hook kills them. If this JVM is killed, a small shell sees its
- * input close and kills them.
+ * input close and kills them, if the system has one.
  */
 public final class ChildProcesses implements AutoCloseable {
 
@@ -35,24 +36,31 @@ public final class ChildProcesses implements AutoCloseable {
   private static final long EXIT_TIMEOUT_SECONDS = 10;
 
   private final Set<Process> running = ConcurrentHashMap.newKeySet();
-  private final Process reaper;
+  private final OutputStream reaper;
   private final Thread hook;
 
-  private ChildProcesses(Process reaper) {
+  private ChildProcesses(OutputStream reaper) {
     this.reaper = reaper;
     this.hook = new Thread(this::killAll, "end-children");
   }
 
   public static ChildProcesses open() {
+    var children = new ChildProcesses(startReaper());
+    Runtime.getRuntime().addShutdownHook(children.hook);
+    return children;
+  }
+
+  private static OutputStream startReaper() {
     try {
       var reaper = new ProcessBuilder("sh", "-c", REAPER);
       reaper.redirectOutput(ProcessBuilder.Redirect.DISCARD);
       reaper.redirectError(ProcessBuilder.Redirect.DISCARD);
-      var children = new ChildProcesses(reaper.start());
-      Runtime.getRuntime().addShutdownHook(children.hook);
-      return children;
-    } catch (IOException e) {
-      throw new UncheckedIOException("expected a shell at sh, got: " + e.getMessage(), e);
+      // A shell on Windows has pids of its own.
+      return File.separatorChar == '/'
+          ? reaper.start().getOutputStream()
+          : OutputStream.nullOutputStream();
+    } catch (IOException _) {
+      return OutputStream.nullOutputStream();
     }
   }
 
@@ -75,7 +83,7 @@ public final class ChildProcesses implements AutoCloseable {
   @Override
   public void close() {
     killAll();
-    try (var _ = reaper.getOutputStream()) {
+    try (reaper) {
       for (var process : running) {
         var _ = process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
       }
@@ -98,9 +106,8 @@ public final class ChildProcesses implements AutoCloseable {
   private void notifyReaper(char sign, Process process) {
     synchronized (reaper) {
       try {
-        var pipe = reaper.getOutputStream();
-        pipe.write((sign + " " + process.pid() + "\n").getBytes(StandardCharsets.US_ASCII));
-        pipe.flush();
+        reaper.write((sign + " " + process.pid() + "\n").getBytes(StandardCharsets.US_ASCII));
+        reaper.flush();
       } catch (IOException e) {
         // The reaper has exited. The hook and close() still kill the process.
       }

@@ -8,7 +8,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** A random secret in a file that only its owner can read. */
+/** A random secret in a file that only its owner can read. On Windows, the folder decides. */
 public record SecretFile(Path path, String text) {
 
   private static final int BYTES = 32;
@@ -20,8 +20,11 @@ public record SecretFile(Path path, String text) {
     try {
       var file = folder.resolve(name);
       Files.deleteIfExists(file);
-      Files.createFile(
-          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      if (folder.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        Files.createFile(
+            file,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      }
       return new SecretFile(Files.writeString(file, text + "\n"), text);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write a secret for the nodes", e);

@@ -3,8 +3,10 @@ package io.roster.testkit.command;
 import io.roster.core.time.Ticker;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
+import io.roster.testkit.drill.JvmHosts;
 import io.roster.testkit.drill.NetnsHosts;
 import io.roster.testkit.drill.Split;
+import io.roster.testkit.drill.internal.LoopbackHosts;
 import io.roster.testkit.drill.internal.lease.LeaseDrill;
 import io.roster.testkit.drill.partition.AgentDrillCluster;
 import io.roster.testkit.drill.partition.DrillTraffic;
@@ -18,6 +20,7 @@ import io.roster.testkit.drill.quorum.QuorumDrillOptions;
 import io.roster.testkit.network.NetnsNetwork;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +41,8 @@ import picocli.CommandLine.Option;
           + " two owners, and only a side with a majority of the voters may go on.",
       "With --fault, programs outside hold leases over HTTP and Java instead. None may be lost,"
           + " overlap as a leader, or be reported as gone.",
-      "Needs Linux network namespaces: root, or a user who may create namespaces."
+      "Cuts with Linux network namespaces and nftables. Without them, it relays the nodes' traffic"
+          + " on loopback and cuts it there, which needs no root and no tools."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class PartitionDrillCommand implements RosterCommand {
@@ -106,6 +110,11 @@ public final class PartitionDrillCommand implements RosterCommand {
       description = "Check leases while the last node is killed or paused, or the network is cut.")
   private @Nullable String fault;
 
+  @Option(
+      names = "--no-namespaces",
+      description = "Cut on loopback, even if network namespaces are available.")
+  private boolean noNamespaces;
+
   @Option(names = "--report", paramLabel = "FILE", description = "Write an HTML report.")
   private @Nullable Path report;
 
@@ -114,11 +123,16 @@ public final class PartitionDrillCommand implements RosterCommand {
     var options = new PartitionOptions(oneWay ? split().oneWay() : split(), names, hold, flap);
     ReportFile.check(report);
     var withQuorum = quorum == null ? null : new QuorumDrillOptions(options, quorum);
+    if (ipv6.isOn()) {
+      if (noNamespaces) {
+        throw CommandFailure.usage("expected --ipv6 or --no-namespaces, got: both");
+      }
+      runner.requireNamespaces();
+    }
     if (fault != null) {
       return run(
           new LeaseDrill(leaseFault(fault), options.split(), quorum == null ? 0 : quorum, hold));
     }
-    runner.requireNamespaces();
     return runner.run(
         (logs, out) -> withQuorum == null ? run(options, logs, out) : run(withQuorum, logs, out));
   }
@@ -163,11 +177,27 @@ public final class PartitionDrillCommand implements RosterCommand {
         : Split.parse(split != null ? split : (nodes - nodes / 2) + "," + nodes / 2, nodes);
   }
 
+  /** Tries the namespaces, because a kernel that has them may still lack bridges or nftables. */
+  private JvmHosts hosts(int size, Path logs) {
+    String reason = "--no-namespaces is given";
+    try {
+      if (!noNamespaces) {
+        return new NetnsHosts(size, logs, ipv6.isOn());
+      }
+    } catch (IllegalStateException | UncheckedIOException e) {
+      if (ipv6.isOn()) {
+        throw e;
+      }
+      reason = String.valueOf(e.getMessage());
+    }
+    runner.progress("using a relay on loopback instead of network namespaces: " + reason);
+    return new LoopbackHosts(size, logs);
+  }
+
   private int run(LeaseDrill drill) throws IOException, InterruptedException {
-    runner.requireNamespaces();
     return runner.run(
         (logs, out) -> {
-          var verdict = drill.run(logs, ipv6.isOn(), runner::progress);
+          var verdict = drill.run(logs, size -> hosts(size, logs), runner::progress);
           out.println(verdict.summary());
           return new DrillRunner.Result(verdict.isPass(), verdict.toJson());
         });
@@ -178,8 +208,7 @@ public final class PartitionDrillCommand implements RosterCommand {
     int nodes = nodes();
     var history = new History(Ticker.SYSTEM);
     PartitionVerdict verdict;
-    try (var cluster =
-        AgentDrillCluster.start(new NetnsHosts(nodes, logs, ipv6.isOn()), nodes, history)) {
+    try (var cluster = AgentDrillCluster.start(hosts(nodes, logs), nodes, history)) {
       var traffic = new DrillTraffic(cluster, options.split(), runner::progress);
       verdict = new PartitionDrill(options, cluster, history, runner::progress).run(traffic);
     }
@@ -192,7 +221,7 @@ public final class PartitionDrillCommand implements RosterCommand {
 
   private DrillRunner.Result run(QuorumDrillOptions options, Path logs, PrintWriter out)
       throws IOException, InterruptedException {
-    try (var hosts = new NetnsHosts(nodes(), logs, ipv6.isOn())) {
+    try (var hosts = hosts(nodes(), logs)) {
       var drill = new QuorumDrill(options, hosts, runner::progress);
       var verdict = drill.run();
       if (report != null) {

@@ -1,40 +1,29 @@
 package io.roster.testkit.drill;
 
 import io.roster.node.config.HostPort;
-import io.roster.testkit.agent.DrillModule;
-import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
-import io.roster.testkit.cluster.JvmNode;
-import io.roster.testkit.cluster.ReadyLine;
-import io.roster.testkit.cluster.SecretFile;
 import io.roster.testkit.network.NetnsNetwork;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Nodes {@code n1} to {@code nN}, each in its own JVM and network namespace. All are seeds. */
-public class NetnsHosts implements DrillHosts {
+public class NetnsHosts extends JvmHosts {
   public static final int GOSSIP_PORT = 7001;
 
   private final NetnsNetwork network;
-  private final JvmCluster jvms;
-  private final Path secret;
-  private final Path clientSecret;
 
   /**
    * Throws {@link IllegalStateException} if namespaces are unavailable. With {@code isIpv6}, the
    * hosts have only IPv6.
    */
+  @SuppressWarnings("this-escape") // super.close calls nothing of a subclass
   public NetnsHosts(int size, Path logs, boolean isIpv6) {
-    jvms = JvmCluster.open(logs, ReadyLine::is);
+    super(size, logs);
     try {
-      secret = SecretFile.create(logs, "secret").path();
-      clientSecret = SecretFile.create(logs, "client-secret").path();
       network = NetnsNetwork.open(size, isIpv6);
     } catch (RuntimeException e) {
-      jvms.close();
+      super.close();
       throw e;
     }
   }
@@ -53,38 +42,18 @@ public class NetnsHosts implements DrillHosts {
     return network;
   }
 
-  public Path secret() {
-    return secret;
-  }
-
   public List<String> addresses() {
     return IntStream.rangeClosed(1, network.size()).mapToObj(network::address).toList();
   }
 
   @Override
-  public JvmNode start(int number, Consumer<String> lines) {
-    var launch = launch(number, List.of());
-    return start(number, launch.withJvmOptions(List.of(DrillModule.ENABLE)), lines);
+  public HostPort gossip(int number) {
+    return new HostPort(network.address(number), GOSSIP_PORT);
   }
 
-  /** The command line of a node without an agent, with further arguments. */
-  public JvmLaunch launch(int number, List<String> more) {
-    var seeds =
-        addresses().stream().map(address -> new HostPort(address, GOSSIP_PORT).toString()).toList();
-    var arguments =
-        List.of(
-            "--bind=" + network.address(number),
-            "--port=" + GOSSIP_PORT,
-            "--seeds=" + String.join(",", seeds),
-            "--secret-file=" + secret,
-            "--client-secret-file=" + clientSecret,
-            "--unencrypted");
-    return JvmLaunch.node("n" + number, Stream.concat(arguments.stream(), more.stream()).toList());
-  }
-
-  /** Starts any JVM on a host. */
-  public JvmNode start(int number, JvmLaunch launch, Consumer<String> lines) {
-    return jvms.start(launch.withPlace(network.place(number)), lines);
+  @Override
+  protected JvmLaunch onHost(int number, JvmLaunch launch) {
+    return launch.withPlace(network.place(number));
   }
 
   @Override
@@ -99,7 +68,7 @@ public class NetnsHosts implements DrillHosts {
 
   @Override
   public void close() {
-    jvms.close();
+    super.close();
     network.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.roster.testkit.cluster;
 
 import io.roster.node.config.internal.TestTimeouts;
+import io.roster.testkit.internal.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ final class RealNodes implements AutoCloseable {
   private final SecretFile secret;
   private final Map<String, JvmNode> running = new LinkedHashMap<>();
   private final Map<String, ReadyLine> addresses = new LinkedHashMap<>();
-  private final NodePorts ports = new NodePorts();
+  private final FreePorts ports = new FreePorts();
 
   RealNodes(Path folder) {
     cluster = JvmCluster.open(folder, ReadyLine::is);

@@ -8,11 +8,11 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
 import io.roster.testkit.cluster.ChildProcesses;
 import io.roster.testkit.cluster.JvmLaunch;
-import io.roster.testkit.cluster.NodePorts;
 import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.compatibility.bank.Account;
 import io.roster.testkit.compatibility.program.AdminPort;
 import io.roster.testkit.compatibility.subscription.Customer;
+import io.roster.testkit.internal.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ final class Lab implements AutoCloseable {
   private final List<String> programs = new ArrayList<>();
   private final Path options;
   private final ChildProcesses children = ChildProcesses.open();
-  private final NodePorts ports = new NodePorts();
+  private final FreePorts ports = new FreePorts();
   private int started;
 
   /** A started {@code roster node}. */

@@ -4,6 +4,7 @@ import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.contest.ContestModule;
 import io.roster.testkit.contest.Observation;
+import io.roster.testkit.drill.JvmHosts;
 import io.roster.testkit.drill.NetnsHosts;
 import io.roster.testkit.drill.NodeReplies;
 import io.roster.testkit.drill.Poll;
@@ -24,17 +25,21 @@ public final class QuorumDrill {
   private static final Poll POLL = Poll.everyMillis(100);
 
   private final QuorumDrillOptions options;
-  private final NetnsHosts hosts;
+  private final JvmHosts hosts;
   private final Consumer<String> progress;
   private final QuorumHistory history = new QuorumHistory();
   private final NodeReplies replies = new NodeReplies();
   private final List<JvmNode> nodes = new ArrayList<>();
 
   /** The caller closes {@code hosts}. */
-  public QuorumDrill(QuorumDrillOptions options, NetnsHosts hosts, Consumer<String> progress) {
+  public QuorumDrill(QuorumDrillOptions options, JvmHosts hosts, Consumer<String> progress) {
     this.options = options;
     this.hosts = hosts;
     this.progress = progress;
+  }
+
+  public QuorumDrill(QuorumDrillOptions options, NetnsHosts hosts, Consumer<String> progress) {
+    this(options, (JvmHosts) hosts, progress);
   }
 
   public QuorumVerdict run() throws InterruptedException {

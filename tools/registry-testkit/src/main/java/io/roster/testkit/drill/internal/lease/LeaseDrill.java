@@ -4,6 +4,7 @@ import io.roster.node.http.internal.HttpToken.Verb;
 import io.roster.node.http.internal.HttpTokens;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
+import io.roster.testkit.drill.JvmHosts;
 import io.roster.testkit.drill.NetnsHosts;
 import io.roster.testkit.drill.Poll;
 import io.roster.testkit.drill.Split;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -37,10 +39,11 @@ public record LeaseDrill(Fault fault, Split split, int voters, Duration hold) {
     SPLIT
   }
 
-  public LeaseVerdict run(Path logs, boolean isIpv6, Consumer<String> progress)
+  /** {@code openHosts} gets the number of hosts. */
+  public LeaseVerdict run(Path logs, IntFunction<JvmHosts> openHosts, Consumer<String> progress)
       throws IOException, InterruptedException {
     int last = split.nodes();
-    try (var hosts = new NetnsHosts(last + 1, logs, isIpv6)) {
+    try (var hosts = openHosts.apply(last + 1)) {
       Path tokens = logs.resolve("http-tokens.jsonl");
       Path token = Files.createTempFile(logs, "http-token", "");
       Files.writeString(
@@ -58,7 +61,7 @@ public record LeaseDrill(Fault fault, Split split, int voters, Duration hold) {
       JvmNode users =
           hosts.start(
               last + 1,
-              users(hosts, logs, token),
+              users(hosts, token),
               line -> {
                 if (line.equals(LeaseUsers.HOLDING)) {
                   holding.complete(line);
@@ -76,7 +79,7 @@ public record LeaseDrill(Fault fault, Split split, int voters, Duration hold) {
     }
   }
 
-  private void inject(NetnsHosts hosts, JvmNode victim, Path tokens) throws InterruptedException {
+  private void inject(JvmHosts hosts, JvmNode victim, Path tokens) throws InterruptedException {
     switch (fault) {
       case KILL -> {
         victim.kill();
@@ -96,13 +99,13 @@ public record LeaseDrill(Fault fault, Split split, int voters, Duration hold) {
     }
   }
 
-  private JvmNode start(NetnsHosts hosts, int node, Path tokens) {
+  private JvmNode start(JvmHosts hosts, int node, Path tokens) {
     var arguments =
         new ArrayList<>(
             List.of(
                 "--client-owns=*",
-                "--http-bind=" + hosts.network().address(node),
-                "--http-port=" + PortCaller.PORT,
+                "--http-bind=" + hosts.gossip(node).host(),
+                "--http-port=" + PortCaller.httpOf(hosts.gossip(node)).port(),
                 "--http-tokens-file=" + tokens));
     if (voters > 0) {
       arguments.add("--quorum=" + NetnsHosts.firstNames(voters));
@@ -110,10 +113,10 @@ public record LeaseDrill(Fault fault, Split split, int voters, Duration hold) {
     return hosts.start(node, hosts.launch(node, arguments), _ -> {});
   }
 
-  private JvmLaunch users(NetnsHosts hosts, Path logs, Path token) {
-    var arguments =
-        new ArrayList<>(List.of(logs.resolve("client-secret").toString(), token.toString()));
-    arguments.addAll(hosts.addresses().subList(0, split.nodes()));
+  private JvmLaunch users(JvmHosts hosts, Path token) {
+    var arguments = new ArrayList<>(List.of(hosts.clientSecret().toString(), token.toString()));
+    IntStream.rangeClosed(1, split.nodes())
+        .forEach(node -> arguments.add(hosts.gossip(node).toString()));
     return JvmLaunch.of("users", LeaseUsers.class.getName(), arguments)
         .withSmallJvm(256)
         .withJvmOptions(List.of(JvmLaunch.NODE_LOGGING));

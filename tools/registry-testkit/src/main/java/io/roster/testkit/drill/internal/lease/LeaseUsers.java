@@ -4,7 +4,7 @@ import io.roster.net.client.Lease;
 import io.roster.net.client.NameEntry;
 import io.roster.net.client.NameWatch;
 import io.roster.net.client.RosterClient;
-import io.roster.testkit.drill.NetnsHosts;
+import io.roster.node.config.HostPort;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 
 /**
  * The programs outside the cluster, in one JVM that reaches all nodes. Each node starts with two
@@ -24,7 +25,6 @@ public final class LeaseUsers {
   static final String HOLDING = "holding";
   static final String VERDICT = "verdict ";
 
-  private static final int LINK_PORT = NetnsHosts.GOSSIP_PORT + 100;
   private static final Duration STEP = Duration.ofMillis(20);
 
   private final LeaseTally tally = new LeaseTally();
@@ -41,9 +41,12 @@ public final class LeaseUsers {
     this.secret = secret;
   }
 
-  /** The arguments are the files of the client secret and the HTTP token, and the nodes' hosts. */
+  /**
+   * The arguments are the files of the client secret and the HTTP token, and the nodes' gossip
+   * addresses.
+   */
   public static void main(String[] args) throws IOException, InterruptedException {
-    var hosts = List.of(args).subList(2, args.length);
+    var hosts = Stream.of(args).skip(2).map(HostPort::parse).toList();
     var port =
         new PortCaller(HttpClient.newHttpClient(), hosts, Files.readString(Path.of(args[1])));
     var users = new LeaseUsers(port, Files.readString(Path.of(args[0])).strip());
@@ -91,7 +94,10 @@ public final class LeaseUsers {
   }
 
   private RosterClient connect(int node) {
-    return RosterClient.builder("roster", secret).address(port.hosts().get(node), LINK_PORT).open();
+    var gossip = port.hosts().get(node);
+    return RosterClient.builder("roster", secret)
+        .address(gossip.host(), gossip.port() + 100)
+        .open();
   }
 
   private void hold(RosterClient client, String name, String lock, Runnable onRegistered)

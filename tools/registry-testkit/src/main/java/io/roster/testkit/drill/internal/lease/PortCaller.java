@@ -9,16 +9,19 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 
-/** Sends requests to the HTTP ports of the nodes. Thread-safe. */
-record PortCaller(HttpClient client, List<String> hosts, String token) {
-  static final int PORT = 7401;
+/** Sends requests to the HTTP ports of the nodes at these gossip addresses. Thread-safe. */
+record PortCaller(HttpClient client, List<HostPort> hosts, String token) {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   /** Without a response in a second, the status is that of a gateway's timeout. */
   record Answer(int status, String body) {}
 
+  static HostPort httpOf(HostPort gossip) {
+    return new HostPort(gossip.host(), gossip.port() + 400);
+  }
+
   Answer send(int node, String method, String path, String lease) throws InterruptedException {
-    var address = new HostPort(hosts.get(node % hosts.size()), PORT);
+    var address = httpOf(hosts.get(node % hosts.size()));
     var request =
         HttpRequest.newBuilder(URI.create("http://" + address + "/v1/" + path))
             .version(HttpClient.Version.HTTP_1_1)

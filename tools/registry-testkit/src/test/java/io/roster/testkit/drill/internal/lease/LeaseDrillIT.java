@@ -2,6 +2,7 @@ package io.roster.testkit.drill.internal.lease;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.testkit.drill.NetnsHosts;
 import io.roster.testkit.drill.Split;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
@@ -23,7 +24,7 @@ class LeaseDrillIT {
     var drill =
         new LeaseDrill(LeaseDrill.Fault.KILL, Split.parse("2,1", 3), 3, Duration.ofSeconds(6));
 
-    assertThat(drill.run(logs, false, System.err::println))
+    assertThat(drill.run(logs, size -> new NetnsHosts(size, logs, false), System.err::println))
         .isEqualTo(new LeaseVerdict(12, 0, 0, 0));
   }
 }

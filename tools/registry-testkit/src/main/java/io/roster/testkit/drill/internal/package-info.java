@@ -1,0 +1,5 @@
+/** What several drills share. */
+@NullMarked
+package io.roster.testkit.drill.internal;
+
+import org.jspecify.annotations.NullMarked;
