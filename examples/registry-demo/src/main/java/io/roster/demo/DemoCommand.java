@@ -47,8 +47,13 @@ public final class DemoCommand implements RosterCommand {
   @Option(names = "--keep", description = "Keep the cluster and its page running at the end.")
   private boolean keep;
 
-  @Option(names = "--no-split", description = "Run on loopback, without network namespaces.")
+  @Option(names = "--no-split", description = "Skip the split, and run on loopback.")
   private boolean noSplit;
+
+  @Option(
+      names = "--no-namespaces",
+      description = "Split on loopback, even if network namespaces are available.")
+  private boolean noNamespaces;
 
   @Option(
       names = "--heap",
@@ -95,6 +100,9 @@ public final class DemoCommand implements RosterCommand {
             + "The input has %d posts in %d rooms; a part of it is sent during each fault.%n%n",
         chat.posts(), chat.rooms().size());
     try (var cluster = new DemoCluster(network(steps), folder, heapMegabytes)) {
+      if (!noSplit && !cluster.canSplit()) {
+        cluster.relayTraffic();
+      }
       DemoResult result;
       String admin;
       try (var progress = new Progress(steps, !json && isTerminal())) {
@@ -119,15 +127,20 @@ public final class DemoCommand implements RosterCommand {
   }
 
   private Optional<NetnsNetwork> network(PrintWriter steps) {
-    var reason = "--no-split is given";
+    if (noSplit) {
+      steps.printf("The network split is skipped: --no-split is given%n%n");
+      return Optional.empty();
+    }
+    var reason = "--no-namespaces is given";
     try {
-      if (!noSplit) {
+      if (!noNamespaces) {
         return Optional.of(NetnsNetwork.open(DemoCluster.NODES.size()));
       }
     } catch (IllegalStateException | UncheckedIOException e) {
       reason = String.valueOf(e.getMessage());
     }
-    steps.printf("The network split is skipped: %s%n%n", reason);
+    steps.printf(
+        "The split uses a relay on loopback instead of network namespaces: %s%n%n", reason);
     return Optional.empty();
   }
 

@@ -1,16 +1,19 @@
 package io.roster.demo.cluster;
 
+import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.roster.demo.chat.ChatRoom;
 import io.roster.net.client.RosterClient;
+import io.roster.node.cli.internal.network.LoopbackNetwork;
 import io.roster.node.config.HostPort;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.SecretFile;
+import io.roster.testkit.internal.FreePorts;
 import io.roster.testkit.network.NetnsNetwork;
 import io.roster.testkit.network.PortRelay;
 import java.io.IOException;
@@ -52,6 +55,8 @@ public final class DemoCluster implements AutoCloseable {
   private final SecretFile clientSecret;
   private final String token;
   private final Map<String, JvmNode> nodes = new HashMap<>();
+  private final FreePorts ports = new FreePorts();
+  private Optional<LoopbackNetwork> relay = Optional.empty();
 
   /** The nodes that get connections. The threads of the forwarded ports read it. */
   private final Map<String, ReadyLine> serving = new ConcurrentHashMap<>();
@@ -78,6 +83,13 @@ public final class DemoCluster implements AutoCloseable {
     Files.writeString(tokenFile.path(), token);
     jvms = JvmCluster.open(logs, ReadyLine::is);
     resources.register(jvms::close);
+  }
+
+  /** Lets a cluster without namespaces be split. Call it before any node starts. */
+  public void relayTraffic() throws IOException {
+    var opened = LoopbackNetwork.open(Maps.toMap(NODES, ports::of));
+    resources.register(opened::close);
+    relay = Optional.of(opened);
   }
 
   private static void deleteAtExit(Path folder) {
@@ -118,8 +130,10 @@ public final class DemoCluster implements AutoCloseable {
     // The last -Xmx takes effect. A killed node does not delete its copy of SQLite's library.
     var options = List.of("-Xmx" + heapMegabytes + "m", "-Dorg.sqlite.tmpdir=" + temporary);
     if (network.isEmpty()) {
-      arguments.add("--port=0");
-      return JvmLaunch.node(name, arguments).withJvmOptions(options);
+      arguments.add("--port=" + (relay.isPresent() ? ports.of(name) : 0));
+      return JvmLaunch.node(name, arguments)
+          .withJvmOptions(options)
+          .withJvmOptions(relay.map(it -> it.jvmOption(name)).stream().toList());
     }
     var address = network.get().address(host(name));
     arguments.addAll(List.of("--bind=" + address, "--port=" + NamespacedNode.GOSSIP_PORT));
@@ -185,17 +199,20 @@ public final class DemoCluster implements AutoCloseable {
   }
 
   public boolean canSplit() {
-    return network.isPresent();
+    return network.isPresent() || relay.isPresent();
   }
 
   /** Drops all packets between one node and the others. */
   public void isolate(String name) {
-    var others = NODES.stream().filter(other -> !other.equals(name)).map(DemoCluster::host);
-    network.orElseThrow().split(List.of(others.toList(), List.of(host(name))));
+    var others = NODES.stream().filter(other -> !other.equals(name)).toList();
+    var hosts = others.stream().map(DemoCluster::host).toList();
+    relay.ifPresentOrElse(
+        it -> it.split(List.of(others, List.of(name))),
+        () -> network.orElseThrow().split(List.of(hosts, List.of(host(name)))));
   }
 
   public void heal() {
-    network.orElseThrow().heal();
+    relay.ifPresentOrElse(LoopbackNetwork::heal, () -> network.orElseThrow().heal());
   }
 
   public int started() {
