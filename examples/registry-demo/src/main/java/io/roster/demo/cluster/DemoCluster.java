@@ -6,7 +6,7 @@ import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.roster.demo.chat.ChatRoom;
 import io.roster.net.client.RosterClient;
-import io.roster.node.cli.internal.network.LoopbackNetwork;
+import io.roster.node.cli.internal.network.RelayNetwork;
 import io.roster.node.config.HostPort;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
@@ -56,7 +56,7 @@ public final class DemoCluster implements AutoCloseable {
   private final String token;
   private final Map<String, JvmNode> nodes = new HashMap<>();
   private final FreePorts ports = new FreePorts();
-  private Optional<LoopbackNetwork> relay = Optional.empty();
+  private Optional<RelayNetwork> relay = Optional.empty();
 
   /** The nodes that get connections. The threads of the forwarded ports read it. */
   private final Map<String, ReadyLine> serving = new ConcurrentHashMap<>();
@@ -87,7 +87,7 @@ public final class DemoCluster implements AutoCloseable {
 
   /** Lets a cluster without namespaces be split. Call it before any node starts. */
   public void relayTraffic() throws IOException {
-    var opened = LoopbackNetwork.open(Maps.toMap(NODES, ports::of));
+    var opened = RelayNetwork.open(Maps.toMap(NODES, ports::of));
     resources.register(opened::close);
     relay = Optional.of(opened);
   }
@@ -212,7 +212,7 @@ public final class DemoCluster implements AutoCloseable {
   }
 
   public void heal() {
-    relay.ifPresentOrElse(LoopbackNetwork::heal, () -> network.orElseThrow().heal());
+    relay.ifPresentOrElse(RelayNetwork::heal, () -> network.orElseThrow().heal());
   }
 
   public int started() {

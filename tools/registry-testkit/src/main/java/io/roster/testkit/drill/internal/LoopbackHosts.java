@@ -4,7 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static io.roster.testkit.drill.NetnsHosts.number;
 
 import com.google.common.collect.Maps;
-import io.roster.node.cli.internal.network.LoopbackNetwork;
+import io.roster.node.cli.internal.network.RelayNetwork;
 import io.roster.node.config.HostPort;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.drill.JvmHosts;
@@ -25,7 +25,7 @@ public final class LoopbackHosts extends JvmHosts {
   private static final int HOSTS_MAX = 20;
 
   private final FreePorts ports = new FreePorts();
-  private final LoopbackNetwork network;
+  private final RelayNetwork network;
 
   public LoopbackHosts(int size, Path logs) {
     checkArgument(
@@ -36,7 +36,7 @@ public final class LoopbackHosts extends JvmHosts {
     super(size, logs);
     var names = IntStream.rangeClosed(1, size).mapToObj(number -> "n" + number).toList();
     try {
-      network = LoopbackNetwork.open(Maps.toMap(names, ports::of));
+      network = RelayNetwork.open(Maps.toMap(names, ports::of));
     } catch (IOException | IllegalStateException e) {
       super.close();
       throw new IllegalStateException("cannot open a network on loopback: " + e.getMessage(), e);

@@ -27,7 +27,7 @@ import java.util.function.BiPredicate;
  * <p>The cut is here and not in the nodes, so it is atomic, and it holds for a node that is paused,
  * killed or started again. {@link Detour} is the nodes' side.
  */
-public final class LoopbackNetwork implements AutoCloseable {
+public final class RelayNetwork implements AutoCloseable {
 
   /** Of gossip, links and Hazelcast, above the gossip port. */
   private static final List<Integer> PORT_OFFSETS = List.of(0, 100, 300);
@@ -45,7 +45,7 @@ public final class LoopbackNetwork implements AutoCloseable {
   private final Set<Socket> diallers = ConcurrentHashMap.newKeySet();
   private volatile BiPredicate<String, String> drops = (_, _) -> false;
 
-  private LoopbackNetwork(Map<String, Integer> gossipPorts) throws IOException {
+  private RelayNetwork(Map<String, Integer> gossipPorts) throws IOException {
     this.gossipPorts = Map.copyOf(gossipPorts);
     gossipPorts.forEach(
         (node, port) -> PORT_OFFSETS.forEach(offset -> nodesByPort.put(port + offset, node)));
@@ -64,8 +64,8 @@ public final class LoopbackNetwork implements AutoCloseable {
   }
 
   /** Takes the gossip port of each node by its name. Its other ports must be the default ones. */
-  public static LoopbackNetwork open(Map<String, Integer> gossipPorts) throws IOException {
-    var network = new LoopbackNetwork(gossipPorts);
+  public static RelayNetwork open(Map<String, Integer> gossipPorts) throws IOException {
+    var network = new RelayNetwork(gossipPorts);
     RelayedConnection.THREADS.newThread(network::acceptAll).start();
     RelayedConnection.THREADS.newThread(network::forwardDatagrams).start();
     return network;
