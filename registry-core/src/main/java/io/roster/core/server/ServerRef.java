@@ -6,6 +6,7 @@ import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.NameCalls;
 import io.roster.core.internal.process.Request;
 import io.roster.core.naming.Via;
 import io.roster.core.process.ProcessContext;
@@ -18,8 +19,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A reference to a local or remote server, by pid or by name. Names are resolved at each use.
- * Thread-safe.
+ * A reference to a local or remote server, by pid or by name. Names are resolved at each use. A
+ * call also finds a global name that has not reached this node yet. Thread-safe.
  *
  * @param <M> the server's messages; the factory methods do not check this type
  */
@@ -30,6 +31,7 @@ public final class ServerRef<M> {
 
   private final ProcessSystem system;
   private final Target target;
+  private final @Nullable NameCalls calls;
 
   private sealed interface Target {
     record At(Destination destination) implements Target {}
@@ -40,6 +42,8 @@ public final class ServerRef<M> {
   private ServerRef(ProcessSystem system, Target target) {
     this.system = system;
     this.target = target;
+    calls =
+        target instanceof Target.InRegistry(Via via) ? NameCalls.of(system, via.registry()) : null;
   }
 
   public static <M> ServerRef<M> of(ProcessSystem system, Pid pid) {
@@ -63,7 +67,9 @@ public final class ServerRef<M> {
   public Optional<Destination> destination() {
     return switch (target) {
       case Target.At(Destination destination) -> Optional.of(destination);
-      case Target.InRegistry(Via via) -> via.registry().whereis(via.name()).map(pid -> pid);
+      case Target.InRegistry(Via via) ->
+          (calls == null ? via.registry().whereis(via.name()) : calls.ownerForSignal(via.name()))
+              .map(pid -> pid);
     };
   }
 
@@ -124,6 +130,15 @@ public final class ServerRef<M> {
       Function<ReplyTo<R>, ? extends M> request, Duration timeout) {
     Request pending = Request.of(system);
     Pid self = pending.from();
+    if (calls != null && target instanceof Target.InRegistry(Via via)) {
+      Pid owner = via.registry().whereis(via.name()).orElse(null);
+      if (self.equals(owner)) {
+        return CallResult.failed(new CallFailure.CallingSelf(self));
+      }
+      M body = request.apply(ReplyTo.of(system, pending));
+      calls.send(pending.within(timeout), via.name(), owner, body);
+      return CallResult.of(pending.awaitDeadline(timeout));
+    }
     Optional<Destination> to = destination();
     if (to.isEmpty()) {
       return CallResult.failed(noSuchName());
@@ -149,6 +164,11 @@ public final class ServerRef<M> {
   }
 
   private <R> PendingReply<R> ask(Request pending, Function<ReplyTo<R>, ? extends M> request) {
+    if (calls != null && target instanceof Target.InRegistry(Via via)) {
+      M body = request.apply(ReplyTo.of(system, pending));
+      calls.send(pending, via.name(), via.registry().whereis(via.name()).orElse(null), body);
+      return PendingReply.of(pending);
+    }
     Optional<Destination> to = destination();
     if (to.isEmpty()) {
       return PendingReply.failed(pending, noSuchName());

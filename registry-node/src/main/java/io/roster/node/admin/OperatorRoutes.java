@@ -27,6 +27,7 @@ import io.roster.node.fleet.internal.host.limit.ImportHolds;
 import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.http.internal.GlobalRef;
 import io.roster.node.http.internal.HttpFailure;
 import io.roster.node.http.internal.JsonCall;
 import io.roster.node.internal.NodeParts;
@@ -141,7 +142,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     var call = JsonCall.read(parts.system(), messages, request.required("type"), request.body());
     Optional<WorkerType<?, ?, ?>> once =
         fleet.refs().typeOf(name).filter(it -> !key.isEmpty() && it.traits().isExactlyOnce());
-    WorkerRef<Object> to = fleet.refs().ref(name);
+    WorkerRef<Object> to = GlobalRef.of(parts.system(), fleet, name);
     if (once.isPresent()) {
       // Without strict keys, another message with the same key is another call.
       String scope = once.get().traits().hasStrictKeys() ? "$admin" : "$admin" + call.fingerprint();
@@ -170,7 +171,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
   private Object send(Request request) {
     var name = new ProcessName(request.segment("name"));
     var message = messages.read(request.required("type"), request.body(), Optional.empty());
-    var to = fleet.refs().<Object>ref(name);
+    var to = GlobalRef.of(parts.system(), fleet, name);
     if (!(to.cast(message, CallTimeout.of(request)) instanceof CallResult.Failed<?>(var failure))) {
       return Map.of("sent", true);
     }
@@ -181,7 +182,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
 
   private Object kill(Request request) {
     var name = new ProcessName(request.segment("name"));
-    Optional<Pid> owner = parts.names().whereis(name);
+    Optional<Pid> owner = parts.services().registry().directory().claim(name).map(Claim::owner);
     if (owner.isEmpty()) {
       return Answer.notFound("no such name: " + name);
     }

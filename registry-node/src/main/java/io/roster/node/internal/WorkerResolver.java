@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Resolves names for clients; only {@link #find} blocks. An unregistered name fails at once, unless
- * it is the name of a worker: then the client waits for it to start. Thread-safe.
+ * Resolves names for clients; only {@link #find} blocks. An unregistered name fails, unless it is
+ * the name of a worker: then the client waits for it to start. Thread-safe.
  */
 public record WorkerResolver(NameDirectory names, WorkerRefs refs, WorkerSearch stored)
     implements NameResolver {
@@ -31,9 +31,16 @@ public record WorkerResolver(NameDirectory names, WorkerRefs refs, WorkerSearch 
       ProcessName name, String workerType, Optional<Pid> gone, Duration timeout) {
     var located =
         workerType.isEmpty()
-            ? refs.locate(name, gone, timeout)
+            ? locate(name, gone, timeout)
             : refs.locateDeclared(name, workerType, gone, timeout);
     return located.thenApply(WorkerResolver::owner);
+  }
+
+  private CompletableFuture<CallResult<Pid>> locate(
+      ProcessName name, Optional<Pid> gone, Duration timeout) {
+    return refs.route(name, "").isPresent()
+        ? refs.locate(name, gone, timeout)
+        : names.recipient(name, gone, timeout);
   }
 
   @Override
@@ -44,7 +51,7 @@ public record WorkerResolver(NameDirectory names, WorkerRefs refs, WorkerSearch 
   @Override
   public CompletionStage<Optional<Pid>> whereis(ProcessName name, Duration timeout) {
     return names
-        .whereis(name)
+        .whereis(name, timeout)
         .exceptionallyCompose(
             thrown ->
                 CompletableFuture.failedFuture(

@@ -5,6 +5,7 @@ import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.NameCalls;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
 import io.roster.core.naming.Via;
@@ -20,6 +21,7 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.LeasedNames;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.internal.start.StartGate;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -59,6 +61,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
   private final NamesPart part;
   private final AtomicBoolean hasWarned = new AtomicBoolean();
   private final StartGate gate;
+  private final NameCalls calls;
 
   /** One for all listeners, which may share state without a lock. */
   private final ListenerQueue listeners;
@@ -67,6 +70,13 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     this.part = part;
     gate = StartGate.of(part.system);
     listeners = ListenerQueue.of(part.system, "name listener");
+    calls =
+        NameCalls.install(
+            part.system,
+            this,
+            (name, gone, budget) ->
+                part.search.find(name, gone, budget).thenApply(OwnerSearch.Result::owner),
+            part.searchPart);
   }
 
   /**
@@ -81,6 +91,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     var part = new NamesPart(system, transport, membership, store, options);
     part.start();
     var _ = system.extension(LeasedNames.class, () -> part.new ForLeases());
+    var _ = system.extension(OwnerSearch.class, () -> part.search);
     return new GlobalNames(part);
   }
 
@@ -325,6 +336,8 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   /**
    * A reference to whichever server owns {@code name} at each use. The message type is not checked.
+   * Its calls find every name whose registration has returned, and its casts only those that {@link
+   * #whereis} finds.
    */
   public <M> ServerRef<M> ref(String name) {
     return ServerRef.of(part.system, new Via(this, new ProcessName(name)));
@@ -332,7 +345,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   /** Sends {@code message} to the owner of {@code name}. Does not block. */
   public SendResult send(ProcessName name, Object message) {
-    var owner = whereis(name);
+    var owner = calls.ownerForSignal(name);
     return owner.isPresent()
         ? part.system.send(owner.get(), message)
         : new SendResult.NoSuchProcess(new Named(name, self().name()));

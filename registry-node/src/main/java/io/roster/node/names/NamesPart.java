@@ -38,6 +38,7 @@ import io.roster.node.names.internal.NamesMessage.UnregisterAnswer;
 import io.roster.node.names.internal.NamesMessage.UnregisterRequest;
 import io.roster.node.names.internal.NamesMessage.UpdateRequest;
 import io.roster.node.names.internal.gate.NameGate;
+import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.names.internal.table.Replica;
 import io.roster.node.names.internal.table.WorkerNames;
@@ -81,6 +82,8 @@ final class NamesPart {
   final Watches watches = new Watches();
   final ProcessSystem system;
   final NamesOptions options;
+  final Part searchPart;
+  final OwnerSearch search;
   private final Transport transport;
   private final Membership membership;
   private final NameStore store;
@@ -127,6 +130,13 @@ final class NamesPart {
     replica = new Replica(table.table(), WorkerNames.of(system));
     leases = QuorumLease.of(system);
     gate = StartGate.of(system);
+    searchPart = Part.start(system, "lookups");
+    search =
+        new OwnerSearch(
+            self,
+            new OwnerSearch.Ports(
+                replica::claim, store::submit, membership, leases.voters(), this::sendIfUp),
+            searchPart);
     var machine =
         leases.isEnabled() ? new NameGate(self, leases.voters(), table, part.nowNanos()) : table;
     host = new Host<>(machine, part, this::perform);
@@ -168,6 +178,8 @@ final class NamesPart {
   void close() {
     closed = true;
     part.close();
+    searchPart.close();
+    search.close();
     registrations.abandonAll();
     removals.abandonAll();
   }
@@ -353,11 +365,14 @@ final class NamesPart {
       case UnregisterAnswer(long id, boolean held) ->
           part.execute(() -> removals.complete(id, held));
       default -> {
-        if (frameSlots.tryAcquire()) {
+        if (!search.handleRollCall(from, message) && frameSlots.tryAcquire()) {
           part.execute(
               () -> {
                 frameSlots.release();
                 host.handle(new NamesInput.Received(from, message));
+                if (message instanceof NamesMessage.Verified reply) {
+                  search.onVerified(reply);
+                }
                 table.busyUntilNanos().ifPresent(until -> busyUntilNanos = until);
               });
         }
@@ -384,13 +399,8 @@ final class NamesPart {
   /** Sends to exactly this incarnation, and returns the error if that fails. */
   private Optional<String> sendIfUp(NodeId to, NamesMessage message) {
     // The link to a dead node stays open for a moment.
-    boolean gone =
-        membership
-            .member(to.name())
-            .filter(known -> known.id().equals(to) ? !known.isUp() : known.id().compareTo(to) > 0)
-            .isPresent();
     Sent sent =
-        gone || !transport.peers().contains(to)
+        search.isGone(to) || !transport.peers().contains(to)
             ? new Sent.NotConnected()
             : transport.send(to.name(), Lane.control(), frame(message));
     return switch (sent) {
@@ -415,6 +425,7 @@ final class NamesPart {
       }
       case NamesEffect.Publish(var name, var before, var now) -> {
         now.ifPresent(claim -> clock.observe(claim.since()));
+        now.ifPresent(_ -> search.onClaim(name));
         watches.changed(name, before.map(Claim::owner), now.map(Claim::owner));
         if (before.isPresent() && now.isPresent()) {
           watches.changedMetadata(before.get(), now.get());

@@ -43,7 +43,7 @@ public final class InMemoryCluster implements AutoCloseable {
   }
 
   /** Waits until every node has received its earlier events and frames. */
-  void awaitDelivery() {
+  public void awaitDelivery() {
     for (var node : all()) {
       CompletableFuture.runAsync(() -> {}, node.thread).join();
     }

@@ -90,6 +90,7 @@ public final class ProcessRuntime implements ProcessSystem {
   final FailureLog failures;
 
   volatile RemoteRouter router = RemoteRouter.NONE;
+  volatile @Nullable NameCalls nameCalls;
 
   private final NodeId node;
   private final Ticker ticker;

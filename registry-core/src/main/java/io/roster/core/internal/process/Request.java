@@ -129,6 +129,9 @@ public final class Request {
   /** Gets the replies to this request: see {@link #again}. */
   private volatile @Nullable Request successor;
 
+  /** Present if the request may go to another owner of its name. */
+  private volatile NameCallQueue.@Nullable Call byName;
+
   private Request(ProcessRuntime system) {
     this(system, system.liveCurrentCell(), system.tracing().current());
   }
@@ -245,7 +248,20 @@ public final class Request {
     return mayLeave();
   }
 
-  /** Puts the request into the mailbox of a local process. */
+  Request sentBy(NameCallQueue.Call call) {
+    byName = call;
+    if (isDone()) {
+      call.onEnded();
+    }
+    return this;
+  }
+
+  /** The message as it is now, for a later send. */
+  Object isolated(Object message) {
+    return SignalSender.isolate(callerBoundary(), message);
+  }
+
+  /** Sends a request that has been {@linkplain #prepare prepared} to a process. */
   public void deliver(Pid to, Object message) {
     var unused = resend(to, message);
   }
@@ -623,6 +639,12 @@ public final class Request {
 
   boolean complete(Outcome given) {
     Outcome result = wasHandled ? afterHandler(given) : given;
+    NameCallQueue.Call named = byName;
+    if (named != null
+        && result instanceof Outcome.ServerEnded(var absent, ExitReason.NoProcess())
+        && named.tryAgain()) {
+      return false;
+    }
     if (!OUTCOME.compareAndSet(this, (Outcome) null, result)) {
       return false;
     }
@@ -638,6 +660,10 @@ public final class Request {
   }
 
   private void release() {
+    NameCallQueue.Call named = byName;
+    if (named != null) {
+      named.onEnded();
+    }
     Scheduled timer = expiry;
     if (timer != null) {
       timer.cancel();

@@ -91,7 +91,10 @@ public final class MessageRoutes {
     ProcessName name = request.allowed(request.segment("name"));
     Optional<WorkerType<?, ?, ?>> type = fleet.refs().typeOf(name);
     return new Recipient(
-        type.isPresent() ? JsonCall.worker(fleet, type.get(), name) : fleet.refs().ref(name), type);
+        type.isPresent()
+            ? JsonCall.worker(fleet, type.get(), name)
+            : GlobalRef.of(system, fleet, name),
+        type);
   }
 
   private Recipient local(PortRequest request) {

@@ -12,6 +12,8 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
 import io.roster.net.wire.RegistryReply;
@@ -23,6 +25,7 @@ import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.UpdateListener;
+import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.internal.table.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +62,9 @@ public final class NameDirectory {
   private static final int WAITING_MAX = 1024;
   private static final Duration SYNC_WAIT = Duration.ofSeconds(5);
 
+  /** For a lookup whose caller has stated no timeout. */
+  private static final Duration LOOKUP_BUDGET = Duration.ofSeconds(5);
+
   /** Runs a task when the current change of a name has reached all its watches. */
   final Executor afterChange;
 
@@ -71,6 +77,8 @@ public final class NameDirectory {
   private final Allowance waiting;
   private final Certainty certainty;
   private final Replica replica;
+  private final OwnerSearch search;
+  private final boolean needsQuorum;
   private final AtomicLong startedWatches = new AtomicLong();
   private final Map<NameFeed, Runnable> feeds = new ConcurrentHashMap<>();
 
@@ -88,6 +96,8 @@ public final class NameDirectory {
     names = ports.names();
     groups = ports.groups();
     replica = ports.table().replica();
+    search = OwnerSearch.of(ports.system());
+    needsQuorum = ports.quorum().isEnabled();
     afterChange = ports.table()::afterInputs;
     watches = new Allowance(budget, WATCHES_MAX, "watches of a node");
     waiting = new Allowance(budget, WAITING_MAX, "waiting lookups");
@@ -98,13 +108,72 @@ public final class NameDirectory {
   /** May block if it does not find the name. */
   public Optional<RegistryReply.Entry> name(String name) {
     ProcessName checked = RegistryInput.name(name);
-    return names.claim(checked).or(() -> read(() -> names.claim(checked))).map(NameFeed::entry);
+    return claim(checked).or(() -> read(() -> names.claim(checked))).map(NameFeed::entry);
+  }
+
+  /** For operators, who get this node's view even without {@link Certainty}. May block. */
+  public Optional<Claim> claim(ProcessName name) {
+    return search(name, LOOKUP_BUDGET).join();
+  }
+
+  public CompletableFuture<Optional<Pid>> whereis(ProcessName name) {
+    return whereis(name, LOOKUP_BUDGET);
   }
 
   /** The owner of any name. Does not block. */
-  public CompletableFuture<Optional<Pid>> whereis(ProcessName name) {
+  public CompletableFuture<Optional<Pid>> whereis(ProcessName name, Duration timeout) {
     Optional<Pid> owner = names.whereis(name);
-    return owner.isPresent() ? completedFuture(owner) : readAsync(() -> names.whereis(name));
+    if (owner.isPresent()) {
+      return completedFuture(owner);
+    }
+    return search(name, timeout)
+        .thenCompose(
+            found ->
+                found.isPresent()
+                    ? completedFuture(found.map(Claim::owner))
+                    : readAsync(() -> names.whereis(name)));
+  }
+
+  private CompletableFuture<Optional<Claim>> search(ProcessName name, Duration timeout) {
+    Optional<Claim> known = names.claim(name);
+    return known.isPresent() || !certainty.hasQuorum()
+        ? completedFuture(known)
+        : search.find(name, Optional.empty(), timeout).thenApply(OwnerSearch.Result::claim);
+  }
+
+  /**
+   * The process for a call or a cast. Unlike a lookup, it does not wait for {@link Certainty}: with
+   * a quorum, a miss that cannot be confirmed is {@code NotSent}. Does not block.
+   *
+   * @param gone an owner that has exited, and is never the result
+   */
+  public CompletableFuture<CallResult<Pid>> recipient(
+      ProcessName name, Optional<Pid> gone, Duration timeout) {
+    Optional<Pid> owner = names.whereis(name);
+    if (owner.isPresent() && !owner.equals(gone)) {
+      return completedFuture(new CallResult.Replied<>(owner.get()));
+    }
+    if (!certainty.hasQuorum()) {
+      return completedFuture(miss(name, false));
+    }
+    return search
+        .findWithQuorum(name, gone, timeout)
+        .thenApply(
+            found ->
+                found
+                    .owner()
+                    .<CallResult<Pid>>map(CallResult.Replied::new)
+                    .orElseGet(() -> miss(name, found.isConfirmed())));
+  }
+
+  private CallResult<Pid> miss(ProcessName name, boolean isConfirmed) {
+    if (!certainty.isCertain()) {
+      return CallResult.failed(new CallFailure.NotSent(certainty.refusal().detail()));
+    }
+    return CallResult.failed(
+        isConfirmed || !needsQuorum
+            ? new CallFailure.NoSuchName(name)
+            : new CallFailure.NotSent("the node cannot confirm that " + name + " has no owner"));
   }
 
   /**

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.process.ProcessContext;
@@ -33,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -145,6 +147,31 @@ class HttpCallsIT {
 
   private int total(String path) {
     return post(user, path + "/till.Total", "").get("reply").getAsInt();
+  }
+
+  @Test
+  @Tag("slow")
+  void both_ports_find_a_name_that_another_node_has_just_registered() {
+    for (int i = 0; i < 600; i++) {
+      String name = "new" + i;
+      Pid owner = b.system().start(new Till(held)).pid().orElseThrow();
+      // A steady flow of changes makes the node delay them.
+      for (int j = 0; j < 10; j++) {
+        var _ = b.names().register(name + "." + j, owner);
+      }
+      var _ = b.names().register(name, owner);
+      Response response =
+          switch (i % 5) {
+            case 0 -> post(user, "names/" + name + "/till.Total", "");
+            case 1 -> post(user, "names/" + name + "/till.Tip/cast", "{cents:1}");
+            case 2 -> user.send("GET /v1/names/" + name);
+            case 3 ->
+                admin.send("POST /names/" + name + "/call?timeout=60000&type=till.Total", "{}");
+            default -> admin.send("GET /names/" + name);
+          };
+      assertThat(response.status()).as(response.text()).isBetween(200, 202);
+      b.system().exit(owner, ExitReason.killed());
+    }
   }
 
   private void serve(String name) {

@@ -95,7 +95,7 @@ public record LiveView(
 
   @Override
   public Optional<NameRow> name(String name) {
-    return parts.names().claim(new ProcessName(name)).map(LiveView::row);
+    return parts.services().registry().directory().claim(new ProcessName(name)).map(LiveView::row);
   }
 
   @Override

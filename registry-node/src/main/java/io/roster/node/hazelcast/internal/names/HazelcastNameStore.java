@@ -116,7 +116,8 @@ public final class HazelcastNameStore implements NameStore {
       var _ =
           entries
               .getAsync(name.value())
-              .whenComplete((bytes, failure) -> done.accept(found(name, bytes, failure)));
+              .whenCompleteAsync(
+                  (bytes, failure) -> done.accept(found(name, bytes, failure)), Runnable::run);
     } catch (RuntimeException e) {
       done.accept(new StoreAnswer.Unavailable("Hazelcast: " + e));
     }

@@ -1,0 +1,181 @@
+package io.roster.core.server;
+
+import static io.roster.core.support.LocalNode.DEADLINE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.NameCalls;
+import io.roster.core.naming.NameRegistry;
+import io.roster.core.naming.Registration;
+import io.roster.core.naming.Via;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.support.TwoNodes;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Node a calls processes of b. The test controls its lookups, searches and timers. */
+@Timeout(60)
+class NameCallsTest {
+
+  private static final ProcessName NAME = new ProcessName("room");
+
+  @RegisterExtension final TwoNodes nodes = new TwoNodes();
+
+  private final BlockingQueue<CompletableFuture<Optional<Pid>>> searches =
+      new LinkedBlockingQueue<>();
+  private final BlockingQueue<Runnable> timers = new LinkedBlockingQueue<>();
+  private final Table table = new Table();
+  private ServerRef<Object> room;
+
+  private record Count(ReplyTo<Integer> reply) {}
+
+  private static final class Table implements NameRegistry {
+    volatile Optional<Pid> owner = Optional.empty();
+
+    @Override
+    public Registration register(ProcessName name, Pid pid) {
+      owner = Optional.of(pid);
+      return new Registration.Registered(name, pid);
+    }
+
+    @Override
+    public boolean unregister(ProcessName name, Pid pid) {
+      return false;
+    }
+
+    @Override
+    public Optional<Pid> whereis(ProcessName name) {
+      return owner;
+    }
+  }
+
+  @BeforeEach
+  void install() {
+    NameCalls.install(
+        nodes.a(),
+        table,
+        (_, _, _) -> {
+          var search = new CompletableFuture<Optional<Pid>>();
+          searches.add(search);
+          return search;
+        },
+        (_, action) -> {
+          timers.add(action);
+          return () -> false;
+        });
+    room = ServerRef.of(nodes.a(), new Via(table, NAME));
+  }
+
+  @Test
+  void a_call_that_finds_its_name_waits_behind_one_that_did_not() throws Exception {
+    var first = room.ask(Count::new);
+    table.register(NAME, counter());
+    var second = room.ask(Count::new);
+    searches.take().complete(table.owner);
+
+    assertReply(first, 0);
+    assertReply(second, 1);
+    assertThat(searches).isEmpty();
+  }
+
+  @Test
+  void a_cast_sends_the_waiting_calls_first() throws Exception {
+    var first = room.ask(Count::new);
+    table.register(NAME, counter());
+    room.cast("hello");
+    searches.take().complete(Optional.empty());
+
+    assertReply(first, 0);
+    assertReply(room.ask(Count::new), 2);
+  }
+
+  @Test
+  void calls_to_an_exited_owner_reach_the_next_in_order() throws Exception {
+    table.register(NAME, exited());
+    var first = room.ask(Count::new);
+    var second = room.ask(Count::new);
+    table.register(NAME, counter());
+    var third = room.ask(Count::new);
+    while (third.poll().isEmpty()) {
+      Optional.ofNullable(searches.poll(1, TimeUnit.MILLISECONDS))
+          .ifPresent(search -> search.complete(table.owner));
+    }
+
+    assertReply(first, 0);
+    assertReply(second, 1);
+    assertReply(third, 2);
+  }
+
+  @Test
+  void a_former_owner_that_does_not_reply_holds_later_calls_only_until_a_timer() throws Exception {
+    table.register(NAME, nodes.b().spawn(self -> self.receive(String.class)));
+    var deferred = room.ask(Count::new);
+    table.register(NAME, counter());
+    var held = room.ask(Count::new);
+    assertThat(CompletableFuture.supplyAsync(() -> room.call(Count::new)).get()).isZero();
+    timers.take().run();
+
+    assertReply(held, 1);
+    deferred.cancel();
+  }
+
+  @Test
+  void a_search_without_a_result_fails_the_call() throws Exception {
+    var unknown = room.ask(Count::new);
+    searches.take().complete(Optional.empty());
+    assertThat(failureOf(unknown)).isEqualTo(new CallFailure.NoSuchName(NAME));
+
+    Pid exited = exited();
+    table.register(NAME, exited);
+    var late = room.ask(Count::new);
+    searches.take().complete(Optional.empty());
+    assertThat(failureOf(late))
+        .isEqualTo(new CallFailure.ServerDown(exited, ExitReason.noProcess()));
+  }
+
+  @Test
+  void the_waiting_calls_of_a_sender_are_limited() {
+    var waiting = Stream.generate(() -> room.ask(Count::new)).limit(65_536).toList();
+
+    assertThat(failureOf(room.ask(Count::new))).isInstanceOf(CallFailure.NotSent.class);
+    assertThat(waiting.getLast().poll()).isEmpty();
+    waiting.forEach(PendingReply::cancel);
+  }
+
+  /** Replies with the number of earlier messages. */
+  private Pid counter() {
+    return nodes
+        .b()
+        .spawn(
+            self -> {
+              for (int earlier = 0; ; earlier++) {
+                if (self.receive() instanceof Count(var reply)) {
+                  reply.reply(earlier);
+                }
+              }
+            });
+  }
+
+  private Pid exited() {
+    Pid pid = nodes.b().spawn(_ -> {});
+    nodes.b().awaitExit(pid, DEADLINE);
+    return pid;
+  }
+
+  private static void assertReply(PendingReply<Integer> reply, int expected) {
+    assertThat(reply.await(DEADLINE)).isEqualTo(new CallResult.Replied<>(expected));
+  }
+
+  private static CallFailure failureOf(PendingReply<Integer> reply) {
+    return ((CallResult.Failed<Integer>) reply.await(DEADLINE)).failure();
+  }
+}

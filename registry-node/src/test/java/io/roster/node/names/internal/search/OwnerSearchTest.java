@@ -1,0 +1,211 @@
+package io.roster.node.names.internal.search;
+
+import static io.roster.node.names.claim.SampleClaims.NAME;
+import static io.roster.node.names.claim.SampleClaims.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Scheduler;
+import io.roster.node.names.InMemoryCluster;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.SampleClaims;
+import io.roster.node.names.internal.NamesMessage.Verified;
+import io.roster.node.names.internal.NamesMessage.Verify;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.search.OwnerSearch.Result;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The searches of node a. The test plays the store, node b and the clock. */
+class OwnerSearchTest {
+
+  private static final Claim CLAIM = SampleClaims.claim("b", 1, 1);
+  private static final StoreAnswer FREE = new StoreAnswer.Released();
+  private static final Duration BUDGET = Duration.ofMinutes(1);
+
+  private final InMemoryCluster cluster = new InMemoryCluster();
+  private final Map<ProcessName, Claim> table = new HashMap<>();
+  private final Queue<Consumer<StoreAnswer>> reads = new ArrayDeque<>();
+  private final Queue<Verify> sent = new ArrayDeque<>();
+  private final Clock clock = new Clock();
+  private final InMemoryCluster.Node b = cluster.start("b", 1);
+  private final OwnerSearch search =
+      new OwnerSearch(
+          node("a"),
+          new OwnerSearch.Ports(
+              name -> Optional.ofNullable(table.get(name)),
+              (_, done) -> reads.add(done),
+              cluster.start("a", 1).membership(),
+              Set.of(new NodeName("a"), new NodeName("b"), new NodeName("c")),
+              (_, message) -> sent.add((Verify) message)),
+          clock);
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @Test
+  void searches_share_the_next_read_and_never_one_that_has_started() {
+    var early = find();
+    var later = List.of(find(), find());
+    answer(FREE);
+    assertThat(early).isCompletedWithValue(Result.FREE);
+
+    answer(new StoreAnswer.Taken(CLAIM));
+    verify(true);
+    later.forEach(it -> assertThat(it).isCompletedWithValue(Result.of(CLAIM)));
+    assertThat(reads).isEmpty();
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void a_record_is_no_owner_after_its_release_or_the_death_of_its_node() {
+    var released = find();
+    answer(new StoreAnswer.Taken(CLAIM));
+    verify(false);
+    assertThat(released).isCompletedWithValue(Result.FREE);
+
+    cluster.declareDead(b);
+    cluster.awaitDelivery();
+    var dead = find();
+    answer(new StoreAnswer.Taken(CLAIM));
+    assertThat(dead).isCompletedWithValue(Result.FREE);
+  }
+
+  @Test
+  void a_silent_store_delays_a_miss_briefly_and_a_new_name_not_at_all() {
+    var hurried = search.find(NAME, Optional.empty(), Duration.ofMillis(100));
+    var patient = find();
+    clock.advance(50);
+    assertThat(hurried).isCompletedWithValue(Result.UNKNOWN);
+    assertThat(patient).isNotDone();
+    clock.advance(450);
+    assertThat(patient).isCompletedWithValue(Result.UNKNOWN);
+
+    var arriving = find();
+    table.put(NAME, CLAIM);
+    search.onClaim(NAME);
+    clock.advance(0);
+    assertThat(arriving).isCompletedWithValue(Result.of(CLAIM));
+  }
+
+  @Test
+  void a_silent_owner_gets_two_seconds() {
+    var result = find();
+    answer(new StoreAnswer.Taken(CLAIM));
+    clock.advance(1_999);
+    assertThat(result).isNotDone();
+    clock.advance(1);
+    assertThat(result).isCompletedWithValue(Result.UNKNOWN);
+  }
+
+  @Test
+  void a_flood_of_misses_has_few_reads_and_ends_its_oldest_searches() {
+    var flood =
+        IntStream.rangeClosed(0, OwnerSearch.SEARCHES_MAX)
+            .mapToObj(i -> search.find(new ProcessName("n" + i), Optional.empty(), BUDGET))
+            .toList();
+    assertThat(flood.getLast()).isCompletedWithValue(Result.UNKNOWN);
+    clock.advance(0);
+    assertThat(flood.getFirst()).isCompletedWithValue(Result.UNKNOWN);
+    assertThat(flood).filteredOn(it -> !it.isDone()).hasSize(OwnerSearch.BEGUN_MAX);
+
+    clock.advance(500);
+    answer(FREE);
+    assertThat(reads).hasSize(StoreReads.RUNNING_MAX - 1);
+  }
+
+  @Test
+  void only_a_reply_to_a_later_roll_call_confirms_a_miss() {
+    cluster.awaitDelivery();
+    var cutOff = search.findWithQuorum(NAME, Optional.empty(), BUDGET);
+    answer(FREE);
+    clock.advance(500);
+    assertThat(cutOff).isCompletedWithValue(Result.UNKNOWN);
+
+    var next = search.findWithQuorum(NAME, Optional.empty(), BUDGET);
+    answer(FREE);
+    verify(false);
+    assertThat(next).isNotDone();
+    verify(false);
+    assertThat(next).isCompletedWithValue(Result.FREE);
+  }
+
+  @Test
+  void closing_ends_pending_and_later_searches() {
+    var pending = find();
+    search.close();
+    assertThat(pending).isCompletedWithValue(Result.UNKNOWN);
+    assertThat(find()).isCompletedWithValue(Result.UNKNOWN);
+  }
+
+  private CompletableFuture<Result> find() {
+    var result = search.find(NAME, Optional.empty(), BUDGET);
+    clock.advance(0);
+    return result;
+  }
+
+  private void answer(StoreAnswer answer) {
+    clock.advance(0);
+    reads.remove().accept(answer);
+    clock.advance(0);
+  }
+
+  private void verify(boolean isValid) {
+    var reply = new Verified(sent.remove().registrations(), List.of(isValid));
+    if (!search.handleRollCall(b.id(), reply)) {
+      search.onVerified(reply);
+    }
+    clock.advance(0);
+  }
+
+  private static final class Clock implements Scheduler {
+    private record Task(long due, long number, Runnable action) {}
+
+    private final TreeSet<Task> tasks =
+        new TreeSet<>(Comparator.comparingLong(Task::due).thenComparingLong(Task::number));
+    private long now;
+    private long issued;
+
+    void advance(long millis) {
+      long end = now + millis * 1_000_000;
+      while (!tasks.isEmpty() && tasks.first().due <= end) {
+        now = Math.max(now, tasks.first().due);
+        tasks.removeFirst().action.run();
+      }
+      now = end;
+    }
+
+    @Override
+    public Scheduled after(Duration delay, Runnable action) {
+      var task = new Task(now + delay.toNanos(), issued++, action);
+      tasks.add(task);
+      return () -> tasks.remove(task);
+    }
+
+    @Override
+    public void execute(Runnable action) {
+      after(Duration.ZERO, action);
+    }
+
+    @Override
+    public long nowNanos() {
+      return now;
+    }
+  }
+}
