@@ -72,6 +72,7 @@ import io.roster.node.fleet.internal.host.storage.MemoryHost;
 import io.roster.node.fleet.internal.host.storage.OutageWatch;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
+import io.roster.node.fleet.internal.host.storage.StoreUse;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.memory.WorkersFile;
@@ -518,7 +519,10 @@ final class FleetAssembly {
         loop,
         file,
         standIn,
-        state -> requests.wakeToMerge(state));
+        state -> requests.wakeToMerge(state),
+        new StoreUse(
+            () -> !types.aliases().isEmpty() || !placement.types().isEmpty(),
+            () -> names.table.names().findAny().isPresent()));
   }
 
   NodeFleet start() {

@@ -80,8 +80,9 @@ public final class NodeScans {
   }
 
   private static StoredStates describe(MemoryStatus it) {
+    int lostPercent = it.isUsed() ? it.lostPercent() : 0;
     return new StoredStates(
-        it.ids(), it.kept(), it.fill(), it.bytes(), it.lostPercent(), it.lostAtStop());
+        it.ids(), it.kept(), it.fill(), it.bytes(), lostPercent, it.lostAtStop());
   }
 
   /** Notes which members are outside the working side. Does not use the database. */

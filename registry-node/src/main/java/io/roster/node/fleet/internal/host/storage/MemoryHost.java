@@ -59,6 +59,7 @@ public final class MemoryHost implements StoreHost {
   private final Optional<WorkersFile> file;
   private final StandIn standIn;
   private final Consumer<Kept.Summary> onKept;
+  private final StoreUse use;
   private final MemoryPartitions partitions;
   private final LogLimit notices = LogLimit.everySeconds(10);
   private volatile boolean isClosed;
@@ -83,7 +84,8 @@ public final class MemoryHost implements StoreHost {
       ShardLoop loop,
       Optional<WorkersFile> file,
       StandIn standIn,
-      Consumer<Kept.Summary> onKept) {
+      Consumer<Kept.Summary> onKept,
+      StoreUse use) {
     this.store = store;
     this.lanes = lanes;
     this.directory = directory;
@@ -93,6 +95,7 @@ public final class MemoryHost implements StoreHost {
     this.file = file;
     this.standIn = standIn;
     this.onKept = onKept;
+    this.use = use;
     partitions = store.partitions();
     surveyNanos = loop.nowNanos() - SURVEY_NANOS;
   }
@@ -164,7 +167,8 @@ public final class MemoryHost implements StoreHost {
                     it.ids(),
                     it.lostPercent(),
                     it.lostAtStop(),
-                    it.kept()));
+                    it.kept(),
+                    use.isUsed(it)));
   }
 
   public void acceptLoss() {
@@ -209,6 +213,7 @@ public final class MemoryHost implements StoreHost {
 
   @Override
   public void tick() {
+    use.observe();
     boolean isUsable = !partitions.side().nodes().isEmpty();
     NodeTable.Side now = store.side();
     isOutdated |= !now.equals(side) || declarations != directory.declarations();
@@ -260,7 +265,7 @@ public final class MemoryHost implements StoreHost {
   }
 
   private void onReport(Census.Report report) {
-    if (report.lost() > lost) {
+    if (use.isUsed(report) && report.lost() > lost) {
       LOG.warn(
           "{}: {} of {} partitions of the memory store have no copy on the nodes that it reaches",
           loop.self().name(),

@@ -11,6 +11,13 @@ import java.util.Map;
  * @param lostPercent the share of all ids whose copies are gone, or beyond a split
  * @param lostAtStop how many states were lost when all nodes were stopped
  * @param kept how many states a split has set aside
+ * @param isUsed see {@link StoreUse}
  */
 public record MemoryStatus(
-    double fill, long bytes, Map<String, Long> ids, int lostPercent, long lostAtStop, long kept) {}
+    double fill,
+    long bytes,
+    Map<String, Long> ids,
+    int lostPercent,
+    long lostAtStop,
+    long kept,
+    boolean isUsed) {}
