@@ -45,7 +45,9 @@ public sealed interface CallFailure {
   /** The request exceeds the maximum message size. */
   record TooLarge(long bytes, long bytesMax) implements CallFailure {}
 
-  /** The sender cannot encode the request, or the receiving node does not accept its type. */
+  /**
+   * The sender cannot encode the request, or the receiving node or server does not accept its type.
+   */
   record NotEncodable(String detail) implements CallFailure {}
 
   /** A server called itself, which would deadlock. */

@@ -1,5 +1,6 @@
 package io.roster.core.server;
 
+import io.roster.core.internal.process.Strays;
 import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
@@ -30,9 +31,10 @@ public interface GenServer<S, M> extends Startable<ServerRef<M>> {
 
   /**
    * Handles monitors, trapped exits, timeouts and messages of other types. The default reports them
-   * and continues.
+   * and continues. It fails a call of another type with {@link CallFailure.NotEncodable}.
    */
   default Next<S> handleSignal(ServerSignal signal, S state) throws Exception {
+    Strays.onDefault();
     return Next.unhandled(state);
   }
 

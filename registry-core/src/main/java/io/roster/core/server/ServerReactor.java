@@ -2,12 +2,16 @@ package io.roster.core.server;
 
 import static java.util.Objects.requireNonNull;
 
+import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.Ref;
 import io.roster.core.internal.hook.Boundary;
 import io.roster.core.internal.hook.Labelled;
 import io.roster.core.internal.hook.Reactor;
 import io.roster.core.internal.process.ProcessRuntime;
+import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.internal.process.StartPromise;
+import io.roster.core.internal.process.Strays;
 import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessReport;
@@ -114,13 +118,27 @@ final class ServerReactor<S, M> implements Reactor {
       default ->
           messageType.isInstance(item)
               ? apply(server.handle(message(item), currentState()), "handle", item)
-              : signal(new ServerSignal.Stray(item));
+              : stray(item);
     };
   }
 
   @SuppressWarnings("unchecked") // checked against messageType
   private M message(Object item) {
     return (M) item;
+  }
+
+  private Reaction stray(Object item) throws Exception {
+    var signal = new ServerSignal.Stray(item);
+    Next<S> next =
+        Strays.handle(() -> server.handleSignal(signal, currentState()), () -> refuseIfCall(item));
+    return apply(next, "handleSignal", signal);
+  }
+
+  private void refuseIfCall(Object item) {
+    if (context().envelope(item).monitor() instanceof Ref(var node, long id)) {
+      SignalGateway.of(context().system())
+          .refuseCall(context().pid(), new Alias(node, id), Strays.refusal(messageType, item));
+    }
   }
 
   private Reaction signal(ServerSignal signal) throws Exception {

@@ -284,12 +284,7 @@ final class ReactorRunner implements Runner {
     } else if (call
         instanceof
         Signal.Message(var body, var deadlineNanos, Ref(NodeId node, long id), var traceparent)) {
-      var caller = new Alias(node, id);
-      if (system.isHere(caller)) {
-        var unused = system.gateway.refuse(caller, why);
-      } else {
-        system.router.refuse(cell.pid(), caller, why);
-      }
+      system.gateway.refuseCall(cell.pid(), new Alias(node, id), why);
     }
   }
 

@@ -145,7 +145,21 @@ public final class SignalGateway {
   /** Fails a request that another node rejected. Returns whether it was still pending. */
   public boolean refuse(Alias alias, SendResult why) {
     Request request = system.aliases.request(alias).orElse(null);
+    if (request == null
+        && outgoing.get(new Ref(alias.node(), alias.id()))
+            instanceof Outgoing(var to, Request monitoring)) {
+      request = monitoring; // its message has no reply handle, so the alias was never created
+    }
     return request != null && request.complete(new Request.Outcome.Refused(why));
+  }
+
+  /** Tells a caller on any node that the local {@code server} does not run its call. */
+  public void refuseCall(Pid server, Alias call, SendResult why) {
+    if (system.isHere(call)) {
+      var unused = refuse(call, why);
+    } else {
+      system.router.refuse(server, call, why);
+    }
   }
 
   /** Fails a request that certainly does not run. */

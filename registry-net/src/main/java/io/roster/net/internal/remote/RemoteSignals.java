@@ -134,13 +134,20 @@ public final class RemoteSignals implements RemoteRouter {
         content = types.decodeFromClient(bytes, system);
       }
       var encoded = content instanceof Encoded bytes ? bytes : types.encode(content);
+      Optional<Alias> replyTo = encoded.replyTo();
+      if (replyTo.isEmpty()
+          && monitor == CallMonitor.BEGINS
+          && message.monitor() instanceof Ref(var node, long id)) {
+        // A call without a reply handle can still be refused.
+        replyTo = Optional.of(new Alias(node, id));
+      }
       body =
           new Content.Body(
               encoded.type(),
               encoded.value(),
-              encoded.replyTo(),
+              replyTo,
               message.budgetMillis(),
-              carriedMonitor(from, to, message, monitor, encoded.replyTo()),
+              carriedMonitor(from, to, message, monitor, replyTo),
               content instanceof Encoded);
     } catch (CodecException e) {
       var why = new SendResult.NotEncodable(String.valueOf(e.getMessage()));

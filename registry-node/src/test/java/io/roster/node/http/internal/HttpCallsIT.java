@@ -246,6 +246,21 @@ class HttpCallsIT {
   }
 
   @Test
+  void a_call_of_the_wrong_type_is_refused_and_leaves_its_key_free() {
+    serve("typed");
+    Response refused = post(user, "names/typed/foreign", "");
+    refused.isRefusal(400, "bad_request");
+    assertThat(refused.text()).contains(Foreign.class.getName());
+    for (int i = 0; i < 2; i++) {
+      admin
+          .with("Idempotency-Key", "k")
+          .send("POST /names/till%2Ftyped/call?type=foreign&timeout=60000")
+          .isRefusal(409, "bad_request");
+    }
+    assertThat(total("workers/till/typed")).isZero();
+  }
+
+  @Test
   void bad_input_is_refused_before_anything_runs() {
     String till = "workers/till/bad";
     post(user, till + "/Pay", "{cents:1.5}").isRefusal(400, "bad_request");

@@ -7,6 +7,7 @@ import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.process.ProcessContext;
+import io.roster.core.process.SendResult;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
@@ -277,6 +278,11 @@ final class SimProcess implements ProcessPort, CallerPort {
   @Override
   public void refuse(Alias call, String reason) {
     calls.get((int) call.id()).fail(new CallFailure.NotSent(reason));
+  }
+
+  @Override
+  public void refuseType(Pid from, Alias call, SendResult why) {
+    refuse(call, why.toString());
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal.activation;
 
 import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
+import io.roster.core.process.SendResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import java.util.Optional;
@@ -23,6 +24,9 @@ public interface CallerPort {
 
   /** Fails a call as "not run". */
   void refuse(Alias call, String reason);
+
+  /** Fails a call so that it is not repeated. Thread-safe. */
+  void refuseType(Pid from, Alias call, SendResult why);
 
   /** Fails a call as if the process had exited. */
   void fail(Alias call, ExitReason reason);

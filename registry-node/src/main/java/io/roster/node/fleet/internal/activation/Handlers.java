@@ -8,6 +8,7 @@ import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.process.ProcessExit;
+import io.roster.core.process.SendResult;
 import io.roster.core.server.Follow;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
@@ -21,6 +22,7 @@ import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -332,7 +334,7 @@ public final class Handlers<S> {
         } else {
           server.continueWith(after);
         }
-        next = server.handle(new Signal.Message(more));
+        next = server.handle(new Signal.Message(more), _ -> {});
       }
       return next;
     } finally {
@@ -343,11 +345,12 @@ public final class Handlers<S> {
 
   /** The process has begun the span of a fresh message. A reliable send has a stored trace. */
   private Next<S> handleInTrace(Object item, Object opened, boolean isFresh) throws Exception {
+    Callable<Next<S>> handler = () -> server.handle(opened, why -> refuseType(item, why));
     if (item instanceof Signal.Message message && message.body() instanceof MailMessage.Post post) {
       var traced = Signal.Message.of(opened).withTrace(post.message().traceparent());
-      return process.traceLate(traced, () -> server.handle(opened));
+      return process.traceLate(traced, handler);
     }
-    return isFresh ? server.handle(opened) : process.traceLate(item, () -> server.handle(opened));
+    return isFresh ? handler.call() : process.traceLate(item, handler);
   }
 
   private void accept(CodeRun running, Object item, Next<S> next) {
@@ -413,6 +416,22 @@ public final class Handlers<S> {
       }
     }
     steps++;
+  }
+
+  /** Fails a call of the wrong type, after any reply that the server has already given. */
+  private void refuseType(Object item, SendResult why) {
+    if (!(item instanceof Signal.Message message) || !ExitMessages.isCall(message)) {
+      return;
+    }
+    WorkerMail mail = row.mailIfAny();
+    if (mail != null && message.body() instanceof OnceCall) {
+      var _ = mail.mailbox.undo(); // a remembered call would make its repeats wait for a reply
+    }
+    CallerPort callers = process.callers();
+    Pid pid = process.pid();
+    callers
+        .callerOf(item)
+        .ifPresent(call -> output.execute(() -> callers.refuseType(pid, call, why)));
   }
 
   /** Otherwise a timer that sets the next one would end for good. It ends with its process. */

@@ -3,7 +3,9 @@ package io.roster.node.fleet.internal.activation;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import io.roster.core.internal.process.Strays;
 import io.roster.core.process.ProcessContext;
+import io.roster.core.process.SendResult;
 import io.roster.core.server.Follow;
 import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
@@ -19,6 +21,7 @@ import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,8 +108,12 @@ public final class UserServer<S, M, A> {
     return applies ? new Init.Ok<>(loaded, follow) : Init.ok(loaded);
   }
 
-  /** Passes a message or a {@link ServerSignal} to the server. Its result is not yet accepted. */
-  Next<S> handle(Object item) throws Exception {
+  /**
+   * Passes a message or a {@link ServerSignal} to the server. Its result is not yet accepted.
+   *
+   * @param onWrongType gets the refusal of a message that reaches the default {@code handleSignal}
+   */
+  Next<S> handle(Object item, Consumer<SendResult> onWrongType) throws Exception {
     GenServer<S, M> started = requireNonNull(server);
     S current = requireNonNull(state);
     Next<S> next;
@@ -115,7 +122,10 @@ public final class UserServer<S, M, A> {
     } else if (type.messages().isInstance(message.body())) {
       next = started.handle(type.messages().cast(message.body()), current);
     } else {
-      next = started.handleSignal(new ServerSignal.Stray(message.body()), current);
+      next =
+          Strays.handle(
+              () -> started.handleSignal(new ServerSignal.Stray(message.body()), current),
+              () -> onWrongType.accept(Strays.refusal(type.messages(), message.body())));
     }
     return requireNonNull(next, "expected the handler to return a Next, got: null");
   }

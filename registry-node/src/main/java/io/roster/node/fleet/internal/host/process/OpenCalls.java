@@ -6,6 +6,7 @@ import io.roster.core.identity.Alias;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.hook.Boundary;
+import io.roster.core.process.SendResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.node.fleet.internal.activation.Activation;
@@ -164,6 +165,11 @@ final class OpenCalls implements CallerPort {
   @Override
   public void refuse(Alias call, String reason) {
     process.shared.probes().refuse(call, reason);
+  }
+
+  @Override
+  public void refuseType(Pid from, Alias call, SendResult why) {
+    process.shared.gateway().refuseCall(from, call, why);
   }
 
   @Override
