@@ -13,6 +13,10 @@ public final class LogLines implements AutoCloseable {
   private final ListAppender<ILoggingEvent> appender = new ListAppender<>();
 
   public LogLines(Class<?> source) {
+    this(source.getName());
+  }
+
+  LogLines(String source) {
     logger = (Logger) LoggerFactory.getLogger(source);
     appender.start();
     logger.addAppender(appender);

@@ -1,6 +1,6 @@
 package io.roster.core.server;
 
-import io.roster.core.internal.process.Strays;
+import io.roster.core.internal.hook.Strays;
 import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;

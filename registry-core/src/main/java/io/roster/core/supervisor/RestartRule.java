@@ -49,6 +49,11 @@ final class RestartRule {
     return policy.standsBy() && hasLostName(reason) ? Verdict.STANDS_BY : Verdict.STAYS_DOWN;
   }
 
+  /** Whether the child stays down only because it does not stand by. */
+  static boolean needsStandby(ChildPolicy policy, ExitReason reason) {
+    return hasLostName(reason) && verdict(policy, reason) == Verdict.STAYS_DOWN;
+  }
+
   static boolean hasLostName(ExitReason reason) {
     return reason instanceof ExitReason.NameConflict || reason instanceof ExitReason.QuorumLost;
   }

@@ -3,6 +3,7 @@ package io.roster.core.supervisor;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.StartPromise;
+import io.roster.core.internal.supervisor.DownChildren;
 import io.roster.core.process.ExitWatch;
 import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessContext;
@@ -79,6 +80,7 @@ record Supervision(
     Optional<ChildResult> refusal = SupervisorConfig.refusalUnlessDown(found.map(Child::status));
     if (refusal.isEmpty()) {
       children.remove(found.orElseThrow());
+      downChildren().remove(keyOf(found.orElseThrow()));
     }
     replyTo.reply(refusal.orElseGet(ChildResult.Done::new));
   }
@@ -179,6 +181,7 @@ record Supervision(
   private void publishStart(
       Child child, long turn, List<ReplyTo<ChildResult>> waiting, StartResult<?> result) {
     if (result instanceof StartResult.Started<?>(Pid pid, var handle)) {
+      downChildren().onStarted(keyOf(child), pid);
       var started = new ChildResult.Started(pid);
       if (!waiting.isEmpty()) {
         waiting.forEach(replyTo -> replyTo.reply(started));
@@ -214,7 +217,10 @@ record Supervision(
         .filter(pid -> !(result instanceof StartResult.Started))
         .ifPresent(children::removePid);
     switch (result) {
-      case StartResult.Started<?>(Pid pid, var handle) -> children.runs(child, pid);
+      case StartResult.Started<?>(Pid pid, var handle) -> {
+        children.runs(child, pid);
+        downChildren().onStarted(keyOf(child), pid);
+      }
       case StartResult.Ignored<?>() -> stopPermanently(child);
       case StartResult.AlreadyStarted<?> unused -> recordFailedStart(child, result);
       case StartResult.Failed<?> unused -> recordFailedStart(child, result);
@@ -287,7 +293,10 @@ record Supervision(
     }
     Child child = found.get();
     switch (child.status()) {
-      case DOWN -> replyTo.reply(new ChildResult.Done());
+      case DOWN -> {
+        downChildren().remove(keyOf(child));
+        replyTo.reply(new ChildResult.Done());
+      }
       case RESTARTING, STANDING_BY -> {
         child.answer(new ChildResult.Failed(ExitReason.shutdown()));
         stopPermanently(child);
@@ -372,6 +381,9 @@ record Supervision(
       var report = new SupervisorReport.ChildEnded(self.pid(), child.id(), pid, reason, restarted);
       self.system().report(report);
     }
+    if (RestartRule.needsStandby(child.policy(), reason)) {
+      downChildren().add(keyOf(child), pid, reason);
+    }
     return switch (decision.verdict()) {
       case RESTART -> restart(child);
       case STANDS_BY -> {
@@ -388,6 +400,14 @@ record Supervision(
 
   private static Optional<ExitReason> endOf(RestartRule.Decision decision) {
     return decision.endsSupervisor() ? Optional.of(ExitReason.shutdown()) : Optional.empty();
+  }
+
+  private DownChildren downChildren() {
+    return DownChildren.of(self.system());
+  }
+
+  private DownChildren.Key keyOf(Child child) {
+    return new DownChildren.Key(self.pid(), config.dynamic(), child.id(), child.name());
   }
 
   // Restarts

@@ -86,6 +86,10 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     checks.add(Doctor.examineMembers(snapshot.members().members(), gone));
     checks.addAll(Doctor.examineQuorum(parts.quorum()));
     checks.add(new NodeView.Check("budget", true, view.picture().describeBudget(Doctor.WARNING)));
+    String children = String.join(". ", view.picture().downChildren());
+    if (!children.isEmpty()) {
+      checks.add(new NodeView.Check("supervised children", true, Doctor.WARNING + children));
+    }
     checks.addAll(new HazelcastChecks(parts).examine());
     scans.store().map(Doctor::examineStore).ifPresent(checks::addAll);
     if (admin.storeStatus().isEmpty()) {

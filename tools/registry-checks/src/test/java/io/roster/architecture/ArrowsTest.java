@@ -271,9 +271,16 @@ class ArrowsTest {
                   "internal.hook",
                   "internal.carrier",
                   "internal.scheduler")),
+          Map.entry("internal.supervisor", apiAnd("internal.process")),
           Map.entry("server", apiAnd("internal.hook", "internal.process")),
           Map.entry(
-              "supervisor", apiAnd("internal.hook", "internal.pace", "internal.process", "server")),
+              "supervisor",
+              apiAnd(
+                  "internal.hook",
+                  "internal.pace",
+                  "internal.process",
+                  "internal.supervisor",
+                  "server")),
           Map.entry("task", apiAnd("internal.hook", "internal.process", "server", "supervisor")),
           Map.entry(
               "partition",

@@ -17,7 +17,7 @@ final class Budgets {
   private static final int LARGEST_MAX = 5;
   private static final int NAME_MAX = 200;
   private static final long SLOTS = 60_000 / LoadHistory.SLOT_MILLIS;
-  private static final long FRESH_MILLIS = 5 * LoadHistory.SLOT_MILLIS;
+  static final long FRESH_MILLIS = 5 * LoadHistory.SLOT_MILLIS;
 
   private record Reported(BudgetStatus status, long atMillis) {}
 
@@ -58,7 +58,7 @@ final class Budgets {
   }
 
   /** A label can be any text, and a frame cannot carry half of a surrogate pair. */
-  private static String shorten(String name) {
+  static String shorten(String name) {
     return new String(
         Ascii.truncate(name, NAME_MAX, "…").getBytes(StandardCharsets.UTF_8),
         StandardCharsets.UTF_8);

@@ -102,6 +102,7 @@ public final class ClusterPicture {
   private final LoadHistory history = new LoadHistory();
   private final UsageSampler usages;
   private final Budgets budgets;
+  private final ChildWarnings children;
   private final TypePicture types;
 
   // Guarded by this.
@@ -122,6 +123,7 @@ public final class ClusterPicture {
     var meters = parts.services().meters();
     usages = new UsageSampler(meters);
     budgets = new Budgets(parts.services().budget());
+    children = new ChildWarnings(parts.system());
     types = new TypePicture(meters, scans, new TypeHistory());
     probes = new DeathProbes(() -> part.execute(this::observe));
   }
@@ -143,6 +145,7 @@ public final class ClusterPicture {
     long now = System.currentTimeMillis();
     history.add(node.value(), usage, now);
     types.history().add(usage, now);
+    children.add(node, usage.downChildren(), now);
     usage.budget().ifPresent(it -> budgets.add(node.value(), it, now));
   }
 
@@ -150,6 +153,11 @@ public final class ClusterPicture {
   public String describeBudget(String warning) {
     var budget = budgets.own();
     return (budget.refused() > 0 ? warning : "") + budget.describe();
+  }
+
+  /** A warning for each node with supervised children that stay down. */
+  public List<String> downChildren() {
+    return children.all(System.currentTimeMillis());
   }
 
   /** The history of a worker type, for JSON. Empty if the type is unknown. */
@@ -193,7 +201,7 @@ public final class ClusterPicture {
     Runnable sample =
         () -> {
           sampleLater(sampler, peers); // first, so that sampling continues after a crash
-          var usage = usages.sample(slot, budgets.sample());
+          var usage = usages.sample(slot, budgets.sample(), children.own());
           var load = sampler.sample(slot, usage.allTypes().handled());
           onUsage(self.name(), usage);
           onLoad(self.name(), load);
@@ -292,7 +300,11 @@ public final class ClusterPicture {
     var nodes = chronicle.nodes(missingSince::containsKey, parts.transport().relays(), now);
     var from =
         new Findings.Viewpoint(
-            self.name().value(), failingChecks.get(), parts.quorum(), budgets.byNode(now));
+            self.name().value(),
+            failingChecks.get(),
+            parts.quorum(),
+            budgets.byNode(now),
+            children.all(now));
     var verdict = Findings.verdict(from, nodes, counts, health);
     var store =
         new Store(health.orElse(null), states, counts.runningOn(), counts.idle(), sample.stride());

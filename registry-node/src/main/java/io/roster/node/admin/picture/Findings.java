@@ -42,7 +42,11 @@ final class Findings {
    * @param notReady its failed checks, or an empty text
    */
   record Viewpoint(
-      String self, String notReady, QuorumHealth quorum, Map<String, BudgetStatus> budgets) {}
+      String self,
+      String notReady,
+      QuorumHealth quorum,
+      Map<String, BudgetStatus> budgets,
+      List<String> downChildren) {}
 
   private record Finding(String level, String text) {}
 
@@ -76,6 +80,7 @@ final class Findings {
         it ->
             it.warnings()
                 .forEach(text -> findings.add(true, "warn", "the store may lose writes: " + text)));
+    from.downChildren().forEach(text -> findings.add(true, "warn", text));
     findings.addStateWarnings();
     findings.addOverload(from.budgets());
     findings.addPlannedChanges();
@@ -245,7 +250,7 @@ final class Findings {
     return number(number) + " " + noun + (number == 1 ? "" : "s");
   }
 
-  private static String number(long number) {
+  static String number(long number) {
     return String.format(Locale.ROOT, "%,d", number);
   }
 }

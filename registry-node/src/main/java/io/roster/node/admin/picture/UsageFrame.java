@@ -22,6 +22,7 @@ sealed interface UsageFrame {
    *
    * @param types without those that did nothing
    * @param budget empty from a node of an earlier version
+   * @param downChildren the warning about supervised children that stay down
    */
   record Usage(
       long slot,
@@ -29,7 +30,8 @@ sealed interface UsageFrame {
       Distribution storeWrites,
       Distribution storeReads,
       Map<String, TypeUsage> types,
-      Optional<BudgetStatus> budget)
+      Optional<BudgetStatus> budget,
+      Optional<String> downChildren)
       implements UsageFrame {
 
     TypeUsage allTypes() {

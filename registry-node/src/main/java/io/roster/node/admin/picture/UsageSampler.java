@@ -18,14 +18,15 @@ final class UsageSampler {
     this.meters = meters;
   }
 
-  Usage sample(long slot, BudgetStatus budget) {
+  Usage sample(long slot, BudgetStatus budget, Optional<String> downChildren) {
     return new Usage(
         slot,
         resources(),
         meters.storeWrites.drain(),
         meters.storeReads.drain(),
         meters.endSlot(),
-        Optional.of(budget));
+        Optional.of(budget),
+        downChildren);
   }
 
   private Resources resources() {

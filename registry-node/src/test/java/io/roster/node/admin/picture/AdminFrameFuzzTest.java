@@ -24,7 +24,8 @@ class AdminFrameFuzzTest {
           Map.of("cart", new TypeUsage(5, 6, 7, SOME, SOME, SOME)),
           Optional.of(
               new BudgetStatus(
-                  9, 8, 7, 6, List.of(new BudgetStatus.Waiting("mailbox", "cart/1", 5, 4)))));
+                  9, 8, 7, 6, List.of(new BudgetStatus.Waiting("mailbox", "cart/1", 5, 4)))),
+          Optional.of("1 supervised child stays down"));
 
   @Test
   void frames() throws CodecException {

@@ -38,7 +38,14 @@ class LoadHistoryTest {
     var resources = new Resources(1, 2, 3, 4);
     history.add(
         "a",
-        new Usage(9, resources, nanos, Distribution.EMPTY, Map.of("cart", cart), Optional.empty()),
+        new Usage(
+            9,
+            resources,
+            nanos,
+            Distribution.EMPTY,
+            Map.of("cart", cart),
+            Optional.empty(),
+            Optional.empty()),
         20_000);
     history.add("a", load(9, 100, NodeMeters.BUCKETS.size()), 20_000);
 

@@ -45,7 +45,15 @@ class TypeHistoryTest {
   }
 
   private void add(long slot, Map<String, TypeUsage> types) {
-    var usage = new Usage(slot, new Resources(1, 2, 3, 4), EMPTY, EMPTY, types, Optional.empty());
+    var usage =
+        new Usage(
+            slot,
+            new Resources(1, 2, 3, 4),
+            EMPTY,
+            EMPTY,
+            types,
+            Optional.empty(),
+            Optional.empty());
     history.add(usage, (slot + 1) * LoadHistory.SLOT_MILLIS);
   }
 }

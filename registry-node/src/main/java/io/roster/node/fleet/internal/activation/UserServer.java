@@ -3,7 +3,7 @@ package io.roster.node.fleet.internal.activation;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
-import io.roster.core.internal.process.Strays;
+import io.roster.core.internal.hook.Strays;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.SendResult;
 import io.roster.core.server.Follow;

@@ -1,4 +1,4 @@
-package io.roster.core.internal.process;
+package io.roster.core.internal.hook;
 
 import io.roster.core.process.SendResult;
 import java.util.concurrent.Callable;
