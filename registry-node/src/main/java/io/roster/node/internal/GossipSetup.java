@@ -48,6 +48,7 @@ public final class GossipSetup implements AutoCloseable {
   private final Keyring keyring;
   private final DnsSeeds seeds;
   private final Optional<NodeTable> table;
+  private volatile boolean isClosed;
 
   /** {@code table} lists further seeds. */
   public GossipSetup(NodeOptions options, Optional<NodeTable> table) throws IOException {
@@ -125,7 +126,12 @@ public final class GossipSetup implements AutoCloseable {
             .withSeeds(this::findSeeds)
             .withBackground(part)
             .onSuperseded(onReplaced);
-    return GossipMembership.start(memory.map(settings::withMemory).orElse(settings));
+    var gossip = GossipMembership.start(memory.map(settings::withMemory).orElse(settings));
+    if (!options.seeds().isEmpty() || !options.srvNames().isEmpty()) {
+      new SeedWarning(part, seeds::find, () -> !isClosed && gossip.members().size() < 2, LOG::warn)
+          .start();
+    }
+    return gossip;
   }
 
   /**
@@ -156,6 +162,7 @@ public final class GossipSetup implements AutoCloseable {
 
   @Override
   public void close() {
+    isClosed = true;
     seeds.close();
   }
 }

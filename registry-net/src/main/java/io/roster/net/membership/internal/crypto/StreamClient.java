@@ -49,6 +49,19 @@ public final class StreamClient {
     }
   }
 
+  /** Whether the port accepts a connection, but does not greet it as gossip does. Sends nothing. */
+  public static boolean isOtherPort(InetSocketAddress to, Duration timeout) {
+    var socket = new Socket();
+    try (socket) {
+      socket.connect(to, (int) timeout.toMillis());
+      socket.setSoTimeout((int) timeout.toMillis());
+      byte[] unused = read(new DataInputStream(socket.getInputStream()));
+      return false;
+    } catch (IOException e) {
+      return socket.isConnected();
+    }
+  }
+
   private byte[] exchange(Socket socket, byte[] challenge, byte[] request)
       throws IOException, MalformedGossip {
     var in = new DataInputStream(socket.getInputStream());
