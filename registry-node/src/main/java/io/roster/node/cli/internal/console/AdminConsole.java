@@ -12,14 +12,11 @@ import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.JsonOption;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.Table;
-import io.roster.node.config.HostPort;
-import io.roster.node.config.internal.IpAddresses;
 import java.io.PrintWriter;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,15 +31,6 @@ import picocli.CommandLine.Spec;
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before use
 public final class AdminConsole {
 
-  private static final int PORT = 7201;
-  private static final String DEFAULT = "127.0.0.1:" + PORT;
-
-  /**
-   * Only these commands go to a substitute. Scripts rely on the others to fail while the node is
-   * down, and the substitute may belong to another cluster.
-   */
-  private static final Set<String> FOR_ANY_NODE = Set.of("names", "locks", "leases", "end");
-
   /** Longer than any timeout that a node accepts for a call. */
   private static final Duration POST_TIMEOUT = Duration.ofSeconds(65);
 
@@ -55,7 +43,7 @@ public final class AdminConsole {
       names = "--admin",
       paramLabel = "HOST:PORT",
       description = {
-        "Admin port of the node. Default: ROSTER_ADMIN, or " + DEFAULT + ".",
+        "Admin port of the node. Default: ROSTER_ADMIN, or 127.0.0.1:7201.",
         "https://HOST:PORT or http://HOST:PORT chooses the protocol. Default: http on this machine,"
             + " https elsewhere."
       })
@@ -77,22 +65,10 @@ public final class AdminConsole {
 
   public AdminClient client() {
     if (address == null) {
-      address = variable("ROSTER_ADMIN").orElseGet(this::localDefault);
+      address =
+          DefaultCluster.find(this::note).adminFor(List.of(spec.qualifiedName().split(" ", -1)));
     }
     return client(address);
-  }
-
-  private String localDefault() {
-    // A machine without IPv4 has only ::1.
-    var first = new InetSocketAddress(IpAddresses.loopbacks().getFirst(), PORT);
-    var chosen =
-        FOR_ANY_NODE.contains(spec.name())
-            ? LocalAdminPorts.substituteFor(first).orElse(first)
-            : first;
-    if (!chosen.equals(first)) {
-      note("no node at " + HostPort.of(first) + ", using " + HostPort.of(chosen));
-    }
-    return HostPort.of(chosen).toString();
   }
 
   public AdminClient client(String other) {

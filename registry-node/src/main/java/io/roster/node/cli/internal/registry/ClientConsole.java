@@ -13,16 +13,13 @@ import io.roster.net.options.LinkOptions;
 import io.roster.node.admin.Json;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.JsonOption;
+import io.roster.node.cli.internal.console.DefaultCluster;
 import io.roster.node.cli.internal.console.StopSignals;
-import io.roster.node.config.HostPort;
-import io.roster.node.config.internal.IpAddresses;
 import java.io.PrintWriter;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,10 +33,7 @@ final class ClientConsole {
   static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
-  private static final int FIRST_PORT = 7101;
-  private static final int LAST_PORT = 7105;
-  private static final String DEFAULT =
-      "ports " + FIRST_PORT + " to " + LAST_PORT + " of this machine";
+  private static final String DEFAULT = "ports 7101 to 7105 of this machine";
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
@@ -72,6 +66,8 @@ final class ClientConsole {
           "File with the client secret, for a cluster without certificates. Default: ROSTER_CLUSTER_CLIENT_SECRET_FILE or ROSTER_CLUSTER_CLIENT_SECRET.")
   private @Nullable Path secretFile;
 
+  private String nodes = "";
+
   /** The body of a command, which returns the exit code. */
   interface Body {
     int run(RosterClient client) throws InterruptedException;
@@ -80,7 +76,7 @@ final class ClientConsole {
   /** Runs {@code body} with a client that may not be connected yet. Ctrl-C interrupts it. */
   int run(int interruptedCode, Body body) {
     var builder = builder().label("roster-" + spec.name());
-    String nodes = givenAddresses().orElseGet(ClientConsole::localAddresses);
+    nodes = addresses != null ? addresses : DefaultCluster.find(this::note).links(hasCredentials());
     try (var client = option("--connect", () -> builder.addresses(nodes)).open()) {
       StopSignals.interruptOnStop();
       try {
@@ -123,12 +119,12 @@ final class ClientConsole {
     return Optional.ofNullable(addresses).or(() -> variable("ROSTER_CONNECT"));
   }
 
-  /** Several, because the first node of {@code roster cluster} may be dead. */
-  private static String localAddresses() {
-    return IntStream.rangeClosed(FIRST_PORT, LAST_PORT)
-        .mapToObj(port -> new InetSocketAddress(IpAddresses.loopbacks().getFirst(), port))
-        .map(address -> HostPort.of(address).toString())
-        .collect(Collectors.joining(","));
+  private boolean hasCredentials() {
+    return cluster != null
+        || certificates != null
+        || secretFile != null
+        || Stream.of("NAME", "CERTS", "CLIENT_SECRET", "CLIENT_SECRET_FILE")
+            .anyMatch(it -> variable("ROSTER_CLUSTER_" + it).isPresent());
   }
 
   /** Fails unless a node accepts the client within 30 s. */
@@ -148,7 +144,7 @@ final class ClientConsole {
   void noteNoNode() {
     note(
         "waiting for a node at "
-            + givenAddresses().orElse(DEFAULT + ". Run 'roster cluster', or pass --connect."));
+            + givenAddresses().orElse(nodes + ". Run 'roster cluster', or pass --connect."));
   }
 
   /** Prints progress or a warning to standard error. */
