@@ -3,12 +3,17 @@ package io.roster.node.cli.internal.launch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
+import com.google.common.base.Throwables;
+import com.google.common.collect.EvictingQueue;
 import io.roster.net.internal.input.OptionNames;
+import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.Main;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.config.OptionsReader;
 import java.io.BufferedReader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
@@ -18,16 +23,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Consumer;
 
-/** {@code roster node} in a JVM of its own, which never outlives the JVM that started it. */
-record ChildNode(Process process, Path log) {
+/**
+ * {@code roster node} in a JVM of its own, which never outlives the JVM that started it.
+ *
+ * @param logStart the bytes that earlier runs of the node have logged
+ */
+record ChildNode(Process process, Path log, long logStart) {
 
   /** The launch scripts set it to a file with the JVM options of a node. */
   private static final String NODE_ARGS = "roster.node.args";
 
   private static final String ERROR = "roster: ";
+  private static final int LAST_LINES = 10;
 
   /** Runs in the child. Its standard input is a pipe, which closes however the parent ends. */
   static void main(String[] args) {
@@ -43,17 +53,26 @@ record ChildNode(Process process, Path log) {
               }
               Runtime.getRuntime().halt(RosterCommand.FAILED);
             });
-    Main.main(args);
+    try {
+      Main.main(args);
+    } catch (Error e) {
+      // The threads of a half-started node would keep the JVM alive.
+      System.err.print(Throwables.getStackTraceAsString(e));
+      System.err.println(ERROR + Joiner.on(", caused by ").join(Throwables.getCausalChain(e)));
+      Runtime.getRuntime().halt(RosterCommand.FAILED);
+    }
   }
 
-  static ChildNode start(List<String> flags, Path log) throws IOException {
+  static ChildNode start(String jvmOption, List<String> flags, Path log) throws IOException {
     List<String> command = java();
+    command.add(jvmOption);
     Collections.addAll(command, ChildNode.class.getName(), "node", "--json", "--ready-within=0");
     command.addAll(flags);
     var builder =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
     withheldVariables().forEach(builder.environment()::remove);
-    return new ChildNode(builder.start(), log);
+    long logStart = log.toFile().length();
+    return new ChildNode(builder.start(), log, logStart);
   }
 
   /** The options in the environment. They could connect the node to a real cluster or database. */
@@ -97,16 +116,43 @@ record ChildNode(Process process, Path log) {
     }
   }
 
-  /** The last error that the command has printed. */
-  Optional<String> error() {
-    try (var reader = new BufferedReader(new InputStreamReader(Files.newInputStream(log), UTF_8))) {
-      return reader
-          .lines()
-          .filter(line -> line.startsWith(ERROR) && !line.contains("no secret is set"))
-          .reduce((_, later) -> later)
-          .map(line -> line.substring(ERROR.length()));
-    } catch (IOException _) {
-      return Optional.empty();
+  /**
+   * Freezes the node until the result is closed, or this JVM ends in any way. A frozen node could
+   * not notice that end by itself.
+   */
+  Closeable pause() throws IOException {
+    String script = "trap '' HUP INT TERM PIPE; kill -STOP $0 || exit; echo; read x; kill -CONT $0";
+    Process shell = new ProcessBuilder("sh", "-c", script, Long.toString(process.pid())).start();
+    if (shell.getInputStream().read() < 0) {
+      throw CommandFailure.failed("cannot pause process " + process.pid());
     }
+    return () -> {
+      shell.getOutputStream().close();
+      shell.onExit().join();
+    };
+  }
+
+  /** Why the node has exited: the command's last error, or else the end of its log. */
+  String cause() {
+    String error = "";
+    Queue<String> last = EvictingQueue.create(LAST_LINES);
+    try (var in = Files.newInputStream(log)) {
+      in.skipNBytes(logStart);
+      var lines = new BufferedReader(new InputStreamReader(in, UTF_8));
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        if (line.contains("no secret is set") || line.contains(" waits for the quorum: ")) {
+          continue;
+        }
+        if (line.startsWith(ERROR)) {
+          error = line.substring(ERROR.length());
+          last.clear();
+        } else if (!line.startsWith("\t")) {
+          last.add("\n  " + line);
+        }
+      }
+    } catch (IOException _) {
+      // The exit code is all that is known.
+    }
+    return (error.isEmpty() ? "exit code " + process.exitValue() : error) + String.join("", last);
   }
 }

@@ -2,6 +2,7 @@ package io.roster.node.cli.internal.launch;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.roster.net.internal.input.Quantities;
@@ -9,9 +10,11 @@ import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.JsonOption;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.internal.console.AdminConsole;
+import io.roster.node.cli.internal.console.RunningCluster;
 import io.roster.node.cli.internal.console.StopSignals;
 import io.roster.node.cli.internal.launch.ClusterLayout.Node;
 import io.roster.node.cli.internal.launch.ClusterLayout.Port;
+import io.roster.node.cli.internal.network.RelayNetwork;
 import io.roster.node.config.internal.ModulePath;
 import io.roster.node.http.internal.HttpToken.Verb;
 import io.roster.node.http.internal.HttpTokens;
@@ -30,6 +33,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code roster cluster}: runs several nodes on this machine, each in its own JVM. */
@@ -39,7 +43,8 @@ import picocli.CommandLine.Spec;
       "Runs a cluster for development on loopback, until Ctrl-C.",
       "Each node is a JVM of its own, votes in the quorum, and has the HTTP port and the status"
           + " page. Clients may own any name. At the end, the nodes are killed and their logs deleted."
-    })
+    },
+    commandListHeading = "%nBreak the running cluster, and see what follows:%n")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class ClusterCommand implements RosterCommand {
 
@@ -72,9 +77,14 @@ public final class ClusterCommand implements RosterCommand {
           "When to bring back a node that has exited. 0: never. Default: ${DEFAULT-VALUE}.")
   private String restartAfter = "10";
 
+  @Option(
+      names = "--no-quorum",
+      description = "Let each side of a split grant names. The heal then resolves the conflicts.")
+  private boolean lacksQuorum;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
-    var layout = new ClusterLayout(nodes, port);
+    var layout = new ClusterLayout(nodes, port, !lacksQuorum);
     Duration delay = AdminConsole.option("--restart-after", this::restartDelay);
     modules.forEach(ModulePath::requireJars);
     layout.nodes().forEach(ClusterCommand::requireFreePorts);
@@ -84,15 +94,23 @@ public final class ClusterCommand implements RosterCommand {
       output.note("roster: this cluster ignores " + variable + "; unset it for other commands too");
     }
 
-    Path folder = Files.createTempDirectory("roster-cluster-");
+    Path folder = Files.createTempDirectory(RunningCluster.FOLDER);
     var all = List.of("*");
     String token =
         HttpTokens.issue(folder.resolve(TOKENS), "cluster", List.of(Verb.values()), all, all);
-    var runner =
-        new ClusterRunner(layout.nodes(), node -> start(layout, node, folder), delay, output);
-    StopSignals.onStop(runner::stop, () -> {});
-    output.starting(nodes, folder);
-    runner.run(() -> output.ready(layout, token));
+    try (var network =
+        RelayNetwork.open(Maps.toMap(layout.names(), it -> layout.node(it).basePort()))) {
+      var runner =
+          new ClusterRunner(
+              layout, node -> start(layout, node, folder, network), network, delay, output);
+      StopSignals.onStop(runner::stop, () -> {});
+      output.starting(nodes, folder);
+      try (var control = ClusterControl.serve(layout, runner, output)) {
+        new RunningCluster(port, nodes, control.port(), ProcessHandle.current().pid())
+            .announceIn(folder);
+        runner.run(() -> output.ready(layout, token));
+      }
+    }
     // A failure keeps the logs.
     if (Files.exists(folder)) {
       MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
@@ -101,12 +119,52 @@ public final class ClusterCommand implements RosterCommand {
     return OK;
   }
 
-  private ChildNode start(ClusterLayout layout, Node node, Path folder) throws IOException {
+  @Command(
+      description = {
+        "Cuts the network between the sides, as in 'split a,b c'.",
+        "Nodes that are not named form another side. Clients still reach all nodes."
+      })
+  int split(
+      @Mixin ClusterControl control,
+      @Parameters(paramLabel = "SIDE", arity = "1..*", description = "Nodes, separated by commas.")
+          List<String> sides) {
+    return control.send(sides);
+  }
+
+  @Command(description = "Ends a split.")
+  int heal(@Mixin ClusterControl control) {
+    return control.send(List.of());
+  }
+
+  @Command(description = "Kills a node. It returns after the cluster's --restart-after.")
+  int kill(
+      @Mixin ClusterControl control,
+      @Parameters(paramLabel = "NODE", description = "The node's name.") String node) {
+    return control.send(List.of(node));
+  }
+
+  @Command(description = "Freezes a node, as a long garbage collection does.")
+  int pause(
+      @Mixin ClusterControl control,
+      @Parameters(paramLabel = "NODE", description = "The node's name.") String node) {
+    return control.send(List.of(node));
+  }
+
+  @Command(description = "Continues a paused node, or starts one that is down.")
+  int resume(
+      @Mixin ClusterControl control,
+      @Parameters(paramLabel = "NODE", description = "The node's name.") String node) {
+    return control.send(List.of(node));
+  }
+
+  private ChildNode start(ClusterLayout layout, Node node, Path folder, RelayNetwork network)
+      throws IOException {
     var flags = new ArrayList<>(layout.flagsOf(node));
     flags.add("--client-owns=*");
     flags.add("--http-tokens-file=" + folder.resolve(TOKENS));
     modules.forEach(jar -> flags.add("--module=" + jar.toAbsolutePath()));
-    return ChildNode.start(flags, folder.resolve(node.name() + ".log"));
+    return ChildNode.start(
+        network.jvmOption(node.name()), flags, folder.resolve(node.name() + ".log"));
   }
 
   private Duration restartDelay() {

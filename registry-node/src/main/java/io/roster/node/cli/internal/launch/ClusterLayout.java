@@ -2,15 +2,21 @@ package io.roster.node.cli.internal.launch;
 
 import static java.util.stream.Collectors.joining;
 
+import com.google.common.collect.Lists;
 import io.roster.node.cli.CommandFailure;
+import io.roster.node.cli.internal.console.AdminAddress;
+import io.roster.node.cli.internal.console.AdminClient;
+import io.roster.node.cli.internal.console.DefaultCluster;
+import io.roster.node.config.HostPort;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The names and ports of the nodes of {@code roster cluster}. */
-record ClusterLayout(int size, int firstPort) {
+record ClusterLayout(int size, int firstPort, boolean hasQuorum) {
 
   static final String HOST = "127.0.0.1";
-  static final int DEFAULT_PORT = 7001;
+  static final int DEFAULT_PORT = DefaultCluster.PORT;
   static final int NODES_MAX = 9;
 
   /** The ports of a node are 100 apart, in this order. */
@@ -48,23 +54,41 @@ record ClusterLayout(int size, int firstPort) {
     }
   }
 
+  static List<String> names(int size) {
+    return IntStream.range(0, size).mapToObj(i -> Character.toString('a' + i)).toList();
+  }
+
+  List<String> names() {
+    return names(size);
+  }
+
+  Node node(String name) {
+    return new Node(name, firstPort + names().indexOf(name));
+  }
+
   List<Node> nodes() {
-    return IntStream.range(0, size)
-        .mapToObj(i -> new Node(Character.toString('a' + i), firstPort + i))
-        .toList();
+    return names().stream().map(this::node).toList();
+  }
+
+  static AdminClient client(int port) {
+    return new AdminClient(new AdminAddress(false, new HostPort(HOST, port)), "", Optional.empty());
   }
 
   String addresses(Port port) {
     return nodes().stream().map(node -> node.address(port)).collect(joining(","));
   }
 
-  /** The flags of {@code roster node} that make it a voter of this cluster. */
+  /** The flags of {@code roster node} that make it a member of this cluster. */
   List<String> flagsOf(Node node) {
-    return List.of(
-        "--name=" + node.name(),
-        "--port=" + node.basePort(),
-        "--http-port=" + node.port(Port.HTTP),
-        "--seeds=" + addresses(Port.GOSSIP),
-        "--quorum=" + nodes().stream().map(Node::name).collect(joining(",")));
+    var flags =
+        Lists.newArrayList(
+            "--name=" + node.name(),
+            "--port=" + node.basePort(),
+            "--http-port=" + node.port(Port.HTTP),
+            "--seeds=" + addresses(Port.GOSSIP));
+    if (hasQuorum) {
+      flags.add("--quorum=" + String.join(",", names()));
+    }
+    return flags;
   }
 }

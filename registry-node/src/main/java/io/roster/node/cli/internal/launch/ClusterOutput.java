@@ -53,6 +53,7 @@ record ClusterOutput(PrintWriter out, PrintWriter err, boolean isJson) {
           roster register services/web address=localhost:8080
           roster watch services/
           roster lock backup -- sleep 10
+          roster cluster split a    # also heal, kill, pause and resume
           curl -H 'Authorization: Bearer %s' %s/v1/names
 
         The cluster trusts every program on this machine, and stores nothing. Ctrl-C stops it."""
@@ -64,6 +65,10 @@ record ClusterOutput(PrintWriter out, PrintWriter err, boolean isJson) {
         "node-exited",
         ImmutableMap.of("node", node.name(), "exitCode", code),
         "node %s has exited with code %s, and %s".formatted(node.name(), code, outlook));
+  }
+
+  void report(ClusterReport report) {
+    AdminConsole.println(out, isJson ? Json.line(report) : report.text());
   }
 
   void stopped() {

@@ -3,9 +3,12 @@ package io.roster.node.cli.internal.launch;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.internal.launch.ClusterLayout.Node;
+import io.roster.node.cli.internal.network.RelayNetwork;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,8 +19,9 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Predicate;
 
-/** Starts the nodes of {@code roster cluster}, and starts them again when they exit. */
+/** Starts the nodes of {@code roster cluster}, applies faults, and restarts nodes that exit. */
 final class ClusterRunner {
 
   private static final int PROGRESS_SECONDS = 10;
@@ -29,9 +33,12 @@ final class ClusterRunner {
     ChildNode start(Node node) throws IOException;
   }
 
+  /** {@code sides} has the nodes that run and are not paused. */
+  record Shape(List<List<String>> sides, Set<String> paused) {}
+
   private sealed interface Event {}
 
-  private record Start(Node node) implements Event {}
+  private record Restart(Node node, ChildNode former) implements Event {}
 
   private record Ready(Node node, ChildNode child) implements Event {}
 
@@ -39,22 +46,36 @@ final class ClusterRunner {
 
   private record Stop() implements Event {}
 
+  private final ClusterLayout layout;
+  private final RelayNetwork network;
   private final List<Node> nodes;
   private final Starter starter;
   private final Duration restartAfter;
   private final ClusterOutput output;
 
-  /** Holds at most two events for each node, and the stop. */
+  /** Holds at most three events for each start of a node, and the stop. */
   private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
 
-  // Confined to the thread of run.
+  // Guarded by this.
   private final Map<Node, ChildNode> running = new HashMap<>();
   private final Set<Node> ready = new HashSet<>();
+  private final Map<Node, ChildNode> exited = new HashMap<>();
+  private final Map<String, Closeable> pauses = new HashMap<>();
+  private List<List<String>> sides;
   private boolean hasFormed;
+  private boolean isStopped;
 
   /** With a {@code restartAfter} of zero, a node that has exited stays down. */
-  ClusterRunner(List<Node> nodes, Starter starter, Duration restartAfter, ClusterOutput output) {
-    this.nodes = nodes;
+  ClusterRunner(
+      ClusterLayout layout,
+      Starter starter,
+      RelayNetwork network,
+      Duration restartAfter,
+      ClusterOutput output) {
+    this.layout = layout;
+    this.network = network;
+    this.nodes = layout.nodes();
+    this.sides = List.of(layout.names());
     this.starter = starter;
     this.restartAfter = restartAfter;
     this.output = output;
@@ -62,12 +83,14 @@ final class ClusterRunner {
 
   /** Blocks until {@link #stop}, or fails if a node cannot start. No node runs afterwards. */
   void run(Runnable onFormed) throws IOException, InterruptedException {
-    nodes.forEach(node -> events.add(new Start(node)));
     try {
+      for (Node node : nodes) {
+        start(node);
+      }
       while (true) {
         switch (events.poll(PROGRESS_SECONDS, SECONDS)) {
           case null -> showProgress();
-          case Start(Node node) -> start(node);
+          case Restart(Node node, ChildNode former) -> restart(node, former);
           case Ready(Node node, ChildNode child) -> onReady(node, child, onFormed);
           case Exited(Node node, ChildNode child) -> onExit(node, child);
           case Stop() -> {
@@ -76,9 +99,80 @@ final class ClusterRunner {
         }
       }
     } finally {
-      // No node would remain to take over from one that leaves gracefully.
-      running.values().forEach(child -> child.process().destroyForcibly());
-      running.values().forEach(child -> child.process().onExit().join());
+      killAll();
+    }
+  }
+
+  /** No node would remain to take over from one that leaves gracefully. */
+  private synchronized void killAll() {
+    isStopped = true;
+    running.values().forEach(child -> child.process().destroyForcibly());
+    running.values().forEach(child -> child.process().onExit().join());
+  }
+
+  synchronized Shape shape() {
+    Predicate<String> isActive =
+        it -> running.containsKey(layout.node(it)) && !pauses.containsKey(it);
+    return new Shape(
+        sides.stream()
+            .map(side -> side.stream().filter(isActive).toList())
+            .filter(side -> !side.isEmpty())
+            .toList(),
+        Set.copyOf(pauses.keySet()));
+  }
+
+  /** Throws {@link CommandFailure} if the fault does not fit the state of the nodes. */
+  synchronized void apply(ClusterFault fault) throws IOException {
+    require(hasFormed && !isStopped, "a cluster that is ready, got: one that starts or stops");
+    switch (fault) {
+      case ClusterFault.Split split -> {
+        sides = split.sides();
+        network.split(sides);
+      }
+      case ClusterFault.Heal() -> {
+        sides = List.of(layout.names());
+        network.heal();
+      }
+      case ClusterFault.Kill(String name) -> {
+        ChildNode child = child(name);
+        child.process().destroyForcibly().onExit().join();
+        onExit(layout.node(name), child);
+      }
+      case ClusterFault.Pause(String name) -> {
+        require(!pauses.containsKey(name), "a running node, got: " + name + ", which is paused");
+        pauses.put(name, child(name).pause());
+      }
+      case ClusterFault.Resume(String name) -> {
+        if (running.containsKey(layout.node(name))) {
+          require(
+              pauses.containsKey(name),
+              "a node that is paused or down, got: " + name + ", which runs");
+          endPause(name);
+        } else {
+          start(layout.node(name));
+        }
+      }
+    }
+  }
+
+  private ChildNode child(String name) {
+    ChildNode child = running.get(layout.node(name));
+    if (child == null) {
+      throw CommandFailure.failed("expected a running node, got: " + name + ", which is down");
+    }
+    return child;
+  }
+
+  private static void require(boolean condition, String expected) {
+    if (!condition) {
+      throw CommandFailure.failed("expected " + expected);
+    }
+  }
+
+  private void endPause(String name) throws IOException {
+    Closeable pause = pauses.remove(name);
+    if (pause != null) {
+      pause.close();
     }
   }
 
@@ -87,7 +181,7 @@ final class ClusterRunner {
     events.add(new Stop());
   }
 
-  private void showProgress() {
+  private synchronized void showProgress() {
     List<String> waiting =
         nodes.stream()
             .filter(node -> running.containsKey(node) && !ready.contains(node))
@@ -98,22 +192,39 @@ final class ClusterRunner {
     }
   }
 
-  private void start(Node node) throws IOException {
+  private synchronized void restart(Node node, ChildNode former) throws IOException {
+    if (former.equals(exited.get(node))) {
+      start(node);
+    }
+  }
+
+  private synchronized void start(Node node) throws IOException {
+    exited.remove(node);
     ChildNode child = starter.start(node);
     running.put(node, child);
     output.started(node, child.process().pid());
-    Thread.ofPlatform()
-        .daemon()
-        .name("output@" + node.name())
-        .start(
-            () ->
-                child.follow(
-                    () -> events.add(new Ready(node, child)),
-                    line -> output.note(node.name() + ": " + line)));
-    var _ = child.process().onExit().thenRun(() -> events.add(new Exited(node, child)));
+    Thread reader =
+        Thread.ofPlatform()
+            .daemon()
+            .name("output@" + node.name())
+            .start(
+                () ->
+                    child.follow(
+                        () -> events.add(new Ready(node, child)),
+                        line -> output.note(node.name() + ": " + line)));
+    var _ =
+        child
+            .process()
+            .onExit()
+            .thenRun(
+                () -> {
+                  // A JVM that cannot start says why on standard output.
+                  Uninterruptibles.joinUninterruptibly(reader, Duration.ofSeconds(2));
+                  events.add(new Exited(node, child));
+                });
   }
 
-  private void onReady(Node node, ChildNode child, Runnable onFormed) {
+  private synchronized void onReady(Node node, ChildNode child, Runnable onFormed) {
     if (!child.equals(running.get(node))) {
       return; // its exit was seen first
     }
@@ -125,14 +236,17 @@ final class ClusterRunner {
     }
   }
 
-  private void onExit(Node node, ChildNode child) {
-    running.remove(node);
+  private synchronized void onExit(Node node, ChildNode child) throws IOException {
+    if (!running.remove(node, child)) {
+      return; // a kill has reported it
+    }
+    exited.put(node, child);
+    endPause(node.name());
     int code = child.process().exitValue();
     boolean wasReady = ready.remove(node);
     if (!wasReady && code != RosterCommand.OK && code <= SIGNALED) {
       String failure =
-          "node %s did not start: %s (log: %s)"
-              .formatted(node.name(), child.error().orElse("exit code " + code), child.log());
+          "node %s did not start: %s (log: %s)".formatted(node.name(), child.cause(), child.log());
       if (!hasFormed) {
         throw CommandFailure.failed(failure);
       }
@@ -143,7 +257,7 @@ final class ClusterRunner {
     } else {
       output.exited(node, code, "starts again in " + restartAfter.toSeconds() + " s");
       CompletableFuture.delayedExecutor(MILLISECONDS.convert(restartAfter), MILLISECONDS)
-          .execute(() -> events.add(new Start(node)));
+          .execute(() -> events.add(new Restart(node, child)));
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.roster.node.cli.internal.launch;
 
+import com.google.common.base.Throwables;
 import io.roster.net.internal.input.OptionNames;
 import io.roster.net.internal.input.Quantities;
 import io.roster.node.NodeStartException;
@@ -11,6 +12,7 @@ import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.StopSignals;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.OptionsReader;
+import io.roster.node.config.internal.StoreUrl;
 import io.roster.node.quorum.internal.QuorumHealth;
 import io.roster.node.quorum.internal.QuorumLease;
 import java.net.InetSocketAddress;
@@ -104,9 +106,16 @@ public final class NodeCommand implements RosterCommand {
     try {
       node = RosterNode.builder(options).withModulesFound().withoutShutdownHook().start();
     } catch (NodeStartException e) {
-      throw CommandFailure.failed(e.getMessage());
+      throw CommandFailure.failed(options.modules().isEmpty() ? e.getMessage() : withRootCause(e));
     }
     return run(node, stopRequested, limit);
+  }
+
+  /** A module's exception may only wrap the cause, or have no message. */
+  private static String withRootCause(NodeStartException e) {
+    Throwable root = Throwables.getRootCause(e);
+    boolean isTold = root.getMessage() != null && e.getMessage().contains(root.getMessage());
+    return e.getMessage() + (isTold ? "" : " (" + StoreUrl.hideIn(root.toString()) + ")");
   }
 
   /** A Spring application reads them, so users expect the same here. */

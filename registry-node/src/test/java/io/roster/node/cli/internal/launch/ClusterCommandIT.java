@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.roster.node.NodeModule;
+import io.roster.node.RosterNode;
+import io.roster.node.admin.AdminRoutes;
 import io.roster.node.cli.Main;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -18,6 +21,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.junit.jupiter.api.AfterEach;
@@ -116,11 +123,106 @@ class ClusterCommandIT {
     assertThat(logs).doesNotExist();
   }
 
+  /** Registers a name on request. */
+  public static final class Owners implements NodeModule {
+    private final CompletableFuture<RosterNode> node = new CompletableFuture<>();
+
+    @Override
+    public void start(RosterNode running) {
+      node.complete(running);
+    }
+
+    @Override
+    public void addRoutes(AdminRoutes routes) {
+      routes.post(
+          "/own/{name}",
+          request -> {
+            var owner = node.get().system().spawn(_ -> new CountDownLatch(1).await());
+            var _ = node.get().names().register(request.segment("name"), owner);
+            return node.get().names().whereis(request.segment("name")).equals(Optional.of(owner));
+          });
+    }
+  }
+
+  public static final class Broken implements NodeModule {
+    @Override
+    public void addRoutes(AdminRoutes routes) {
+      throw new AssertionError("no rooms today");
+    }
+  }
+
+  @Test
+  void an_error_in_a_module_is_printed_as_the_cause() throws Exception {
+    assertThat(cluster(module(Broken.class)).waitFor()).isEqualTo(1);
+    assertThat(folder.resolve("err"))
+        .content(UTF_8)
+        .contains("node a did not start", "no rooms today");
+  }
+
+  @Test
+  @Tag("slow")
+  void a_heal_tells_the_winner_of_a_conflict_and_a_kill_the_names_that_ended() throws Exception {
+    Process cluster = cluster(2, "--no-quorum", "--restart-after=0", module(Owners.class));
+    next(cluster, "ready");
+
+    assertThat(fault(0, "split", "a", "b")).contains("split a from b", "a 0 up", "b 0 up");
+    own(0, "leader");
+    own(1, "leader");
+    own(1, "room");
+    assertThat(fault(0, "heal")).contains("a,b 2 up", "leader conflict: a won, b lost");
+    assertThat(next(cluster, "heal").toString()).contains("\"outcome\":\"conflict\"");
+    assertThat(fault(0, "kill", "b")).contains("b 0 down", "room ended on b");
+    assertThat(fault(1, "pause", "b")).contains("b, which is down");
+    assertThat(fault(2, "kill", "c")).contains("one of the nodes a, b");
+    assertThat(fault(0, "resume", "b")).contains("a,b 1 up");
+  }
+
+  @Test
+  @Tag("slow")
+  void a_paused_node_resumes_and_does_not_outlive_a_killed_command() throws Exception {
+    Process cluster = cluster("--restart-after=0");
+    ProcessHandle node = nextNode(cluster);
+    next(cluster, "ready");
+    assertThat(fault(0, "pause", "a")).contains("a 0 paused");
+    assertThat(fault(0, "resume", "a")).contains("a 0 has the quorum");
+    fault(0, "pause", "a");
+
+    cluster.destroyForcibly().waitFor();
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> node.info().command().isEmpty());
+    assertThat(fault(1, "heal")).contains("expected a running 'roster cluster'");
+  }
+
+  private static void own(int node, String name) {
+    var admin = ClusterLayout.client(PORT + 200 + node);
+    Duration limit = Duration.ofMinutes(1);
+    await()
+        .atMost(limit)
+        .until(() -> admin.request("POST", "/own/" + name, "", limit).getAsBoolean());
+  }
+
+  /** The jar only names the class, which the node finds on the class path. */
+  private String module(Class<?> type) throws IOException {
+    Path jar = folder.resolve("module.jar");
+    try (var out = new JarOutputStream(Files.newOutputStream(jar))) {
+      out.putNextEntry(new JarEntry(type.getName().replace('.', '/') + ".class"));
+    }
+    return "--module=" + jar;
+  }
+
+  private String fault(int exitCode, String... words) throws Exception {
+    Process process = command(words).redirectErrorStream(true).start();
+    started.add(process.toHandle());
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isEqualTo(exitCode);
+    return output.replaceAll(" +", " ");
+  }
+
   private int run(String... args) {
     return Main.run(new PrintWriter(new StringWriter()), new PrintWriter(err), args);
   }
 
-  private Process cluster(String option) throws IOException {
+  private ProcessBuilder command(String... words) throws IOException {
     String quick = "-XX:TieredStopAtLevel=1";
     var builder =
         new ProcessBuilder(
@@ -133,10 +235,18 @@ class ClusterCommandIT {
             System.getProperty("java.class.path"),
             Main.class.getName(),
             "cluster",
-            "--json",
-            "--nodes=1",
-            "--port=" + PORT,
-            option);
+            "--port=" + PORT);
+    builder.command().addAll(List.of(words));
+    return builder;
+  }
+
+  private Process cluster(String option) throws IOException {
+    return cluster(1, option);
+  }
+
+  private Process cluster(int nodes, String... options) throws IOException {
+    var builder = command(options);
+    builder.command().addAll(List.of("--json", "--nodes=" + nodes));
     builder.environment().put("ROSTER_WEIGHT", "would fail a node");
     Process process = builder.redirectError(folder.resolve("err").toFile()).start();
     started.add(process.toHandle());

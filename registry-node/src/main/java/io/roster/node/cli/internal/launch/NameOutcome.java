@@ -1,0 +1,159 @@
+package io.roster.node.cli.internal.launch;
+
+import static java.util.stream.Collectors.toSet;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.gson.annotations.SerializedName;
+import io.roster.node.admin.NodeView.ConflictRow;
+import io.roster.node.names.claim.Claim;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What a fault did to a name or lock. The components are JSON keys.
+ *
+ * @param from the nodes of its former owners, or of a conflict's losers
+ * @param to the nodes of its owners, or of a conflict's winner
+ */
+record NameOutcome(String name, boolean lock, Kind outcome, List<String> from, List<String> to) {
+
+  /** In the order of a report. */
+  enum Kind {
+    @SerializedName("conflict")
+    CONFLICT,
+    @SerializedName("ended")
+    ENDED,
+    @SerializedName("duplicated")
+    DUPLICATED,
+    @SerializedName("paused")
+    PAUSED,
+    @SerializedName("leased")
+    LEASED,
+    @SerializedName("moved")
+    MOVED,
+    @SerializedName("restarted")
+    RESTARTED,
+    @SerializedName("registered")
+    REGISTERED
+  }
+
+  private record Owner(String node, String id) {}
+
+  /** Compares the holdings by node. {@code after} lacks the nodes that are down or paused. */
+  static List<NameOutcome> between(
+      Map<String, NodeHoldings> before, Map<String, NodeHoldings> after, Set<String> paused) {
+    var former = owners(before);
+    var present = owners(after);
+    // A node can learn of a conflict later than the others.
+    Set<List<?>> known = conflicts(before).map(NameOutcome::key).collect(toSet());
+    ListMultimap<String, ConflictRow> conflicts = ArrayListMultimap.create();
+    conflicts(after)
+        .filter(it -> !known.contains(key(it)))
+        .forEach(it -> conflicts.put(it.name(), it));
+    return Stream.of(former.keySet(), present.keySet(), conflicts.keySet())
+        .flatMap(Set::stream)
+        .distinct()
+        .flatMap(
+            name -> {
+              if (conflicts.containsKey(name)) {
+                return Stream.of(conflict(name, conflicts.get(name)));
+              }
+              boolean isLeased = after.values().stream().anyMatch(it -> it.leased().contains(name));
+              List<Owner> from = former.get(name);
+              List<Owner> to = withoutFormerHosts(present.get(name), from);
+              return kind(from, to, paused, isLeased)
+                  .map(it -> of(name, it, nodes(from), nodes(to)))
+                  .stream();
+            })
+        .sorted(Comparator.comparing(NameOutcome::outcome).thenComparing(NameOutcome::name))
+        .toList();
+  }
+
+  private static Optional<Kind> kind(
+      List<Owner> from, List<Owner> to, Set<String> paused, boolean isLeased) {
+    if (count(to) > 1) {
+      return Optional.of(Kind.DUPLICATED);
+    } else if (!to.isEmpty() && from.containsAll(to) && count(from) == 1) {
+      return Optional.empty();
+    } else if (from.isEmpty()) {
+      return Optional.of(Kind.REGISTERED);
+    } else if (!to.isEmpty()) {
+      return Optional.of(nodes(from).equals(nodes(to)) ? Kind.RESTARTED : Kind.MOVED);
+    } else if (isLeased) {
+      return Optional.of(Kind.LEASED);
+    }
+    return Optional.of(nodes(from).stream().anyMatch(paused::contains) ? Kind.PAUSED : Kind.ENDED);
+  }
+
+  /** A node that is cut off still lists the names of a lease that has moved away. */
+  private static List<Owner> withoutFormerHosts(List<Owner> owners, List<Owner> former) {
+    return count(owners) == 1 && !former.containsAll(owners)
+        ? owners.stream().filter(it -> !former.contains(it)).toList()
+        : owners;
+  }
+
+  private static long count(List<Owner> owners) {
+    return owners.stream().map(Owner::id).distinct().count();
+  }
+
+  /** Of three rivals, one can win a conflict and lose the next. */
+  private static NameOutcome conflict(String name, List<ConflictRow> rows) {
+    Set<String> losers = rows.stream().flatMap(it -> it.losers().stream()).collect(toSet());
+    Stream<String> winners =
+        rows.stream().map(ConflictRow::winner).filter(it -> !losers.contains(it));
+    return of(name, Kind.CONFLICT, nodesOfPids(losers.stream()), nodesOfPids(winners));
+  }
+
+  private static NameOutcome of(String name, Kind kind, List<String> from, List<String> to) {
+    boolean isLock = name.startsWith(Claim.LOCK_PREFIX);
+    return new NameOutcome(
+        isLock ? name.substring(Claim.LOCK_PREFIX.length()) : name, isLock, kind, from, to);
+  }
+
+  private static ListMultimap<String, Owner> owners(Map<String, NodeHoldings> nodes) {
+    ListMultimap<String, Owner> owners = ArrayListMultimap.create();
+    nodes.forEach(
+        (node, it) -> it.owned().forEach((name, id) -> owners.put(name, new Owner(node, id))));
+    return owners;
+  }
+
+  private static Stream<ConflictRow> conflicts(Map<String, NodeHoldings> nodes) {
+    return nodes.values().stream().flatMap(it -> it.conflicts().stream());
+  }
+
+  private static List<?> key(ConflictRow conflict) {
+    return List.of(conflict.name(), conflict.losers(), conflict.epoch());
+  }
+
+  private static List<String> nodes(List<Owner> owners) {
+    return owners.stream().map(Owner::node).sorted().toList();
+  }
+
+  private static List<String> nodesOfPids(Stream<String> pids) {
+    return pids.map(pid -> pid.substring(1, pid.indexOf('#'))).distinct().sorted().toList();
+  }
+
+  String describe() {
+    String former =
+        String.join(
+            " and ",
+            from.stream().filter(it -> outcome != Kind.MOVED || !to.contains(it)).toList());
+    String present = String.join(" and ", to);
+    return switch (outcome) {
+      case CONFLICT ->
+          "conflict: " + (to.isEmpty() ? "nobody" : present) + " won, " + former + " lost";
+      case ENDED -> "ended on " + former;
+      case DUPLICATED -> "has owners on " + present;
+      case PAUSED -> "is out of reach on " + former;
+      case LEASED -> "was on " + former + ", and returns if its lease is renewed";
+      case MOVED -> "moved from " + former + " to " + present;
+      case RESTARTED -> "has a new owner on " + present;
+      case REGISTERED -> "registered on " + present;
+    };
+  }
+}

@@ -1,0 +1,113 @@
+package io.roster.node.cli.internal.launch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.roster.node.admin.NodeView.ConflictRow;
+import io.roster.node.names.claim.Claim;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClusterReportTest {
+  private static final List<String> NODES = List.of("a", "b", "c");
+
+  @Test
+  void nodes_that_a_split_leaves_out_form_another_side() {
+    assertThat(ClusterFault.parse("split", List.of("c,a"), NODES).headline())
+        .isEqualTo("split a,c from b");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "split,'a,b,c',two or more",
+    "split,'a,b b',b twice",
+    "split,'a, c',one of the nodes",
+    "kill,d,one of the nodes"
+  })
+  void a_fault_must_fit_the_nodes(String verb, String arguments, String error) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ClusterFault.parse(verb, List.of(arguments.split(" ", -1)), NODES))
+        .withMessageContaining(error);
+  }
+
+  @Test
+  void each_name_whose_owner_has_changed_is_told() {
+    var before =
+        Map.of(
+            "a", owning(Map.of("same", "1", "again", "2", "twice", "3")),
+            "c",
+                owning(
+                    Map.of(
+                        "gone", "4", "leader", "5", "web", "6", Claim.LOCK_PREFIX + "gone", "7")),
+            "d", owning(Map.of("frozen", "8")));
+    var after =
+        Map.of(
+            "a",
+            owning(Map.of("same", "1", "again", "9", "twice", "3", "leader", "10")),
+            "b",
+            new NodeHoldings(0, Map.of("twice", "11", "new", "12"), Set.of("web"), List.of()));
+
+    assertThat(NameOutcome.between(before, after, Set.of("d")))
+        .map(it -> (it.lock() ? "lock " : "") + it.name() + " " + it.describe())
+        .containsExactlyInAnyOrder(
+            "gone ended on c",
+            "lock gone ended on c",
+            "twice has owners on a and b",
+            "frozen is out of reach on d",
+            "web was on c, and returns if its lease is renewed",
+            "leader moved from c to a",
+            "again has a new owner on a",
+            "new registered on b");
+  }
+
+  @Test
+  void a_lease_that_two_sides_list_is_one_owner() {
+    var host = owning(Map.of("web", "lease"));
+    var split = Map.of("b", host, "c", host);
+
+    assertThat(NameOutcome.between(Map.of("c", host), split, Set.of()))
+        .map(NameOutcome::describe)
+        .containsExactly("moved from c to b");
+    assertThat(NameOutcome.between(split, Map.of("b", host), Set.of())).isEmpty();
+  }
+
+  @Test
+  void a_new_conflict_is_told_once_with_its_final_winner() {
+    var old = conflict("old", "a", "b");
+    var first = conflict("x", "b", "c");
+    var after =
+        Map.of(
+            "a",
+            owning(Map.of(), old, first),
+            "b",
+            owning(Map.of(), old, first, conflict("x", "a", "b")));
+
+    assertThat(NameOutcome.between(Map.of("a", owning(Map.of(), old)), after, Set.of()))
+        .map(NameOutcome::describe)
+        .containsExactly("conflict: a won, b and c lost");
+  }
+
+  @Test
+  void the_text_cuts_a_long_list_and_keeps_names_from_controlling_the_terminal() {
+    var ended = new NameOutcome("x\033", false, NameOutcome.Kind.ENDED, List.of("c"), List.of());
+    var names = Collections.nCopies(ClusterReport.ROWS_MAX + 2, ended);
+
+    String text = new ClusterReport("kill", "killed c", List.of(), names, "a sees a,c").text();
+
+    assertThat(text.lines().filter(it -> it.contains("x?"))).hasSize(ClusterReport.ROWS_MAX);
+    assertThat(text).contains("and 2 more", "not settled: a sees a,c");
+  }
+
+  private static NodeHoldings owning(Map<String, String> owned, ConflictRow... conflicts) {
+    return new NodeHoldings(0, owned, Set.of(), List.of(conflicts));
+  }
+
+  private static ConflictRow conflict(String name, String winner, String loser) {
+    return new ConflictRow(name, "<" + winner + "#1.1>", List.of("<" + loser + "#1.1>"), "", 1, 0);
+  }
+}
