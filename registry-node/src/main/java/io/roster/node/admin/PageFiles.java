@@ -26,6 +26,7 @@ final class PageFiles {
           Map.entry("/page/page.js", "page/page.js"),
           Map.entry("/page/shared.js", "page/shared.js"),
           Map.entry("/page/registry.js", "page/registry.js"),
+          Map.entry("/page/sides.js", "page/sides.js"),
           Map.entry("/page/ring.js", "page/ring.js"),
           Map.entry("/page/history.js", "page/history.js"),
           Map.entry("/page/charts.js", "page/charts.js"),

@@ -1,5 +1,6 @@
 import { ask, byId, cluster, element, fill, linkTo, linked, nodeColour, number, time } from './shared.js';
 import { drawRegistry, loadRegistry, registryFacts } from './registry.js';
+import { drawSides } from './sides.js';
 import { drawRing } from './ring.js';
 import { drawHistory } from './history.js';
 import { drawTypes } from './types.js';
@@ -92,6 +93,7 @@ function draw() {
   byId('viewpoint').textContent = `as seen from ${cluster.node}`;
   byId('clock').textContent = time(cluster.nowMs);
   main.classList.toggle('no-workers', !cluster.hasWorkers);
+  drawSides();
   drawStore();
   drawRegistry();
   drawTypes();

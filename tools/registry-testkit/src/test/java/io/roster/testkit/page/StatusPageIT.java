@@ -174,10 +174,12 @@ class StatusPageIT {
     network.split(List.of(List.of(1, 2), List.of(3)));
     awaitVerdict("bad", "Split: c is cut off from a and b, \\d+ workers restarted on this side.*");
     assertThat(page.locator(".island")).hasCount(2);
+    assertThat(page.locator(".side > div")).hasText(new String[] {"ab", "c"});
     photograph(page, "split");
     network.heal();
     awaitHealthy();
     assertThat(page.locator(".island")).hasCount(1);
+    assertThat(page.locator("#sides")).isHidden();
   }
 
   private void showsCrash(JvmNode b) throws InterruptedException {
