@@ -169,6 +169,33 @@
         </executions>
       </plugin>
       <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- For SourceCommit. Writing the same text again would rebuild the jar and all that depends on it. -->
+            <id>commit</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="sh" outputproperty="roster.commit" failifexecutionfails="false">
+                  <arg file="${project.basedir}/../.mvn/commit.sh"/>
+                </exec>
+                <property name="roster.commit" value=""/>
+                <echo file="${project.build.directory}/commit.txt" message="${roster.commit}"/>
+                <copy todir="${project.build.outputDirectory}/io/roster/node/common/internal" overwrite="true">
+                  <fileset file="${project.build.directory}/commit.txt">
+                    <different targetdir="${project.build.outputDirectory}/io/roster/node/common/internal"/>
+                  </fileset>
+                </copy>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>

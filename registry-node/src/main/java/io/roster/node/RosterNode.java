@@ -27,6 +27,7 @@ import io.roster.node.admin.Admin;
 import io.roster.node.admin.NodeView;
 import io.roster.node.admin.RouteTable;
 import io.roster.node.cluster.internal.Admission;
+import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.internal.ModulePath;
@@ -220,6 +221,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
     }
 
     private RosterNode startParts() throws NodeStartException {
+      LOG.info("{}: starting Roster, {}", options.name(), SourceCommit.OWN.describe());
       var stops = new StopStack();
       RosterNode node = null;
       try {

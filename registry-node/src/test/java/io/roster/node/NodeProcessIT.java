@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.CertificateAuthority.Role;
 import io.roster.node.cli.Main;
+import io.roster.node.common.internal.SourceCommit;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -59,6 +60,10 @@ class NodeProcessIT {
     assertThat(roster("members", "--admin", text(a.ready(), "admin")).text()).contains("left");
     for (var node : List.of(a, b, c)) {
       assertThat(node.err()).doesNotContain("WARNING", "Exception");
+      assertThat(node.err().lines().filter(it -> it.contains(" INFO ")))
+          .first()
+          .asString()
+          .endsWith("starting Roster, " + SourceCommit.OWN.describe());
     }
   }
 

@@ -79,7 +79,9 @@ public final class Admin implements AutoCloseable {
     var messages = new JsonMessages(messageTypes, parts.services().types());
     var failures = parts.fleet().admin().failures();
     var adapted = new StoreRoutes(routes, parts.fleet().admin());
-    StandardRoutes.install(adapted, view, name -> failures.find(new ProcessName(name)));
+    var peers = new PeerChannel(parts.transport());
+    StandardRoutes.install(
+        adapted, view, name -> failures.find(new ProcessName(name)), peers::commits);
     routes.get("/quorum", _ -> parts.quorum());
     new ProcessRoutes(view).install(routes);
     metrics.install(routes, view);
@@ -90,7 +92,6 @@ public final class Admin implements AutoCloseable {
         .install(adapted, view, scans);
     var reports = new WorkerReports(parts.fleet().admin().inspector(), messages);
     new InspectionRoutes(parts.fleet(), reports).install(adapted);
-    var peers = new PeerChannel(parts.transport());
     new ExportRoutes(parts, options.cluster(), peers).install(routes);
     new ToolboxRoutes(parts, messages).install(routes);
     new KeyRoutes(parts.membership().keyRotation()).install(routes);

@@ -1,20 +1,21 @@
 package io.roster.node.admin;
 
 import com.google.common.collect.Iterators;
+import io.roster.core.identity.NodeId;
 import io.roster.core.time.Ticker;
 import io.roster.node.admin.NodeView.ConflictRow;
 import io.roster.node.admin.NodeView.KeptStateRow;
-import io.roster.node.admin.NodeView.MemberRow;
-import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.NodeView.MoveRow;
 import io.roster.node.admin.NodeView.WorkerRow;
 import io.roster.node.admin.internal.list.ListBatches;
 import io.roster.node.admin.internal.list.ListPager;
 import io.roster.node.admin.internal.list.ListQuery;
+import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.fleet.internal.host.report.WorkerFailures.Failures;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Read-only HTTP routes for a {@link NodeView}. */
 final class StandardRoutes {
@@ -38,10 +39,14 @@ final class StandardRoutes {
   private StandardRoutes() {}
 
   static void install(
-      AdminRoutes routes, NodeView view, Function<String, Optional<Failures>> failures) {
+      AdminRoutes routes,
+      NodeView view,
+      Function<String, Optional<Failures>> failures,
+      Supplier<Map<NodeId, SourceCommit>> peerCommits) {
     routes.get("/health/live", _ -> Map.of("live", true));
     routes.get("/health/ready", _ -> ready(view));
-    routes.get("/members", request -> members(view.members(), request));
+    routes.get(
+        "/members", request -> ListedMember.page(view.members(), peerCommits.get(), request));
     routes.get("/verdict", _ -> view.verdict());
     routes.get("/names/{name}", byName(view::name, "no such name: "));
     routes.get("/names/{name}/process", byName(view::process, "no process of this node is named "));
@@ -54,24 +59,6 @@ final class StandardRoutes {
         new ListPager<>(
             KeptStateRow.class, KeptStateRow::worker, it -> it.worker() + " " + it.id());
     routes.get("/kept-states", request -> states.answer(request, view.keptStates().stream()));
-  }
-
-  /** Hazelcast may still list an earlier incarnation of a member. */
-  private static Object members(Members all, AdminRoutes.Request request) {
-    Function<MemberRow, String> key =
-        it -> it.state().equals(MemberRow.UNKNOWN) ? it.name() + "#" + it.incarnation() : it.name();
-    return new ListPager<>(MemberRow.class, MemberRow::name, key)
-        .answer(request, all.members().stream())
-        .inside(
-            rows ->
-                new Members(
-                    all.node(),
-                    all.incarnation(),
-                    rows,
-                    all.viewsAgree(),
-                    all.viewsDisagreeMs(),
-                    all.arbiterRebuilds(),
-                    all.localHealth()));
   }
 
   private static Object workers(

@@ -24,6 +24,7 @@ import io.roster.node.cli.internal.workers.DeadLettersCommand;
 import io.roster.node.cli.internal.workers.ExportCommand;
 import io.roster.node.cli.internal.workers.ImportCommand;
 import io.roster.node.cli.internal.workers.WorkersCommand;
+import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.config.internal.StoreUrl;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -122,7 +123,9 @@ public final class Main implements Runnable {
         Objects.requireNonNullElse(
             Main.class.getPackage().getImplementationVersion(), "development");
     line.getCommandSpec()
-        .version("roster " + version + " (Java " + Runtime.version().feature() + ")");
+        .version(
+            "roster %s (Java %s), %s"
+                .formatted(version, Runtime.version().feature(), SourceCommit.OWN.describe()));
     commands.stream()
         .map(CommandLine::new)
         .sorted(Comparator.comparing(CommandLine::getCommandName))

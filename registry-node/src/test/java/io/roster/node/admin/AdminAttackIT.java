@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
@@ -50,7 +51,7 @@ class AdminAttackIT {
     var options = NodeOptions.loopback("a");
 
     var routes = new RouteTable();
-    StandardRoutes.install(routes, new FixedNodeView(), _ -> Optional.empty());
+    StandardRoutes.install(routes, new FixedNodeView(), _ -> Optional.empty(), Map::of);
     routes.post("/echo", AdminRoutes.Request::body);
     var security =
         ClusterSecurity.of(new Secret("known to nodes alone")).withCertificates(certificates);

@@ -2,6 +2,7 @@ package io.roster.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.node.common.internal.SourceCommit;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import org.junit.jupiter.api.Test;
@@ -42,11 +43,12 @@ class MainTest {
   }
 
   @Test
-  void version_prints_the_roster_and_java_versions() {
+  void version_prints_the_roster_and_java_versions_and_the_commit() {
     int code = run("--version");
 
     assertThat(code).isZero();
-    assertThat(out.toString()).matches("roster \\S+ \\(Java \\d+\\)\\R");
+    assertThat(out.toString())
+        .matches("roster \\S+ \\(Java \\d+\\), " + SourceCommit.OWN.describe() + "\\R");
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.roster.node.admin.picture.AdminFrame.Load;
 import io.roster.node.admin.picture.NodeStatus.State;
 import io.roster.node.admin.picture.UsageFrame.Usage;
 import io.roster.node.common.internal.Inline;
+import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.common.internal.meters.DeadLetterCount;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.host.report.WorkerFailures;
@@ -70,7 +71,8 @@ public final class ClusterPicture {
       List<TypePicture.Summary> types,
       Map<String, BudgetStatus> budgets,
       QuorumHealth quorum,
-      int names) {}
+      int names,
+      String builtFrom) {}
 
   /**
    * The store, and the counts that the page cannot take from a sample of the workers.
@@ -190,7 +192,8 @@ public final class ClusterPicture {
         types.summaries(now),
         budgets.byNode(now),
         parts.quorum(),
-        scans.names());
+        scans.names(),
+        SourceCommit.OWN.describe());
   }
 
   /** All nodes sample at the end of a slot, so their loads add up. */

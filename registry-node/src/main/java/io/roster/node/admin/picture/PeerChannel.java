@@ -14,10 +14,13 @@ import io.roster.net.transport.Transport;
 import io.roster.node.admin.picture.AdminFrame.Ask;
 import io.roster.node.admin.picture.AdminFrame.Load;
 import io.roster.node.admin.picture.AdminFrame.Reply;
+import io.roster.node.admin.picture.UsageFrame.BuiltFrom;
 import io.roster.node.admin.picture.UsageFrame.Usage;
+import io.roster.node.common.internal.SourceCommit;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -35,6 +38,7 @@ public final class PeerChannel {
 
   private final Transport transport;
   private final PendingRequests<NodeName, Optional<Reply>> waiting = new PendingRequests<>();
+  private final Map<NodeId, SourceCommit> commits = new ConcurrentHashMap<>();
   private volatile BiConsumer<NodeName, Usage> usages = (_, _) -> {};
 
   public PeerChannel(Transport transport) {
@@ -43,12 +47,12 @@ public final class PeerChannel {
 
   /** {@code loads} must not block. {@code asks} runs on a new virtual thread. */
   public void listen(BiConsumer<NodeName, Load> loads, Function<Ask, Reply> asks) {
-    transport.onLinks(Transport.LinkListener.of(_ -> {}, this::onDown));
+    transport.onLinks(Transport.LinkListener.of(this::sendCommit, this::onDown));
     transport.onFrames(
         Feature.ADMIN,
         (from, frame) -> {
           try {
-            if (offerUsage(from.name(), frame.payload())) {
+            if (offerUsage(from, frame.payload())) {
               return;
             }
             switch (AdminFrame.decode(frame.payload())) {
@@ -60,6 +64,25 @@ public final class PeerChannel {
             LOG.debug("admin: dropped an invalid frame from {}: {}", from, e.getMessage());
           }
         });
+    transport.peers().forEach(this::sendCommit);
+  }
+
+  /**
+   * The commits of the linked nodes. Gossip cannot carry them, because older nodes drop new fields.
+   */
+  public Map<NodeId, SourceCommit> commits() {
+    return Map.copyOf(commits);
+  }
+
+  private void sendCommit(NodeId peer) {
+    send(peer.name(), encode(UsageFrame.CODEC, new BuiltFrom(SourceCommit.OWN.line())));
+  }
+
+  /** Replies once, because the peer may not have listened yet when the link came up. */
+  private void onCommit(NodeId from, String line) {
+    if (commits.put(from, SourceCommit.parse(line)) == null) {
+      sendCommit(from);
+    }
   }
 
   /** {@code listener} must not block. */
@@ -68,9 +91,12 @@ public final class PeerChannel {
   }
 
   /** Returns false for any other frame. */
-  private boolean offerUsage(NodeName from, ByteString payload) {
+  private boolean offerUsage(NodeId from, ByteString payload) {
     try {
-      usages.accept(from, UsageFrame.decode(payload));
+      switch (UsageFrame.decode(payload)) {
+        case Usage usage -> usages.accept(from.name(), usage);
+        case BuiltFrom(String commit) -> onCommit(from, commit);
+      }
       return true;
     } catch (CodecException _) {
       return false;
@@ -111,6 +137,7 @@ public final class PeerChannel {
   }
 
   private void onDown(NodeId peer) {
+    commits.remove(peer);
     waiting.idsOf(peer.name()).forEach(waiting::abandon);
   }
 

@@ -47,8 +47,11 @@ sealed interface UsageFrame {
    */
   record Resources(long heapBytes, long heapBytesMax, int cpuPercent, int cores) {}
 
-  static Usage decode(ByteString bytes) throws CodecException {
-    return (Usage)
+  /** The commit that the sender was built from. The first four releases send none. */
+  record BuiltFrom(String commit) implements UsageFrame {}
+
+  static UsageFrame decode(ByteString bytes) throws CodecException {
+    return (UsageFrame)
         CODEC.decode(
             bytes,
             _ -> {

@@ -25,7 +25,7 @@ function apply(update) {
   ({ incarnation } = update);
   ({ version } = update.changes);
   const isRecounted = JSON.stringify(update.store.runningOn) !== JSON.stringify(cluster.store.runningOn);
-  Object.assign(cluster, { node: update.node, nowMs: update.nowMs, store: update.store, types: update.types ?? [], quorum: update.quorum, names: update.names, budgets: update.budgets });
+  Object.assign(cluster, { node: update.node, builtFrom: update.builtFrom, nowMs: update.nowMs, store: update.store, types: update.types ?? [], quorum: update.quorum, names: update.names, budgets: update.budgets });
   if (isRecounted || changed.nodes || changed.workers || removed.nodes || removed.workers) cluster.revision++;
   // The history stays, because a node that has restarted has none.
   if (complete) [cluster.nodes, cluster.workers].forEach(table => table.clear());
@@ -91,6 +91,7 @@ function drawEvents() {
 function draw() {
   if (main.hidden) return;
   byId('viewpoint').textContent = `as seen from ${cluster.node}`;
+  byId('commit').textContent = cluster.builtFrom ?? '';
   byId('clock').textContent = time(cluster.nowMs);
   main.classList.toggle('no-workers', !cluster.hasWorkers);
   drawSides();

@@ -42,7 +42,7 @@ class AdminFrameFuzzTest {
   @Test
   void usages() throws CodecException {
     Fuzz.codec(
-        List.of(encode(USAGE)),
+        List.of(encode(USAGE), encode(new UsageFrame.BuiltFrom("0123abcd 2026-03-04"))),
         bytes -> UsageFrame.decode(ByteString.copyFrom(bytes)),
         AdminFrameFuzzTest::encode,
         CodecException.class);

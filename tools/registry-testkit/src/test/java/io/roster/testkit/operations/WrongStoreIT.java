@@ -108,7 +108,7 @@ class WrongStoreIT {
     }
     assertThat(Files.readString(output)).doesNotContain("\tat ");
     return Files.readAllLines(output).stream()
-        .filter(it -> !it.contains("no secret is set"))
+        .filter(it -> !it.contains("no secret is set") && !it.contains("starting Roster"))
         .toList();
   }
 }

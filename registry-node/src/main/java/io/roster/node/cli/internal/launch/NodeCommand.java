@@ -95,11 +95,7 @@ public final class NodeCommand implements RosterCommand {
       throw CommandFailure.usage(
           "option --wait-for-quorum: expected voters, such as --quorum a,b,c, got: none");
     }
-    if (options.security().secret().isDevelopment()) {
-      note(
-          "roster: no secret is set, so this node listens only on loopback and trusts every"
-              + " local program (set ROSTER_CLUSTER_SECRET or --secret-file)");
-    }
+
     var stopRequested = new CountDownLatch(1);
     StopSignals.onStop(stopRequested::countDown, () -> note("roster: stopped at once"));
     RosterNode node;
@@ -107,6 +103,11 @@ public final class NodeCommand implements RosterCommand {
       node = RosterNode.builder(options).withModulesFound().withoutShutdownHook().start();
     } catch (NodeStartException e) {
       throw CommandFailure.failed(options.modules().isEmpty() ? e.getMessage() : withRootCause(e));
+    }
+    if (options.security().secret().isDevelopment()) {
+      note(
+          "roster: no secret is set, so this node listens only on loopback and trusts every"
+              + " local program (set ROSTER_CLUSTER_SECRET or --secret-file)");
     }
     return run(node, stopRequested, limit);
   }

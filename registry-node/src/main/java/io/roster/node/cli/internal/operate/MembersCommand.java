@@ -1,5 +1,7 @@
 package io.roster.node.cli.internal.operate;
 
+import com.google.common.collect.ObjectArrays;
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.roster.node.admin.Json;
@@ -15,7 +17,6 @@ import java.io.Console;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -73,7 +74,7 @@ public final class MembersCommand implements RosterCommand {
       json.add("verdict", JsonParser.parseString(Json.line(verdict)));
       return Json.line(json) + System.lineSeparator();
     }
-    return text(members, listed.as(NodeView.MemberRow.class))
+    return text(members, listed.rows())
         + verdict.line()
         + System.lineSeparator()
         + listed.hint("members").map(line -> line + System.lineSeparator()).orElse("");
@@ -88,7 +89,7 @@ public final class MembersCommand implements RosterCommand {
         : Watch.Form.TEXT;
   }
 
-  static String text(NodeView.Members members, List<NodeView.MemberRow> listed) {
+  static String text(NodeView.Members members, JsonArray listed) {
     var text = new StringWriter();
     var out = new PrintWriter(text);
     var table =
@@ -101,9 +102,11 @@ public final class MembersCommand implements RosterCommand {
             "link",
             "hazelcast",
             "weight",
-            "gossip");
-    for (var member : listed) {
-      var cells = cells(members, member);
+            "gossip",
+            "commit");
+    for (var row : listed) {
+      var member = Json.read(row, NodeView.MemberRow.class);
+      var cells = ObjectArrays.concat(cells(members, member), commit(row.getAsJsonObject()));
       if (members.isIntruder(member)) {
         table.wrong(cells);
       } else {
@@ -154,6 +157,12 @@ public final class MembersCommand implements RosterCommand {
       member.weight(),
       member.gossip()
     };
+  }
+
+  /** The rows of an older node lack these keys. */
+  private static String commit(JsonObject row) {
+    String hash = row.has("commit") ? row.get("commit").getAsString() : "";
+    return hash.isEmpty() ? "-" : hash + " " + row.get("commitDate").getAsString();
   }
 
   private static String arbiter(NodeView.MemberRow member) {

@@ -2,8 +2,10 @@ package io.roster.node.cli.internal.operate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonArray;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.Members;
+import io.roster.node.admin.internal.AdminGson;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -160,11 +162,29 @@ class MembersCommandTest {
         .satisfiesExactly(
             line -> assertThat(line).startsWith("name"),
             line -> assertThat(line).containsPattern("a \\* +7 +alive"),
-            line -> assertThat(line).matches("a +5 +unknown to gossip +- +- +- +member +- +-"),
+            line -> assertThat(line).matches("a +5 +unknown to gossip +- +- +- +member +- +- +-"),
             line -> assertThat(line).startsWith("1 of 2 up;"));
   }
 
+  @Test
+  void a_row_ends_with_the_commit_and_its_date_if_the_node_knows_them() {
+    var alive = member("a", "alive", 2, -1);
+    var members = new Members("a", 7, List.of(alive, alive, alive), true, 0, 0, 0);
+    JsonArray rows = rows(members);
+    rows.get(0).getAsJsonObject().addProperty("commit", "0123abcd");
+    rows.get(0).getAsJsonObject().addProperty("commitDate", "2026-03-04");
+    rows.get(1).getAsJsonObject().addProperty("commit", "");
+
+    assertThat(MembersCommand.text(members, rows).lines().limit(4))
+        .map(line -> line.replaceAll(".*  ", ""))
+        .containsExactly("commit", "0123abcd 2026-03-04", "-", "-");
+  }
+
   private static String text(Members members) {
-    return MembersCommand.text(members, members.members());
+    return MembersCommand.text(members, rows(members));
+  }
+
+  private static JsonArray rows(Members members) {
+    return AdminGson.COMPACT.toJsonTree(members.members()).getAsJsonArray();
   }
 }

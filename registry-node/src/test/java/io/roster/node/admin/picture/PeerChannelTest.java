@@ -1,0 +1,52 @@
+package io.roster.node.admin.picture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.net.transport.LoopbackNetwork;
+import io.roster.node.common.internal.SourceCommit;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+
+class PeerChannelTest {
+
+  private static final NodeId A = new NodeId(new NodeName("a"), 1);
+  private static final NodeId B = new NodeId(new NodeName("b"), 1);
+
+  private final Queue<Runnable> inbox = new ArrayDeque<>();
+
+  @Test
+  void nodes_know_each_others_commit_while_they_are_linked_even_if_one_listens_late() {
+    try (var network = new LoopbackNetwork()) {
+      var a = new PeerChannel(network.join(A, inbox::add, _ -> false));
+      var b = new PeerChannel(network.join(B, inbox::add, _ -> false));
+      listen(a);
+      network.link(A.name(), B.name());
+      assertThat(commitsAt(a)).isEmpty();
+
+      listen(b);
+      assertThat(commitsAt(a)).isEqualTo(Map.of(B, SourceCommit.OWN));
+      assertThat(commitsAt(b)).isEqualTo(Map.of(A, SourceCommit.OWN));
+
+      network.cut(A.name(), B.name());
+      assertThat(commitsAt(a)).isEmpty();
+
+      network.link(A.name(), B.name());
+      assertThat(commitsAt(a)).isEqualTo(Map.of(B, SourceCommit.OWN));
+    }
+  }
+
+  private Map<NodeId, SourceCommit> commitsAt(PeerChannel channel) {
+    while (!inbox.isEmpty()) {
+      inbox.remove().run();
+    }
+    return channel.commits();
+  }
+
+  private static void listen(PeerChannel channel) {
+    channel.listen((_, _) -> {}, ask -> new AdminFrame.Reply(ask.id(), 404, ""));
+  }
+}
