@@ -12,18 +12,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("compatibility")
 class DataDirectoryIT {
 
-  @Test
+  @ParameterizedTest
+  @MethodSource("io.roster.testkit.compatibility.Build#releases")
   @Timeout(value = 15, unit = MINUTES)
-  void new_nodes_find_members_keys_incarnation_and_workers_in_old_directories() throws Exception {
+  void new_nodes_find_members_keys_incarnation_and_workers_in_old_directories(Build release)
+      throws Exception {
     try (var lab = new Lab("data")) {
-      var a = lab.node(Build.firstRelease(), "a");
-      var b = lab.node(Build.firstRelease(), "b", "a");
+      var a = lab.node(release, "a");
+      var b = lab.node(release, "b", "a");
       long incarnation = a.awaitReady().get("incarnation").getAsLong();
       b.awaitReady();
       a.admin().awaitRows("/nodes", others -> others.size() == 1);

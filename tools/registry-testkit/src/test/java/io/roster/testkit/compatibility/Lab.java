@@ -11,6 +11,7 @@ import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.compatibility.bank.Account;
 import io.roster.testkit.compatibility.program.AdminPort;
+import io.roster.testkit.compatibility.service.ServiceClient;
 import io.roster.testkit.compatibility.subscription.Customer;
 import io.roster.testkit.internal.FreePorts;
 import java.io.File;
@@ -20,13 +21,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
 /**
  * Runs nodes and the classes of the packages below this one in JVMs on the jars of any build. Each
- * package is compiled against the oldest release that has its API.
+ * package is compiled against the oldest given release that has its API.
  */
 final class Lab implements AutoCloseable {
 
@@ -61,7 +63,7 @@ final class Lab implements AutoCloseable {
     var parent = Files.createDirectories(Path.of("target/compatibility").toAbsolutePath());
     folder = Files.createTempDirectory(parent, name + "-");
     options = Files.writeString(folder.resolve("node.conf"), PATIENT_OPTIONS);
-    compilePackageOf(AdminPort.class, Build.firstRelease());
+    compilePackageOf(AdminPort.class, Build.releases().getFirst());
   }
 
   /** Its nodes run {@link Account}s. */
@@ -75,6 +77,14 @@ final class Lab implements AutoCloseable {
   static Lab withCustomers(String name) throws IOException {
     var lab = new Lab(name);
     lab.compilePackageOf(Customer.class, Build.releasesWithLeases().getFirst());
+    return lab;
+  }
+
+  /** It also runs the programs beside {@link ServiceClient}. */
+  static Lab withServices(String name) throws IOException {
+    var lab = withCustomers(name);
+    lab.compilePackageOf(ServiceClient.class, Build.releasesWithElections().getFirst());
+    Collections.rotate(lab.programs, 1); // the last one is the nodes' module, and this has none
     return lab;
   }
 

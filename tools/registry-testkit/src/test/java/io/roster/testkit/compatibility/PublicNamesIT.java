@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import io.roster.testkit.compatibility.bank.StoreSurvey;
 import io.roster.testkit.compatibility.program.JsonKeys;
 import io.roster.testkit.compatibility.program.NameSurvey;
+import io.roster.testkit.compatibility.service.LeaseSurvey;
 import io.roster.testkit.compatibility.subscription.HttpSurvey;
 import java.io.IOException;
 import java.nio.file.FileSystems;
@@ -45,6 +46,9 @@ class PublicNamesIT {
     for (var release : Build.releasesWithLeases()) {
       released.addAll(surveyHttp(release));
     }
+    for (var release : Build.releasesWithElections()) {
+      released.addAll(surveyLeases(release));
+    }
     if (System.getProperty("names.update") != null) {
       Files.write(RECORDED, released);
     }
@@ -59,6 +63,7 @@ class PublicNamesIT {
 
     missing.removeAll(surveyWithStores(Build.current()));
     missing.removeAll(surveyHttp(Build.current()));
+    missing.removeAll(surveyLeases(Build.current()));
 
     assertThat(missing).as("names that were removed or renamed").isEmpty();
   }
@@ -76,6 +81,13 @@ class PublicNamesIT {
       throws IOException, InterruptedException {
     try (var lab = Lab.withCustomers("http-names")) {
       return new TreeSet<>(lab.run(build, HttpSurvey.class, List.of()).awaitSuccess());
+    }
+  }
+
+  private static NavigableSet<String> surveyLeases(Build build)
+      throws IOException, InterruptedException {
+    try (var lab = Lab.withServices("lease-names")) {
+      return new TreeSet<>(lab.run(build, LeaseSurvey.class, List.of()).awaitSuccess());
     }
   }
 

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 public final class LeaseHolder implements NameWatch.Listener {
 
   /** It outlasts a stall of a slow machine. */
-  public static final Duration TIME_TO_LIVE = Duration.ofSeconds(30);
+  public static final Duration TIME_TO_LIVE = Duration.ofSeconds(60);
 
   private static final String NAME = "services/billing";
   private static final Map<String, String> METADATA = Map.of("address", "billing.example:80");
