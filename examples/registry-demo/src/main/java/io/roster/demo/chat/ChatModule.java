@@ -1,5 +1,6 @@
 package io.roster.demo.chat;
 
+import io.roster.testkit.drill.internal.app.AppAgent;
 import io.roster.worker.ModuleContext;
 import io.roster.worker.RosterModule;
 
@@ -7,6 +8,9 @@ import io.roster.worker.RosterModule;
 public final class ChatModule implements RosterModule {
   @Override
   public void install(ModuleContext context) {
-    context.worker(ChatRoom.TYPE);
+    // An application in a drill may have a type "room" of its own.
+    if (!Boolean.getBoolean(AppAgent.PROPERTY)) {
+      context.worker(ChatRoom.TYPE);
+    }
   }
 }

@@ -24,11 +24,16 @@ public final class FreePorts {
       }
       int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
       if (ports.values().stream().allMatch(other -> other % 100 != port % 100)
-          && Stream.of(0, 100, 200, 300, 400).allMatch(offset -> isFree(port + offset))) {
+          && areFreeFrom(port)) {
         ports.put(node, port);
       }
     }
     return ports.get(node);
+  }
+
+  /** Whether all ports of a node with this gossip port are free. */
+  public static boolean areFreeFrom(int port) {
+    return Stream.of(0, 100, 200, 300, 400).allMatch(offset -> isFree(port + offset));
   }
 
   private static boolean isFree(int port) {

@@ -12,6 +12,7 @@ import picocli.CommandLine.Spec;
     description = "Injects faults and attacks into real nodes and checks the result.",
     resourceBundle = "io.roster.testkit.command.drill-help",
     subcommands = {
+      AppDrillCommand.class,
       PartitionDrillCommand.class,
       GossipDrillCommand.class,
       IntruderDrillCommand.class,
@@ -28,6 +29,6 @@ public final class DrillCommand implements RosterCommand {
   public Integer call() {
     throw new ParameterException(
         spec.commandLine(),
-        "expected a drill, such as workers, bank, overload, partition, gossip or intruder");
+        "expected a drill, such as workers, bank, overload, partition, gossip, intruder or app");
   }
 }

@@ -11,7 +11,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DrillCommandTest {
 
   @ParameterizedTest
-  @CsvSource({"partition,falseAbsences", "workers,safe", "bank,wrongReplies", "overload,ratios"})
+  @CsvSource({
+    "partition,falseAbsences",
+    "workers,safe",
+    "bank,wrongReplies",
+    "overload,ratios",
+    "app,lost"
+  })
   void the_help_of_a_drill_explains_its_json_keys(String drill, String key) {
     var out = new StringWriter();
 

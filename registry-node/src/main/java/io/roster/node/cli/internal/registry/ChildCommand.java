@@ -33,7 +33,8 @@ public final class ChildCommand {
 
   /** Whether an argument such as {@code @file} can be meant for another program. */
   public static boolean isTakenBy(String[] args) {
-    return args.length > 0 && Set.of("lock", "register").contains(args[0]);
+    return (args.length > 0 && Set.of("lock", "register").contains(args[0]))
+        || (args.length > 1 && args[0].equals("drill") && args[1].equals("app"));
   }
 
   /** Keeps picocli from reading the words after {@code --}. */
@@ -48,6 +49,10 @@ public final class ChildCommand {
 
   /** The program and its arguments; empty without {@code --}. */
   List<String> words() {
+    return wordsOf(spec);
+  }
+
+  public static List<String> wordsOf(CommandSpec spec) {
     List<String> all = spec.root().commandLine().getParseResult().expandedArgs();
     int start = all.indexOf("--") + 1;
     if (start == all.size()) {

@@ -10,18 +10,18 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * A user's command in a process group of its own, with this program's standard streams. Not
- * thread-safe.
+ * A user's command in a process group of its own. Not thread-safe.
  *
  * <p>Java can neither create nor signal a group. So {@code setsid} starts the command, and a shell,
  * the guard, sends the signals. The guard kills the group when its input ends, so the command does
  * not even outlive a {@code kill -9} of this JVM.
  */
-final class ChildGroup {
+public final class ChildGroup {
   /** Between SIGTERM and SIGKILL. */
   static final Duration GRACE = Duration.ofMillis(700);
 
@@ -52,15 +52,19 @@ final class ChildGroup {
   /** As they were before SIGTERM. Some leave the group, as {@code timeout} does. */
   private List<ProcessHandle> descendants = List.of();
 
-  /** Starts the command. */
+  /** Starts the command with this program's standard streams. */
   ChildGroup(List<String> words, Map<String, String> variables) {
+    this(new ProcessBuilder().inheritIO(), words, variables);
+  }
+
+  /** Starts the command with the streams and the environment of {@code builder}. */
+  public ChildGroup(ProcessBuilder builder, List<String> words, Map<String, String> variables) {
     // It would stop the renewals, but not the command.
     StopSignals.ignoreSuspend();
     guard =
         start(
             new ProcessBuilder().redirectError(ProcessBuilder.Redirect.DISCARD),
             List.of("/bin/sh", "-c", GUARD));
-    var builder = new ProcessBuilder().inheritIO();
     builder.environment().putAll(variables);
     command = start(builder, words);
     try {
@@ -106,8 +110,13 @@ final class ChildGroup {
     return false;
   }
 
+  /** Empty while the command runs. */
+  public OptionalInt exitCode() {
+    return command.isAlive() ? OptionalInt.empty() : OptionalInt.of(command.exitValue());
+  }
+
   /** Ends what is left of the group and the descendants, and returns the command's exit code. */
-  int end(Duration grace) {
+  public int end(Duration grace) {
     var spent = Stopwatch.createStarted();
     terminate();
     var _ = Waits.pollUninterruptibly(() -> !signal("0"), POLL, grace.minus(spent.elapsed()));

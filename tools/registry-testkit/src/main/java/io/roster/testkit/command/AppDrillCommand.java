@@ -1,0 +1,209 @@
+package io.roster.testkit.command;
+
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.Maps;
+import io.roster.node.cli.CommandFailure;
+import io.roster.node.cli.RosterCommand;
+import io.roster.node.cli.internal.registry.ChildCommand;
+import io.roster.node.config.internal.ModulePath;
+import io.roster.testkit.drill.internal.app.AppDrill;
+import io.roster.testkit.drill.internal.app.AppFault;
+import io.roster.testkit.drill.internal.app.AppPlan;
+import io.roster.testkit.drill.internal.app.AppVerdict;
+import io.roster.testkit.internal.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code roster drill app}. */
+@Command(
+    name = "app",
+    showEndOfOptionsDelimiterInUsageHelp = true,
+    description = {
+      "Runs your modules on local nodes through splits, kills and pauses. Needs no root.",
+      "Exit code 0 only if, after each fault, all nodes agree on one living owner for each name,"
+          + " and the names of --keep have returned. Other lost names are only listed."
+    })
+@SuppressWarnings("NullAway.Init") // picocli sets the fields before call
+final class AppDrillCommand implements RosterCommand {
+  private static final int NODES_MAX = 9;
+  private static final int PORT_MAX = 65_000;
+  private static final int ROUNDS_MAX = 1_000;
+
+  @Spec private CommandSpec spec;
+  @Mixin private final DrillRunner runner = new DrillRunner();
+
+  @Option(names = "--module", paramLabel = "JAR", required = true, description = ModulePath.HELP)
+  private List<Path> modules;
+
+  @Option(
+      names = "--keep",
+      paramLabel = "PREFIX",
+      description =
+          "Fail if a name with this prefix does not return after a fault, or none ever exists. Repeatable.")
+  private List<String> keep = new ArrayList<>();
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "2 to " + NODES_MAX + " nodes, named a, b and so on. Default: 3.")
+  private int nodes = 3;
+
+  @Option(
+      names = "--no-quorum",
+      description = "Let both sides of a split go on. Default: all nodes are voters.")
+  private boolean noQuorum;
+
+  @Option(
+      names = "--port",
+      paramLabel = "N",
+      description = "The first port, as for 'roster cluster'. Default: free ports.")
+  private @Nullable Integer port;
+
+  @Option(
+      names = "--faults",
+      paramLabel = "FAULT",
+      split = ",",
+      defaultValue = "split,kill,pause",
+      description =
+          "split: a cut between two sides; kill: kill -9 and a restart; pause: SIGSTOP. Default: all.")
+  private List<AppFault.Kind> faults;
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      description =
+          "Number of faults, at most " + ROUNDS_MAX + ". Default: each fault on each node.")
+  private @Nullable Integer rounds;
+
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "Determines the order and targets of the faults. Default: random.")
+  private long seed = new Random().nextInt(1_000_000);
+
+  @Option(
+      names = "--warm-up",
+      paramLabel = "TIME",
+      defaultValue = "5s",
+      converter = DurationConverter.class,
+      description =
+          "Time before the first fault, once each --keep has matched. Default: ${DEFAULT-VALUE}.")
+  private Duration warmUp;
+
+  @Option(
+      names = "--hold",
+      paramLabel = "TIME",
+      defaultValue = "8s",
+      converter = DurationConverter.class,
+      description =
+          "A fault lasts this long, and until the nodes have noticed it. Default: ${DEFAULT-VALUE}.")
+  private Duration hold;
+
+  @Option(
+      names = "--recover-within",
+      paramLabel = "TIME",
+      defaultValue = "60s",
+      converter = DurationConverter.class,
+      description =
+          "How long to wait for agreement and for the names of --keep. Default: ${DEFAULT-VALUE}.")
+  private Duration recovery;
+
+  @Option(names = "--report", paramLabel = "FILE", description = "Write an HTML report.")
+  private @Nullable Path report;
+
+  @Parameters(
+      paramLabel = "COMMAND",
+      description =
+          "The load. It finds the nodes in ROSTER_CONNECT, or in ROSTER_HTTP with ROSTER_HTTP_TOKEN, and gets SIGTERM at the end."
+              + " The drill fails if it fails, or ends before the first fault.")
+  private List<String> parameters = new ArrayList<>();
+
+  @Override
+  public Integer call() throws InterruptedException, IOException {
+    List<String> command = command();
+    ReportFile.check(report);
+    AppPlan plan = plan();
+    return runner.run(
+        (logs, out) -> {
+          AppVerdict verdict = AppDrill.run(plan, command, logs, runner::progress);
+          out.println(verdict.summary());
+          if (report != null) {
+            Files.writeString(report, verdict.html());
+          }
+          return new DrillRunner.Result(verdict.isPass(), verdict.toJson());
+        });
+  }
+
+  /** The words after {@code --} as they were typed, so that a stray argument is never run. */
+  private List<String> command() {
+    List<String> words = ChildCommand.wordsOf(spec);
+    if (parameters.size() > words.size()) {
+      throw CommandFailure.usage("expected -- before the command, got: " + parameters.getFirst());
+    }
+    return words;
+  }
+
+  private Map<String, Integer> ports(List<String> names) {
+    if (port == null) {
+      return Maps.toMap(names, new FreePorts()::of);
+    }
+    int first = port;
+    checkArgument(
+        first >= 1 && first <= PORT_MAX,
+        "option --port: expected 1 to %s, got: %s",
+        PORT_MAX,
+        first);
+    // The nodes would join a cluster that has these ports.
+    if (!IntStream.range(first, first + nodes).allMatch(FreePorts::areFreeFrom)) {
+      throw CommandFailure.failed(
+          "option --port: expected free ports from " + first + ", got: one that is in use");
+    }
+    return Maps.toMap(names, name -> first + names.indexOf(name));
+  }
+
+  private AppPlan plan() {
+    checkArgument(
+        nodes >= 2 && nodes <= NODES_MAX,
+        "option --nodes: expected 2 to %s, got: %s",
+        NODES_MAX,
+        nodes);
+    var kinds = faults.stream().distinct().toList();
+    checkArgument(!kinds.isEmpty(), "option --faults: expected split, kill or pause, got: none");
+    int count = rounds == null ? kinds.size() * nodes : rounds;
+    checkArgument(
+        count >= 1 && count <= ROUNDS_MAX,
+        "option --rounds: expected 1 to %s, got: %s",
+        ROUNDS_MAX,
+        count);
+    for (Duration time : List.of(warmUp, hold, recovery)) {
+      checkArgument(time.toDays() == 0, "expected a time below 24h, got: %sh", time.toHours());
+    }
+    checkArgument(
+        recovery.toSeconds() > 0,
+        "option --recover-within: expected at least 1s, got: %sms",
+        recovery.toMillis());
+    modules.forEach(ModulePath::requireJars);
+    var names = IntStream.range(0, nodes).mapToObj(i -> Character.toString('a' + i)).toList();
+    return new AppPlan(
+        new AppPlan.Nodes(ports(names), modules, !noQuorum),
+        seed,
+        AppFault.schedule(kinds, names, count, seed),
+        keep,
+        new AppPlan.Times(warmUp, hold, recovery));
+  }
+}

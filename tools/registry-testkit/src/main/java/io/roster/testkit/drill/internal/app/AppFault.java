@@ -1,0 +1,57 @@
+package io.roster.testkit.drill.internal.app;
+
+import com.google.common.math.IntMath;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/**
+ * One fault of a drill.
+ *
+ * @param nodes the node that is killed or paused, or the nodes that are cut off from the others
+ */
+public record AppFault(Kind kind, List<String> nodes) {
+
+  public enum Kind {
+    SPLIT,
+    KILL,
+    PAUSE;
+
+    @Override
+    public String toString() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /** Every kind meets every node before a pair repeats, so that no seed spares an owner. */
+  public static List<AppFault> schedule(
+      List<Kind> kinds, List<String> nodes, int rounds, long seed) {
+    var random = new SplittableRandom(seed);
+    List<Kind> kindOrder = shuffled(kinds, random);
+    List<String> nodeOrder = shuffled(nodes, random);
+    int period = kinds.size() * nodes.size() / IntMath.gcd(kinds.size(), nodes.size());
+    var faults = new ArrayList<AppFault>();
+    for (int round = 0; round < rounds; round++) {
+      Kind kind = kindOrder.get(round % kinds.size());
+      String target = nodeOrder.get((round + round / period) % nodes.size());
+      int size = kind == Kind.SPLIT ? 1 + random.nextInt(nodes.size() / 2) : 1;
+      var struck = Stream.concat(Stream.of(target), shuffled(nodes, random).stream());
+      faults.add(new AppFault(kind, struck.distinct().limit(size).sorted().toList()));
+    }
+    return faults;
+  }
+
+  private static <T> List<T> shuffled(List<T> items, SplittableRandom random) {
+    var copy = new ArrayList<>(items);
+    Collections.shuffle(copy, random);
+    return copy;
+  }
+
+  @Override
+  public String toString() {
+    return kind + " " + String.join(",", nodes);
+  }
+}

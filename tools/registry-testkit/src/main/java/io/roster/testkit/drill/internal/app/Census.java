@@ -1,0 +1,77 @@
+package io.roster.testkit.drill.internal.app;
+
+import com.google.common.collect.Sets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+
+/** What each running node knew at about the same time, by the name of the node. */
+record Census(Duration at, Map<String, View> views) {
+
+  /** {@code obstacle} is why the node is not ready, or empty. */
+  record View(String obstacle, Set<String> members, Map<String, Owner> names) {}
+
+  /** {@code runsHere} is whether the process is alive on the node that lists it. */
+  record Owner(String pid, String node, boolean runsHere) {}
+
+  Set<String> names() {
+    return views.values().stream()
+        .flatMap(view -> view.names().keySet().stream())
+        .collect(Collectors.toSet());
+  }
+
+  /** Why the nodes are not one ready cluster. */
+  List<String> obstacles() {
+    var obstacles = new ArrayList<String>();
+    views.forEach(
+        (node, view) -> {
+          var unseen = Sets.difference(views.keySet(), view.members());
+          if (!view.obstacle().isEmpty()) {
+            obstacles.add("node %s is not ready (%s)".formatted(node, view.obstacle()));
+          } else if (!unseen.isEmpty()) {
+            obstacles.add("node %s does not see %s".formatted(node, String.join(",", unseen)));
+          }
+        });
+    return obstacles;
+  }
+
+  /** Whether each node has declared those beyond the fault dead. */
+  boolean shows(AppFault fault) {
+    List<String> struck = fault.nodes();
+    return views.entrySet().stream()
+        .allMatch(
+            it ->
+                it.getValue().members().stream()
+                    .allMatch(member -> struck.contains(member) == struck.contains(it.getKey())));
+  }
+
+  /** Whether no node lists the name, or all list the same living owner. */
+  boolean agreesOn(String name) {
+    List<Owner> owners =
+        views.values().stream()
+            .map(view -> view.names().get(name))
+            .filter(Objects::nonNull)
+            .toList();
+    return owners.isEmpty()
+        || (owners.size() == views.size()
+            && owners.stream().map(Owner::pid).distinct().count() == 1
+            && owners.stream().anyMatch(Owner::runsHere));
+  }
+
+  /** The name with its owner on each node. */
+  String describe(String name) {
+    var text = new StringJoiner(", ", name + " (", ")");
+    views.forEach(
+        (node, view) -> {
+          Owner owner = view.names().get(name);
+          boolean isDead = owner != null && owner.node().equals(node) && !owner.runsHere();
+          text.add(node + ": " + (owner == null ? "none" : owner.pid()) + (isDead ? " dead" : ""));
+        });
+    return text.toString();
+  }
+}

@@ -1,0 +1,170 @@
+package io.roster.testkit.drill.internal.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Splitter;
+import io.roster.node.cli.Main;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("slow")
+@Timeout(900)
+class AppDrillIT {
+  private static final String LIBRARY =
+      """
+      import io.roster.core.server.Next;
+
+      public class Room implements io.roster.worker.Worker<Long, Room.Enter> {
+        public record Enter() {}
+
+        public Long initialState() { return 0L; }
+
+        public Next<Long> handle(Enter enter, Long guests) { return Next.proceed(guests + 1); }
+      }
+      """;
+
+  /** It also has a worker type with the name of the demo's, and prints half a line. */
+  private static final String MODULE =
+      """
+      import io.roster.core.identity.ProcessName;
+      import io.roster.core.naming.Via;
+      import io.roster.core.supervisor.*;
+      import io.roster.worker.*;
+
+      public class Rooms implements io.roster.node.NodeModule {
+        public void install(ModuleContext context) {
+          context.worker(WorkerType.of("room", Room.class, String.class, (_, _) -> new Room()));
+        }
+
+        public void start(io.roster.node.RosterNode node) {
+          var name = new Via(node.names(), new ProcessName("rooms/café " + NAME));
+          var room = ChildSpec.worker("room", Room::new).named(name)MORE;
+          node.system().start(Supervisor.oneForOne(room));
+          node.fleet().startAsync(new ProcessName("lobby"), "room", "");
+          System.out.print("half a line");
+        }
+      }
+      """;
+
+  private final Path folder;
+  private final StringWriter out = new StringWriter();
+
+  AppDrillIT(@TempDir Path folder) {
+    this.folder = folder;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--rounds=3", "--rounds=3 --no-quorum"})
+  void rooms_that_stand_by_survive_every_kind_of_fault(String flags) throws IOException {
+    String load = "echo \"$ROSTER_CONNECT $0\"; exec sleep 900";
+
+    int code =
+        drill(
+            ".standingBy()",
+            flags + " --json --keep=rooms/ --keep=lobby --recover-within=3m --",
+            "sh",
+            "-c",
+            load,
+            "@pom.xml");
+
+    assertThat(code).as("%s", out).isZero();
+    assertThat(out.toString())
+        .hasLineCount(1)
+        .contains("\"ok\":true", "\"names\":2", "\"lost\":[]", "split", "kill", "pause");
+    assertThat(folder.resolve("logs/command.log"))
+        .content()
+        .matches("(127.0.0.1:\\d+[, ]){3}@pom.xml\n");
+  }
+
+  @Test
+  void rooms_that_do_not_stand_by_are_lost_with_the_quorum() throws IOException {
+    Path report = folder.resolve("report.html");
+
+    int code =
+        drill(
+            "",
+            "--faults=split --hold=10s --keep=rooms/ --recover-within=30s",
+            "--report=" + report);
+
+    assertThat(code).as("%s", out).isOne();
+    assertThat(out.toString())
+        .contains("after split", "of --keep did not return: rooms/café", "FAIL");
+    assertThat(report)
+        .content(StandardCharsets.UTF_8)
+        .contains("Application drill: fail", "<td>rooms/café", "peer down");
+  }
+
+  @Test
+  void a_prefix_that_never_matches_fails() throws IOException {
+    assertThat(
+            drill(
+                "",
+                "--nodes=2 --no-quorum --faults=pause --rounds=1 --keep=typo/ --recover-within=30s"))
+        .isOne();
+    assertThat(out.toString()).contains("--keep typo/ never matched");
+  }
+
+  @Test
+  void a_command_that_ends_before_the_first_fault_fails() throws IOException {
+    assertThat(drill("", "--nodes=2 --warm-up=5m -- true")).isOne();
+    assertThat(out.toString()).contains("ended before the first fault", "0 of 6 faults");
+  }
+
+  @Test
+  void a_module_that_cannot_start_fails_with_its_cause() throws IOException {
+    assertThat(drill(".named(\"\")", "--nodes=2")).isOne();
+    assertThat(out.toString()).contains("cannot start: expected a name");
+  }
+
+  /** {@code more} is appended to the specification of the room. */
+  private int drill(String more, String flags, String... words) throws IOException {
+    String name = more.isEmpty() ? "node.id().name()" : "1";
+    String module =
+        jar("Room", LIBRARY)
+            + File.pathSeparator
+            + jar("Rooms", MODULE.replace("NAME", name).replace("MORE", more));
+    var args =
+        new ArrayList<>(
+            List.of(
+                "drill",
+                "app",
+                "--seed=1",
+                "--module=" + module,
+                "--logs=" + folder.resolve("logs")));
+    args.addAll(Splitter.on(' ').splitToList(flags));
+    args.addAll(List.of(words));
+    return Main.run(
+        new PrintWriter(out),
+        new PrintWriter(System.err, true, StandardCharsets.UTF_8),
+        args.toArray(String[]::new));
+  }
+
+  private String jar(String name, String source) throws IOException {
+    Path file = Files.writeString(folder.resolve(name + ".java"), source);
+    String classes = folder.resolve(name).toString();
+    String path =
+        System.getProperty("java.class.path") + File.pathSeparator + folder.resolve("Room");
+    run("javac", "-proc:none", "-cp", path, "-d", classes, file.toString());
+    run("jar", "--create", "--file", classes + ".jar", "-C", classes, ".");
+    return classes + ".jar";
+  }
+
+  private static void run(String tool, String... args) {
+    assertThat(ToolProvider.findFirst(tool).orElseThrow().run(System.out, System.err, args))
+        .isZero();
+  }
+}

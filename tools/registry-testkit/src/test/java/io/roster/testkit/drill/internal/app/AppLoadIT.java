@@ -1,0 +1,68 @@
+package io.roster.testkit.drill.internal.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.roster.testkit.drill.Poll;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.assertj.core.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class AppLoadIT {
+  private final Path log;
+
+  AppLoadIT(@TempDir Path folder) {
+    log = folder.resolve("command.log");
+  }
+
+  private AppLoad start(String script) {
+    return new AppLoad(List.of("sh", "-c", script), Map.of("ROSTER_CONNECT", "here:1"), log);
+  }
+
+  private AppLoad ended(String script) throws Exception {
+    AppLoad load = start(script);
+    await(() -> Assertions.catchThrowable(() -> load.check(false)) != null);
+    return load;
+  }
+
+  private static void await(Poll.Check<IOException> condition) throws Exception {
+    assertThat(Poll.everyMillis(10).until(Duration.ofMinutes(2), condition)).isTrue();
+  }
+
+  @Test
+  void a_command_may_end_only_after_the_first_fault() throws Exception {
+    AppLoad load = ended("true");
+
+    assertThatThrownBy(() -> load.check(false))
+        .hasMessageContaining("ended before the first fault");
+    load.check(true);
+    assertThat(load.stop()).isEmpty();
+  }
+
+  @Test
+  void a_failure_has_the_exit_code_and_the_end_of_the_output() throws Exception {
+    AppLoad load = ended("printf 'first%3000s'; echo $ROSTER_CONNECT >&2; exit 143");
+
+    assertThatThrownBy(() -> load.check(true))
+        .hasMessageContainingAll("failed with exit code 143", "here:1")
+        .hasMessageNotContaining("first");
+    assertThat(load.stop()).isPresent();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-,false", "exit 0,false", "exit 3,true"})
+  void a_stopped_command_fails_only_if_it_says_so(String trap, boolean fails) throws Exception {
+    AppLoad load = start("trap '" + trap + "' TERM; echo up; while :; do sleep 0.1; done");
+    await(() -> Files.size(log) > 0);
+
+    assertThat(load.stop().isPresent()).isEqualTo(fails);
+  }
+}
