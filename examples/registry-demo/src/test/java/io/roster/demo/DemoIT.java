@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the whole demo. {@code ArchiveIT} runs it without namespaces, and with another input. */
+/** Runs the whole demo. {@code ArchiveIT} runs it without a split, and with another input. */
 @Tag("slow")
 @Timeout(900)
 class DemoIT {
@@ -33,7 +33,17 @@ class DemoIT {
   @Test
   @Requires(Requirement.NETNS)
   void nothing_is_lost_in_kills_and_a_split_and_the_host_reaches_the_page() throws IOException {
-    var exit = start("demo", "--json");
+    assertWholeDemo(start("demo", "--json"));
+    assertThat(err.toString()).doesNotContain("a relay on loopback");
+  }
+
+  @Test
+  void the_same_holds_without_namespaces() throws IOException {
+    assertWholeDemo(start("demo", "--json", "--no-namespaces"));
+    assertThat(err.toString()).contains("a relay on loopback");
+  }
+
+  private void assertWholeDemo(CompletableFuture<Integer> exit) throws IOException {
     await()
         .atMost(Duration.ofMinutes(5))
         .until(() -> exit.isDone() || err.toString().contains("the network splits"));

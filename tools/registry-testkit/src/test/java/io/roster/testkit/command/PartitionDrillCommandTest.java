@@ -32,6 +32,8 @@ class PartitionDrillCommandTest {
         "--report /no/such/folder/a.html|expected a file in an existing folder for --report",
         "--fault flood|expected kill, pause or split, got: flood",
         "--fault kill --flap 1s|expected --fault without --report and --flap",
+        "--ipv6 --no-namespaces|expected --ipv6 or --no-namespaces, got: both",
+        "--nodes 21 --no-namespaces|expected 1 to 20 hosts without network namespaces, got: 21",
         "--frobnicate|got: --frobnicate",
       })
   void invalid_input_is_rejected_with_an_explanation(String arguments, String says) {
