@@ -38,7 +38,8 @@ final class SocketErrors {
     try (var closed = SocketChannel.open();
         var client = SocketChannel.open()) {
       closed.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      client.connect(closed.getLocalAddress());
+      // A system may ignore the attempt instead, which must not stall gossip.
+      client.socket().connect(closed.getLocalAddress(), 100);
     } catch (ConnectException e) {
       // Some systems append the operation after a colon.
       return String.valueOf(e.getMessage()).split(":", 2)[0];
