@@ -131,16 +131,14 @@ public final class DemoCommand implements RosterCommand {
       steps.printf("The network split is skipped: --no-split is given%n%n");
       return Optional.empty();
     }
-    var reason = "--no-namespaces is given";
     try {
       if (!noNamespaces) {
         return Optional.of(NetnsNetwork.open(DemoCluster.NODES.size()));
       }
-    } catch (IllegalStateException | UncheckedIOException e) {
-      reason = String.valueOf(e.getMessage());
+    } catch (IllegalStateException | UncheckedIOException _) {
+      steps.print("Network namespaces are not available here. ");
     }
-    steps.printf(
-        "The split uses a relay on loopback instead of network namespaces: %s%n%n", reason);
+    steps.printf("The split uses a relay on loopback.%n%n");
     return Optional.empty();
   }
 

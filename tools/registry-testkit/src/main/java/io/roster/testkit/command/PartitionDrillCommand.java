@@ -188,7 +188,7 @@ public final class PartitionDrillCommand implements RosterCommand {
       if (ipv6.isOn()) {
         throw e;
       }
-      reason = String.valueOf(e.getMessage());
+      reason = "they are not available here";
     }
     runner.progress("using a relay on loopback instead of network namespaces: " + reason);
     return new LoopbackHosts(size, logs);
