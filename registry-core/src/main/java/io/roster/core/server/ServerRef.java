@@ -6,7 +6,7 @@ import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
-import io.roster.core.internal.process.NameCalls;
+import io.roster.core.internal.named.NameCalls;
 import io.roster.core.internal.process.Request;
 import io.roster.core.naming.Via;
 import io.roster.core.process.ProcessContext;

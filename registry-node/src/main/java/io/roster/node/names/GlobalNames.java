@@ -5,7 +5,7 @@ import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.process.NameCalls;
+import io.roster.core.internal.named.NameCalls;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
 import io.roster.core.naming.Via;

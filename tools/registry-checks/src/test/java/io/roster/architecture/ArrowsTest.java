@@ -272,7 +272,8 @@ class ArrowsTest {
                   "internal.carrier",
                   "internal.scheduler")),
           Map.entry("internal.supervisor", apiAnd("internal.process")),
-          Map.entry("server", apiAnd("internal.hook", "internal.process")),
+          Map.entry("internal.named", apiAnd("internal.process", "internal.scheduler")),
+          Map.entry("server", apiAnd("internal.hook", "internal.named", "internal.process")),
           Map.entry(
               "supervisor",
               apiAnd(

@@ -90,7 +90,6 @@ public final class ProcessRuntime implements ProcessSystem {
   final FailureLog failures;
 
   volatile RemoteRouter router = RemoteRouter.NONE;
-  volatile @Nullable NameCalls nameCalls;
 
   private final NodeId node;
   private final Ticker ticker;
@@ -407,6 +406,17 @@ public final class ProcessRuntime implements ProcessSystem {
         exits.zombies(),
         refused.sum(),
         expired.sum());
+  }
+
+  /** The {@link #extension} of this type, if it exists. */
+  public <T> @Nullable T findExtension(Class<T> type) {
+    return type.cast(extensions.get(type));
+  }
+
+  /** Identifies the calling process, or else the thread. */
+  public Object currentSender() {
+    ProcessCell process = liveCurrentCell();
+    return process == null ? Thread.currentThread() : process;
   }
 
   @Override

@@ -73,6 +73,15 @@ public final class Request {
     record Cancelled() implements Outcome {}
   }
 
+  /** Sends a request to the owner of a name. */
+  public interface ByName {
+    /** The process has exited without running the request. Returns false if that is its outcome. */
+    boolean tryAgain();
+
+    /** The request has its outcome. May be repeated. */
+    void onEnded();
+  }
+
   /** A reply that stands for a failure of the call. */
   public interface FailureReply {
     boolean hasRun();
@@ -130,7 +139,7 @@ public final class Request {
   private volatile @Nullable Request successor;
 
   /** Present if the request may go to another owner of its name. */
-  private volatile NameCallQueue.@Nullable Call byName;
+  private volatile @Nullable ByName byName;
 
   private Request(ProcessRuntime system) {
     this(system, system.liveCurrentCell(), system.tracing().current());
@@ -191,7 +200,7 @@ public final class Request {
     return this;
   }
 
-  long deadlineNanos() {
+  public long deadlineNanos() {
     return deadlineNanos;
   }
 
@@ -248,7 +257,7 @@ public final class Request {
     return mayLeave();
   }
 
-  Request sentBy(NameCallQueue.Call call) {
+  public Request sentBy(ByName call) {
     byName = call;
     if (isDone()) {
       call.onEnded();
@@ -257,7 +266,7 @@ public final class Request {
   }
 
   /** The message as it is now, for a later send. */
-  Object isolated(Object message) {
+  public Object isolated(Object message) {
     return SignalSender.isolate(callerBoundary(), message);
   }
 
@@ -639,7 +648,7 @@ public final class Request {
 
   boolean complete(Outcome given) {
     Outcome result = wasHandled ? afterHandler(given) : given;
-    NameCallQueue.Call named = byName;
+    ByName named = byName;
     if (named != null
         && result instanceof Outcome.ServerEnded(var absent, ExitReason.NoProcess())
         && named.tryAgain()) {
@@ -660,7 +669,7 @@ public final class Request {
   }
 
   private void release() {
-    NameCallQueue.Call named = byName;
+    ByName named = byName;
     if (named != null) {
       named.onEnded();
     }

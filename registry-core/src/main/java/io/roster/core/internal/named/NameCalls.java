@@ -1,7 +1,9 @@
-package io.roster.core.internal.process;
+package io.roster.core.internal.named;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.ProcessRuntime;
+import io.roster.core.internal.process.Request;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.Timers;
@@ -50,20 +52,20 @@ public final class NameCalls {
   public static NameCalls install(
       ProcessSystem system, NameRegistry registry, Search search, Timers timers) {
     var calls = new NameCalls(ProcessRuntime.of(system), registry, search, timers);
-    calls.system.nameCalls = calls;
+    var unused = system.extension(NameCalls.class, () -> calls);
     return calls;
   }
 
   /** Null if the lookups of {@code registry} do not lag. */
   public static @Nullable NameCalls of(ProcessSystem system, NameRegistry registry) {
-    NameCalls calls = ProcessRuntime.of(system).nameCalls;
+    NameCalls calls = ProcessRuntime.of(system).findExtension(NameCalls.class);
     return calls != null && calls.registry.equals(registry) ? calls : null;
   }
 
   /** Takes the place of {@link Request#send}. {@code owner} is the result of a lookup. */
   public void send(Request request, ProcessName name, @Nullable Pid owner, Object body) {
     // Lookups never show a local process that has exited.
-    if (owner != null && system.isHere(owner) && queueOf(name) == null) {
+    if (owner != null && owner.node().equals(system.node()) && queueOf(name) == null) {
       request.send(owner, body);
       return;
     }
@@ -91,7 +93,6 @@ public final class NameCalls {
   }
 
   private Key keyOf(ProcessName name) {
-    ProcessCell process = system.liveCurrentCell();
-    return new Key(process == null ? Thread.currentThread() : process, name);
+    return new Key(system.currentSender(), name);
   }
 }

@@ -1,9 +1,10 @@
-package io.roster.core.internal.process;
+package io.roster.core.internal.named;
 
 import static java.util.Objects.requireNonNullElse;
 
 import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.process.Request;
 import io.roster.core.internal.scheduler.Deadlines;
 import io.roster.core.signal.ExitReason;
 import java.time.Duration;
@@ -171,7 +172,7 @@ final class NameCallQueue {
     sendReady();
   }
 
-  final class Call {
+  private final class Call implements Request.ByName {
     private final Request request;
     private final Object body;
     private long number;
@@ -191,7 +192,7 @@ final class NameCallQueue {
 
     private Pid probableServer() {
       synchronized (NameCallQueue.this) {
-        return requireNonNullElse(to, calls.system.outside);
+        return requireNonNullElse(to, Pid.outside(calls.system.node()));
       }
     }
 
@@ -225,8 +226,8 @@ final class NameCallQueue {
       }
     }
 
-    /** The process has exited without running the call. Returns false if the call must fail. */
-    boolean tryAgain() {
+    @Override
+    public boolean tryAgain() {
       Pid exited;
       synchronized (NameCallQueue.this) {
         if (sentTo == null || !sentTo.equals(current) || ++returns > RETURNS_MAX) {
@@ -249,8 +250,8 @@ final class NameCallQueue {
       }
     }
 
-    /** The request has its outcome. May be repeated. */
-    void onEnded() {
+    @Override
+    public void onEnded() {
       synchronized (NameCallQueue.this) {
         if (hasEnded) {
           return;
