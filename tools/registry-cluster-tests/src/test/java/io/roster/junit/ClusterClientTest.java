@@ -85,8 +85,11 @@ class ClusterClientTest {
   }
 
   @Test
-  void a_client_returns_after_all_nodes_were_gone(TestCluster cluster) {
+  void an_idle_client_moves_and_returns_after_all_nodes_were_gone(TestCluster cluster) {
     var client = cluster.client();
+    cluster.pause("a");
+    assertThat(nodeOf(client)).isEqualTo("b");
+
     List.of("a", "b", "c").forEach(cluster::kill);
     assertThat(client.node()).isEmpty();
 
