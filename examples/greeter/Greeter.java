@@ -1,8 +1,7 @@
-import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.server.ReplyTo;
-import io.roster.net.client.ClientTarget;
+import io.roster.net.client.ClientRef;
 import io.roster.net.client.RosterClient;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
@@ -21,9 +20,9 @@ public class Greeter {
     }
   }
 
-  String call(RosterClient client, ClientTarget to, String who) {
+  String call(ClientRef<Greet> greeter, String who) {
     var timeout = Duration.ofSeconds(30);
-    return client.<String>call(to, reply -> new Greet(who, reply), timeout).orElseThrow();
+    return greeter.<String>call(reply -> new Greet(who, reply), timeout).orElseThrow();
   }
 
   void main() throws Exception {
@@ -35,8 +34,8 @@ public class Greeter {
       node.names().register("services/greeter", greeter); // in the whole cluster
 
       try (var client = RosterClient.connect("127.0.0.1:7102", module)) {
-        IO.println(call(client, ClientTarget.onNode("greeter", new NodeName("d")), "Ada"));
-        IO.println(call(client, ClientTarget.global("services/greeter"), "Joe"));
+        IO.println(call(client.ref("greeter", "d"), "Ada"));
+        IO.println(call(client.ref("services/greeter"), "Joe"));
       }
     }
   }

@@ -340,7 +340,12 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    * #whereis} finds.
    */
   public <M> ServerRef<M> ref(String name) {
-    return ServerRef.of(part.system, new Via(this, new ProcessName(name)));
+    return ServerRef.of(part.system, via(name));
+  }
+
+  /** This global name, in the form that {@code ChildSpec.named} and monitors take. */
+  public Via via(String name) {
+    return new Via(this, new ProcessName(name));
   }
 
   /** Sends {@code message} to the owner of {@code name}. Does not block. */

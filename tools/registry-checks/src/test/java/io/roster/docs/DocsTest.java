@@ -161,7 +161,8 @@ class DocsTest {
 
   /** The scripts .ci/examples and .ci/tutorial run the example projects. */
   private static boolean isExecuted(String file) {
-    return file.contains("src/test/java") || file.matches("examples/(shop|auctions|greeter)/.*");
+    return file.contains("src/test/java")
+        || file.matches("examples/(rooms|shop|auctions|greeter)/.*");
   }
 
   /** Skips build output and hidden directories, which may change during the test. */
