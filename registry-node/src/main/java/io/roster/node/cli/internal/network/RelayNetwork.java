@@ -2,6 +2,8 @@ package io.roster.node.cli.internal.network;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.roster.net.internal.detour.Detour;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -32,7 +34,7 @@ public final class RelayNetwork implements AutoCloseable {
   /** Of gossip, links and Hazelcast, above the gossip port. */
   private static final List<Integer> PORT_OFFSETS = List.of(0, 100, 300);
 
-  /** The network relays this many for each ordered pair of nodes, in total. Others fail. */
+  /** From one node to another. Others fail. Those to a paused node stay until it resumes. */
   static final int CONNECTIONS_MAX = 32;
 
   private static final int HEADER_TIMEOUT_MILLIS = 10_000;
@@ -43,6 +45,7 @@ public final class RelayNetwork implements AutoCloseable {
   private final ServerSocket listener;
   private final DatagramSocket datagrams;
   private final Set<Socket> diallers = ConcurrentHashMap.newKeySet();
+  private final Multiset<String> pairs = ConcurrentHashMultiset.create();
   private volatile BiPredicate<String, String> drops = (_, _) -> false;
 
   private RelayNetwork(Map<String, Integer> gossipPorts) throws IOException {
@@ -147,7 +150,8 @@ public final class RelayNetwork implements AutoCloseable {
   }
 
   private void acceptAll() {
-    int max = CONNECTIONS_MAX * gossipPorts.size() * (gossipPorts.size() - 1);
+    // For all pairs, and for those that have not sent their header yet.
+    int max = CONNECTIONS_MAX * gossipPorts.size() * gossipPorts.size();
     while (!listener.isClosed()) {
       try {
         var dialler = listener.accept();
@@ -173,8 +177,15 @@ public final class RelayNetwork implements AutoCloseable {
       int from = header.readUnsignedShort();
       int to = header.readUnsignedShort();
       if (nodesByPort.containsKey(from) && nodesByPort.containsKey(to)) {
-        new RelayedConnection(dialler, target, () -> !passes(from, to) || !passes(to, from))
-            .run(Detour.local(to));
+        String pair = nodesByPort.get(from) + " " + nodesByPort.get(to);
+        try {
+          if (pairs.add(pair, 1) < CONNECTIONS_MAX) {
+            new RelayedConnection(dialler, target, () -> !passes(from, to) || !passes(to, from))
+                .run(Detour.local(to));
+          }
+        } finally {
+          pairs.remove(pair);
+        }
       }
     } catch (IOException | InterruptedException _) {
       // The dialler has given up, or sees its attempt fail.

@@ -203,7 +203,7 @@ class RelayNetworkIT {
   void a_connection_beyond_the_limit_fails_until_another_ends() throws IOException {
     var near = dial(b, PATIENT_MILLIS);
     var far = accept(b);
-    for (int open = 1; open < 2 * RelayNetwork.CONNECTIONS_MAX; open++) {
+    for (int open = 1; open < RelayNetwork.CONNECTIONS_MAX; open++) {
       var _ = dial(b, PATIENT_MILLIS);
       var _ = accept(b);
     }
@@ -218,6 +218,32 @@ class RelayNetworkIT {
         .atMost(Duration.ofMillis(PATIENT_MILLIS))
         .ignoreExceptions()
         .until(() -> dial(b, PATIENT_MILLIS).isConnected());
+  }
+
+  @Test
+  void attempts_to_reach_a_paused_node_leave_room_for_the_others() throws IOException {
+    var paused = listen();
+    while ((paused.getLocalPort() - b.getLocalPort()) % 100 == 0) {
+      paused = listen();
+    }
+    var ports = Map.of("a", PORT_OF_A, "b", b.getLocalPort(), "c", paused.getLocalPort());
+    try (var relay = RelayNetwork.open(ports);
+        var healthy = new Socket()) {
+      var dialler = detour(relay, "a");
+      for (int i = 0; i < 7 * RelayNetwork.CONNECTIONS_MAX; i++) {
+        try (var attempt = new Socket()) {
+          dialler.connect(attempt, local(paused.getLocalPort()), PATIENT_MILLIS);
+          var _ = accept(paused);
+        } catch (IOException _) {
+          // Beyond the limit.
+        }
+      }
+
+      dialler.connect(healthy, local(b.getLocalPort()), PATIENT_MILLIS);
+      healthy.getOutputStream().write(7);
+
+      assertThat(accept(b).getInputStream().read()).isEqualTo(7);
+    }
   }
 
   @Test
