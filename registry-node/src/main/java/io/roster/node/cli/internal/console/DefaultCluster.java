@@ -35,6 +35,8 @@ public record DefaultCluster(
   private static final int ADMIN = 200;
   private static final int ADMIN_PORTS = 16;
   private static final int LINK_PORTS = 5;
+  private static final String ONE_VARIABLE =
+      "using the default ports, because only one of ROSTER_ADMIN and ROSTER_CONNECT is set";
 
   /** These change the node that they ask, so no other can stand in. */
   private static final Set<String> FOR_ONE_NODE =
@@ -67,7 +69,9 @@ public record DefaultCluster(
 
   /** The admin port for the command with these words, such as {@code leases end}. */
   String adminFor(List<String> command) {
-    boolean isForOneNode = command.stream().anyMatch(FOR_ONE_NODE::contains);
+    boolean isForOneNode =
+        command.stream().anyMatch(FOR_ONE_NODE::contains)
+            || (admin.isPresent() && command.contains("doctor"));
     Optional<RunningCluster> cluster =
         admin.isPresent() ? named(admin, ADMIN) : following(connect, LINK);
     warnOfOthers(cluster);
@@ -107,12 +111,12 @@ public record DefaultCluster(
     if (connect.isPresent()) {
       return connect.get();
     }
+    if (hasCredentials && cluster.filter(it -> it.port() != PORT).isPresent()) {
+      warn.accept(ONE_VARIABLE);
+    }
     List<HostPort> ports = local(LINK, LINK_PORTS);
     List<HostPort> own =
-        cluster
-            .filter(_ -> !hasCredentials)
-            .map(it -> it.addresses(LINK))
-            .orElseGet(this::localLinks);
+        cluster.filter(_ -> !hasCredentials).map(this::linksOf).orElseGet(this::localLinks);
     if (cluster.isEmpty() || (admin.isEmpty() && running.size() == 1)) {
       ports.stream()
           .filter(it -> !own.contains(it) && probe.isOpen(it))
@@ -125,6 +129,21 @@ public record DefaultCluster(
                           + " is not in the default cluster: check its --seeds, or choose a cluster with --connect"));
     }
     return (hasCredentials ? ports : own).stream().map(HostPort::toString).collect(joining(","));
+  }
+
+  /** On the default ports, this includes the nodes that were started by hand and have joined. */
+  private List<HostPort> linksOf(RunningCluster cluster) {
+    Stream<HostPort> joined =
+        local(ADMIN, LINK_PORTS).stream()
+            .skip(cluster.size())
+            .filter(it -> cluster.port() == PORT && probe.isOpen(it))
+            .filter(
+                it ->
+                    cluster.addresses(LINK).stream()
+                        .map(HostPort::port)
+                        .anyMatch(probe.linksKnownAt(it)::contains))
+            .map(it -> new HostPort(it.host(), it.port() - ADMIN + LINK));
+    return Stream.concat(cluster.addresses(LINK).stream(), joined).toList();
   }
 
   /** Leaves out the running nodes that the first one does not know. */
@@ -191,8 +210,7 @@ public record DefaultCluster(
             .flatMap(DefaultCluster::first)
             .filter(it -> !local(offset, LINK_PORTS).contains(it))
             .isPresent()) {
-      warn.accept(
-          "using the default ports, because only one of ROSTER_ADMIN and ROSTER_CONNECT is set");
+      warn.accept(ONE_VARIABLE);
     }
     return cluster.or(() -> at(PORT));
   }

@@ -50,6 +50,37 @@ class DefaultClusterTest {
   }
 
   @Test
+  void a_node_that_was_joined_by_hand_belongs_to_the_launched_cluster() {
+    nodes.replaceAll((_, _) -> List.of(7101, 7102, 7103, 7104));
+
+    assertThat(with("", "", FIRST).links(false)).contains("7101", "7102", "7103", "7104");
+    nodes.keySet().removeAll(List.of(1, 2));
+    assertThat(with("", "", FIRST).links(false)).contains("7103");
+    assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void a_lonely_neighbour_does_not_belong_to_the_launched_cluster() {
+    assertThat(with("", "", FIRST).links(false)).isEqualTo("127.0.0.1:7101,127.0.0.1:7102");
+    assertThat(warnings).singleElement().asString().contains("7103", "--seeds");
+  }
+
+  @Test
+  void the_doctor_stays_with_a_node_that_the_variable_names() {
+    nodes.remove(1);
+
+    assertThat(with("127.0.0.1:7201", "", FIRST).adminFor(List.of("doctor"))).endsWith(":7201");
+  }
+
+  @Test
+  void a_client_with_credentials_says_that_it_does_not_follow_the_admin_variable() {
+    var cluster = with("127.0.0.1:9201", "", new RunningCluster(9001, 1, 1, 1));
+
+    assertThat(cluster.links(true)).contains("7101");
+    assertThat(warnings).singleElement().asString().contains("default ports", "ROSTER_CONNECT");
+  }
+
+  @Test
   void a_client_that_starts_before_any_node_tries_five_ports() {
     nodes.clear();
 
