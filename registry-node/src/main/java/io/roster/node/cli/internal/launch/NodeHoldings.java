@@ -2,6 +2,7 @@ package io.roster.node.cli.internal.launch;
 
 import io.roster.node.admin.NodeView.ConflictRow;
 import io.roster.node.admin.NodeView.NameRow;
+import io.roster.node.admin.internal.list.ListQuery;
 import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.names.claim.Claim;
 import java.util.HashMap;
@@ -38,7 +39,7 @@ record NodeHoldings(
         .filter(it -> it.node().equals(node))
         .forEach(it -> owned.put(Claim.LOCK_PREFIX + it.lock(), it.token()));
     var leased = new HashSet<String>();
-    for (LeaseRow lease : admin.rows("/leases?limit=10000", LeaseRow.class)) {
+    for (LeaseRow lease : admin.rows("/leases?limit=" + ListQuery.NO_LIMIT, LeaseRow.class)) {
       Stream.concat(lease.names().stream(), lease.locks().stream().map(Claim.LOCK_PREFIX::concat))
           .forEach(
               name -> {
