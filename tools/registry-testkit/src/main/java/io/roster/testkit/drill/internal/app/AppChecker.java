@@ -34,7 +34,7 @@ final class AppChecker {
   private final List<String> keep;
   private final Set<String> unmatched;
   private final Map<String, Lost> lost = new TreeMap<>();
-  private Census last = new Census(Duration.ZERO, Map.of());
+  private AppCensus last = new AppCensus(Duration.ZERO, Map.of());
   private int round;
   private @Nullable Duration steadySince;
   private @Nullable Set<String> disputed;
@@ -58,10 +58,10 @@ final class AppChecker {
     disputed = null;
   }
 
-  void add(Census census) {
+  void add(AppCensus census) {
     Set<String> names = census.names();
     lost.keySet().removeIf(names::contains);
-    for (Census.View view : last.views().values()) {
+    for (AppCensus.View view : last.views().values()) {
       view.names()
           .forEach(
               (name, owner) -> {

@@ -39,7 +39,7 @@ final class AppCluster implements AutoCloseable {
   private static final int HTTP = 400;
 
   /** The thread that reads the JVM's output updates {@code names}. */
-  private record Running(JvmNode jvm, Map<String, Census.Owner> names) {}
+  private record Running(JvmNode jvm, Map<String, AppCensus.Owner> names) {}
 
   private final AppPlan.Nodes nodes;
   private final Path tokens;
@@ -72,7 +72,7 @@ final class AppCluster implements AutoCloseable {
   void start(List<String> names) throws InterruptedException {
     var ready = new CountDownLatch(names.size());
     for (String name : names) {
-      var owners = new ConcurrentHashMap<String, Census.Owner>();
+      var owners = new ConcurrentHashMap<String, AppCensus.Owner>();
       JvmNode jvm =
           jvms.start(
               launch(name),
@@ -121,9 +121,9 @@ final class AppCluster implements AutoCloseable {
   }
 
   /** Asks the nodes that are neither killed nor paused, and throws if one has exited. */
-  Map<String, Census.View> views() throws InterruptedException {
+  Map<String, AppCensus.View> views() throws InterruptedException {
     var asked = nodes.names().stream().filter(name -> !silent.contains(name)).toList();
-    var views = new TreeMap<String, Census.View>();
+    var views = new TreeMap<String, AppCensus.View>();
     for (var question :
         Maps.toMap(asked, name -> replies.ask(node(name).jvm(), "view")).entrySet()) {
       Running node = node(question.getKey());
@@ -139,17 +139,18 @@ final class AppCluster implements AutoCloseable {
       List<String> words = answer.join().words();
       var members = Set.copyOf(words.subList(2, words.size()));
       views.put(
-          question.getKey(), new Census.View(words.get(1), members, new HashMap<>(node.names())));
+          question.getKey(),
+          new AppCensus.View(words.get(1), members, new HashMap<>(node.names())));
     }
     return views;
   }
 
-  private void on(AgentLine line, Map<String, Census.Owner> owners) {
+  private void on(AgentLine line, Map<String, AppCensus.Owner> owners) {
     switch (line.verb()) {
       case "name" ->
           owners.put(
               line.word(0),
-              new Census.Owner(line.word(1), line.word(2), Boolean.parseBoolean(line.word(3))));
+              new AppCensus.Owner(line.word(1), line.word(2), Boolean.parseBoolean(line.word(3))));
       case "gone" -> owners.remove(line.word(0));
       default -> replies.on(line);
     }

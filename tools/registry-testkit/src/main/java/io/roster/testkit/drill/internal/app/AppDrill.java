@@ -137,7 +137,7 @@ public final class AppDrill {
     require(when, _ -> checker.problems());
   }
 
-  private void require(String when, Function<Census, List<String>> problems)
+  private void require(String when, Function<AppCensus, List<String>> problems)
       throws InterruptedException {
     List<String> left = await(plan.times().recovery().plus(AppChecker.STEADY), problems);
     if (!left.isEmpty()) {
@@ -146,7 +146,7 @@ public final class AppDrill {
   }
 
   /** Returns the problems that are left at the timeout. */
-  private List<String> await(Duration timeout, Function<Census, List<String>> problems)
+  private List<String> await(Duration timeout, Function<AppCensus, List<String>> problems)
       throws InterruptedException {
     var left = new ArrayList<String>();
     var _ =
@@ -174,8 +174,8 @@ public final class AppDrill {
             });
   }
 
-  private Census census() throws InterruptedException {
-    var census = new Census(clock.elapsed(), cluster.views());
+  private AppCensus census() throws InterruptedException {
+    var census = new AppCensus(clock.elapsed(), cluster.views());
     checker.add(census);
     timeline.add(census);
     load.ifPresent(it -> it.check(hasFaulted));

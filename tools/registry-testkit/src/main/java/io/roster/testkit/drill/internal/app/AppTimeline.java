@@ -16,20 +16,20 @@ final class AppTimeline {
   private final Chart chart =
       new Chart(Chart.Scale.VALUE.axis("seconds"), Chart.Scale.CATEGORY.axis(""));
   private final Map<String, Set<String>> members = new HashMap<>();
-  private final Map<String, Set<Map.Entry<String, Census.Owner>>> owned = new HashMap<>();
+  private final Map<String, Set<Map.Entry<String, AppCensus.Owner>>> owned = new HashMap<>();
 
   void mark(String label, Duration at) {
     chart.mark(label, at.toMillis() / 1e3);
   }
 
-  void add(Census census) {
+  void add(AppCensus census) {
     census
         .views()
         .forEach(
             (node, view) -> {
               Consumer<String> point =
                   series -> chart.add(series, census.at().toMillis() / 1e3, node);
-              var own = Maps.filterValues(view.names(), Census.Owner::runsHere).entrySet();
+              var own = Maps.filterValues(view.names(), AppCensus.Owner::runsHere).entrySet();
               changes(members.put(node, view.members()), view.members(), "peer up", "peer down")
                   .forEach(point);
               changes(owned.put(node, own), own, "granted", "ended").forEach(point);

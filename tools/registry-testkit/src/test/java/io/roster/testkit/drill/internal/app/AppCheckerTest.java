@@ -24,23 +24,23 @@ class AppCheckerTest {
   private Duration now = Duration.ZERO;
 
   /** {@code names} is like {@code x=a1 y=b0}, where the process with the number 0 is dead. */
-  private static Census.View view(String node, String names) {
+  private static AppCensus.View view(String node, String names) {
     var pids = Splitter.on(' ').omitEmptyStrings().withKeyValueSeparator('=').split(names);
-    return new Census.View(
+    return new AppCensus.View(
         "",
         BOTH,
         Maps.transformValues(
             pids,
             pid ->
-                new Census.Owner(
+                new AppCensus.Owner(
                     pid, pid.substring(0, 1), pid.startsWith(node) && !pid.endsWith("0"))));
   }
 
   /** The nodes report this for long enough to be judged. */
-  private void see(Census.View a, Census.View b) {
+  private void see(AppCensus.View a, AppCensus.View b) {
     for (int i = 0; i < 2; i++) {
       now = now.plus(AppChecker.STEADY);
-      checker.add(new Census(now, new TreeMap<>(Map.of("a", a, "b", b))));
+      checker.add(new AppCensus(now, new TreeMap<>(Map.of("a", a, "b", b))));
     }
   }
 
@@ -84,7 +84,7 @@ class AppCheckerTest {
     checker.expectRecovery();
     for (int i = 0; i < 3; i++) {
       checker.add(
-          new Census(now.plusMillis(i), Map.of("a", view("a", "x=a1"), "b", view("b", "x=a1"))));
+          new AppCensus(now.plusMillis(i), Map.of("a", view("a", "x=a1"), "b", view("b", "x=a1"))));
     }
     see("x=a1", "x=b1");
 
@@ -93,7 +93,9 @@ class AppCheckerTest {
 
   @Test
   void nodes_that_are_apart_or_unready_have_not_recovered() {
-    see(new Census.View("", Set.of("a"), Map.of()), new Census.View("no quorum", BOTH, Map.of()));
+    see(
+        new AppCensus.View("", Set.of("a"), Map.of()),
+        new AppCensus.View("no quorum", BOTH, Map.of()));
 
     assertThat(checker.problems())
         .containsExactly("node a does not see b", "node b is not ready (no quorum)");
@@ -137,10 +139,10 @@ class AppCheckerTest {
   @Test
   void a_fault_shows_once_no_node_sees_across_it() {
     var split = new AppFault(AppFault.Kind.SPLIT, List.of("b"));
-    var alone = new Census.View("", Set.of("a"), Map.of());
+    var alone = new AppCensus.View("", Set.of("a"), Map.of());
 
-    assertThat(new Census(now, Map.of("a", alone)).shows(split)).isTrue();
-    assertThat(new Census(now, Map.of("a", alone, "b", view("b", ""))).shows(split)).isFalse();
+    assertThat(new AppCensus(now, Map.of("a", alone)).shows(split)).isTrue();
+    assertThat(new AppCensus(now, Map.of("a", alone, "b", view("b", ""))).shows(split)).isFalse();
   }
 
   @Test
@@ -174,8 +176,9 @@ class AppCheckerTest {
         .hasSize(1_001);
   }
 
-  private static Census.View named(int count) {
+  private static AppCensus.View named(int count) {
     var names = IntStream.range(0, count).mapToObj(Integer::toString).collect(Collectors.toSet());
-    return new Census.View("", BOTH, Maps.asMap(names, _ -> new Census.Owner("a1", "a", true)));
+    return new AppCensus.View(
+        "", BOTH, Maps.asMap(names, _ -> new AppCensus.Owner("a1", "a", true)));
   }
 }

@@ -11,7 +11,7 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 
 /** What each running node knew at about the same time, by the name of the node. */
-record Census(Duration at, Map<String, View> views) {
+record AppCensus(Duration at, Map<String, View> views) {
 
   /** {@code obstacle} is why the node is not ready, or empty. */
   record View(String obstacle, Set<String> members, Map<String, Owner> names) {}
