@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class NodeHoldingsTest {
+class NodeHoldingsIT {
 
   @Test
   void all_leases_are_read() throws IOException {
