@@ -1,6 +1,7 @@
 package io.roster.node.leases.internal;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.time.Ticker;
 import io.roster.net.internal.Waits;
 import io.roster.net.membership.Membership;
 import io.roster.net.wire.RegistryReply.Failed;
@@ -34,6 +35,7 @@ final class Certainty {
   private final QuorumLease quorum;
   private final Membership membership;
   private final GlobalNames names;
+  private final Ticker clock;
   private volatile long caughtUpNanos;
 
   /** Whether the quorum was held and is not now, as far as the listener has been told. */
@@ -43,11 +45,13 @@ final class Certainty {
   private boolean wasHeld;
 
   /** {@code onLost} runs when the node loses the quorum, and must not block. */
-  Certainty(QuorumLease quorum, Membership membership, GlobalNames names, Runnable onLost) {
+  Certainty(
+      QuorumLease quorum, Membership membership, GlobalNames names, Ticker clock, Runnable onLost) {
+    this.clock = clock;
     this.membership = membership;
     this.names = names;
     this.quorum = quorum;
-    caughtUpNanos = System.nanoTime();
+    caughtUpNanos = clock.nowNanos();
     wasHeld = quorum.isHeld();
     var _ = quorum.onChange(() -> onQuorum(onLost));
   }
@@ -58,7 +62,7 @@ final class Certainty {
       isLost = true;
       onLost.run();
     } else if (isLost && isHeld) {
-      caughtUpNanos = System.nanoTime() + CATCH_UP.toNanos();
+      caughtUpNanos = clock.nowNanos() + CATCH_UP.toNanos();
       isLost = false;
     }
     wasHeld = isHeld;
@@ -73,13 +77,13 @@ final class Certainty {
   boolean isCertain() {
     return !quorum.isEnabled()
         || (!isLost
-            && System.nanoTime() - caughtUpNanos >= 0
+            && clock.nowNanos() - caughtUpNanos >= 0
             && quorum.status().otherHolders().stream().allMatch(this::hasNamesOf)
             && quorum.isHeld());
   }
 
   Duration sinceCaughtUp() {
-    return Duration.ofNanos(System.nanoTime() - caughtUpNanos);
+    return Duration.ofNanos(clock.nowNanos() - caughtUpNanos);
   }
 
   private boolean hasNamesOf(NodeId node) {

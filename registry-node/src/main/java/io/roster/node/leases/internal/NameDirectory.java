@@ -14,6 +14,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
+import io.roster.core.time.Ticker;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
 import io.roster.net.wire.RegistryReply;
@@ -89,7 +90,7 @@ public final class NameDirectory {
   private volatile boolean isLeaving;
   private volatile boolean hasSynced;
 
-  NameDirectory(RegistryService.Ports ports) {
+  NameDirectory(RegistryService.Ports ports, Ticker clock) {
     self = ports.system().node();
     budget = ports.budget();
     membership = ports.membership();
@@ -102,7 +103,8 @@ public final class NameDirectory {
     watches = new Allowance(budget, WATCHES_MAX, "watches of a node");
     waiting = new Allowance(budget, WAITING_MAX, "waiting lookups");
     certainty =
-        new Certainty(ports.quorum(), membership, names, () -> endWatches(Certainty.NO_QUORUM));
+        new Certainty(
+            ports.quorum(), membership, names, clock, () -> endWatches(Certainty.NO_QUORUM));
   }
 
   /** May block if it does not find the name. */

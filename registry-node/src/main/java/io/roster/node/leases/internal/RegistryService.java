@@ -59,7 +59,7 @@ public final class RegistryService implements AutoCloseable {
     this.isWorker = isWorker;
     ids = new LeaseIds(ports.system.node().name());
     leases = new LeasePart(ports);
-    directory = new NameDirectory(ports);
+    directory = new NameDirectory(ports, leases.part);
     acquisitions = new Allowance(ports.budget, PENDING_MAX, "pending registrations and waits");
     otherRequests = new Allowance(ports.budget, PENDING_MAX, "pending renewals and releases");
   }

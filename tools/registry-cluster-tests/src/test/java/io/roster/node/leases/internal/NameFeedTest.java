@@ -23,7 +23,12 @@ class NameFeedTest {
       new NameFeed(
           ByteBudget.of(node.system()),
           node.names(),
-          new Certainty(QuorumLease.of(node.system()), node.membership(), node.names(), () -> {}),
+          new Certainty(
+              QuorumLease.of(node.system()),
+              node.membership(),
+              node.names(),
+              System::nanoTime,
+              () -> {}),
           this::readWhileStopping,
           new Semaphore(1),
           _ -> {});
