@@ -8,7 +8,7 @@
  *       null reply works only within a node.
  *   <li>When a server exits, local calls in its mailbox fail with {@code NoProcess}, so they are
  *       safe to retry. The current call and remote calls get the exit reason. In OTP, every caller
- *       does.
+ *       does. If that reason is itself {@code NoProcess}, it is wrapped in {@code Crashed}.
  *   <li>A call that timed out in the mailbox is dropped. There is no {@code infinity}: use a long
  *       duration.
  *   <li>{@code Init.fail} notifies only the starter, and linked processes keep running.

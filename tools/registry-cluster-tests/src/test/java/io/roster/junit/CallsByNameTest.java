@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,12 +39,17 @@ class CallsByNameTest {
 
   record Count(ReplyTo<Integer> reply) implements Message {}
 
+  record Join(Pid member, ReplyTo<Integer> reply) implements Message {}
+
   record Skip() implements Message {}
 
   /** Replies with the number of earlier messages. */
-  record Room(BlockingQueue<Pid> started) implements GenServer<Integer, Message> {
+  private final class Room implements GenServer<Integer, Message> {
+    private Consumer<Pid> link = _ -> {};
+
     @Override
     public Init<Integer> init(ProcessContext self) {
+      link = self::link;
       started.add(self.pid());
       return Init.ok(0);
     }
@@ -52,6 +58,8 @@ class CallsByNameTest {
     public Next<Integer> handle(Message message, Integer earlier) {
       if (message instanceof Count(var reply)) {
         reply.reply(earlier);
+      } else if (message instanceof Join join) {
+        link.accept(join.member());
       }
       return Next.proceed(earlier + 1);
     }
@@ -129,6 +137,37 @@ class CallsByNameTest {
     assertFailure(http("nobody").call(Count::new, TIMEOUT), CallFailure.NotSent.class);
   }
 
+  @Test
+  void a_node_confirms_misses_again_when_a_heal_has_returned() {
+    cluster.split("a");
+    cluster.heal();
+    assertMisses(CallFailure.NoSuchName.class);
+  }
+
+  /** Its exit reason is {@code NoProcess}, for which a call would go on to the next owner. */
+  @Test
+  void a_call_counts_as_run_if_its_handler_links_to_an_exited_process() throws Exception {
+    Pid exited = b.system().spawn(_ -> {});
+    b.system().awaitExit(exited, TIMEOUT);
+    Function<ReplyTo<Integer>, Message> join = reply -> new Join(exited, reply);
+    List<Function<String, CallResult<Integer>>> callers =
+        List.of(
+            name -> a.names().ref(name).call(join, TIMEOUT),
+            name -> b.names().ref(name).call(join, TIMEOUT),
+            name -> http(name).call(join, TIMEOUT),
+            name -> client.ref(name).call(join, TIMEOUT),
+            name -> cluster.client("b").ref(name).call(join, TIMEOUT));
+    for (int i = 0; i < callers.size(); i++) {
+      open("room" + i);
+      var failed = (CallResult.Failed<Integer>) callers.get(i).apply("room" + i);
+      cluster.settle();
+
+      assertThat(started).as("restarts for caller %s", i).hasSize(1);
+      assertThat(failed.failure().certainlyNotRun()).as("%s of caller %s", failed, i).isFalse();
+      started.clear();
+    }
+  }
+
   private void assertMisses(Class<? extends CallFailure> fromOutside) {
     assertFailure(client.ref("nobody").call(Count::new, TIMEOUT), fromOutside);
     assertFailure(http("nobody").call(Count::new, TIMEOUT), fromOutside);
@@ -138,7 +177,7 @@ class CallsByNameTest {
   private Pid open(String name) throws InterruptedException {
     var via = new Via(b.names(), new ProcessName(name));
     var supervisor = b.system().start(Supervisor.oneForOne());
-    var _ = supervisor.startChild(name, () -> new Room(started), child -> child.named(via));
+    var _ = supervisor.startChild(name, Room::new, child -> child.named(via));
     return started.take();
   }
 

@@ -235,13 +235,24 @@ final class Exits {
 
   private void notifyWatcher(ProcessCell cell, Object key, Object watcher, ExitReason reason) {
     switch (watcher) {
-      case Request request -> request.serverEnded(cell.pid(), reason);
+      case Request request -> request.serverEnded(cell.pid(), request.reasonFor(reason));
       case Watcher(ProcessCell local, Destination object, boolean isCall) when local != null ->
           system.linker.monitorFired(local, (Ref) key, reason);
       case Watcher(ProcessCell absent, Destination object, boolean isCall) ->
-          system.gateway.sendDown(cell.pid(), new Signal.Down((Ref) key, object, reason));
+          system.gateway.sendDown(
+              cell.pid(), new Signal.Down((Ref) key, object, isCall ? forCall(reason) : reason));
       default -> throw new IllegalStateException("invariant: unknown watcher " + watcher);
     }
+  }
+
+  /**
+   * The exit reason for a call that may have run. A link to a dead process ends a server with
+   * {@code NoProcess}, which would tell the caller that it is safe to repeat the call.
+   */
+  static ExitReason forCall(ExitReason reason) {
+    return reason instanceof ExitReason.NoProcess
+        ? new ExitReason.Crashed("the server exited with NoProcess", reason)
+        : reason;
   }
 
   void stopWatching(Ref ref, MonitorTarget target, Pid watcher) {
@@ -265,7 +276,7 @@ final class Exits {
     }
     Request open = cell.runner().current();
     if (open != null) {
-      open.serverEnded(cell.pid(), reason);
+      open.serverEnded(cell.pid(), forCall(reason));
     }
   }
 

@@ -724,7 +724,14 @@ public final class Request {
   /** The actual reason, not {@code NoProcess}: the handler has seen the request. */
   private ExitReason lateReason(ProcessCell exited, ExitReason seen) {
     Optional<Pid> next = endsWithMove ? Optional.empty() : system.movedTo(exited.pid());
-    return next.isPresent() ? new ExitReason.Moved(next.get()) : exited.exited().orElse(seen);
+    return next.isPresent()
+        ? new ExitReason.Moved(next.get())
+        : reasonFor(exited.exited().orElse(seen));
+  }
+
+  /** Tasks and watches have no body, and get the reason as it is. */
+  ExitReason reasonFor(ExitReason exit) {
+    return body == null ? exit : Exits.forCall(exit);
   }
 
   /**
