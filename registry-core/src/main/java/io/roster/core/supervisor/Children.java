@@ -42,6 +42,8 @@ final class Children {
   /** The number of dynamic standby children for each name, in any status. */
   private final Map<StartName, Integer> standbyNames = new HashMap<>();
 
+  final Takeovers takeovers = new Takeovers();
+
   private final Set<Child> significant = new HashSet<>();
 
   private @Nullable Child first;

@@ -32,5 +32,7 @@ sealed interface Op {
   /** A standby child should check whether its name is free. */
   record CheckName(Child child, long turn) implements Op {}
 
+  record TakeoverEnded() implements Op {}
+
   record ShutdownTimeout(Child child, long turn) implements Op {}
 }

@@ -122,8 +122,19 @@ record Supervision(
   }
 
   private Optional<ExitReason> takeName(Child child) {
-    child.restarted();
-    return start(child);
+    if (!config.dynamic()) {
+      child.restarted();
+      return start(child);
+    }
+    if (children.takeovers.beginOrQueue(child)) {
+      child.restarted();
+      startAsync(child, () -> self.send(self.pid(), new Op.TakeoverEnded()));
+    }
+    return Optional.empty();
+  }
+
+  void takeoverEnded() {
+    children.takeovers.end(this::checkName);
   }
 
   private Optional<ExitReason> start(Child child) {
@@ -171,10 +182,18 @@ record Supervision(
    * the supervisor gets a message.
    */
   void startAsync(Child child) {
+    startAsync(child, () -> {});
+  }
+
+  private void startAsync(Child child, Runnable afterwards) {
     PendingStart<?> pending = begin(child, child.spec().options());
     long turn = child.turn();
     List<ReplyTo<ChildResult>> waiting = child.waiting();
-    pending.whenDone(result -> publishStart(child, turn, waiting, result));
+    pending.whenDone(
+        result -> {
+          publishStart(child, turn, waiting, result);
+          afterwards.run();
+        });
   }
 
   /** Runs on the child's thread, so it must not access the state of {@code child}. */

@@ -83,6 +83,7 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
           end = state.checkName(child);
         }
       }
+      case Op.TakeoverEnded() -> state.takeoverEnded();
       case Op.ShutdownTimeout(Child child, long turn) -> {
         if (child.turn() == turn) {
           state.kill(child);

@@ -8,9 +8,12 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
 import io.roster.core.naming.Via;
+import io.roster.core.process.ProcessContext;
 import io.roster.core.process.StartOptions;
 import io.roster.core.registry.UniqueRegistry;
+import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
+import io.roster.core.server.Next;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.supervisor.TestWorker.Began;
 import io.roster.core.supervisor.TestWorker.Event;
@@ -18,6 +21,7 @@ import io.roster.core.support.LocalNode;
 import io.roster.core.support.Probe;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -280,6 +284,43 @@ class StandbyTest {
 
     assertThat(dynamic().startChild(spec.named("only").standingBy()))
         .isEqualTo(new ChildResult.StandingBy(Optional.empty()));
+  }
+
+  @Test
+  void dynamic_children_take_their_names_in_turns() {
+    DynamicSupervisorRef supervisor = dynamic();
+    var init = new CompletableFuture<Void>();
+    int count = Takeovers.RUNNING_MAX + 10;
+    for (int i = 0; i < count; i++) {
+      Pid holder = node.system().spawn(self -> self.receive());
+      node.system().names().register(new ProcessName("room" + i), holder);
+      supervisor.startChild(
+          ChildSpec.of("room", () -> new Slow(init)).named("room" + i).standingBy());
+      node.system().exit(holder, ExitReason.killed());
+    }
+    LocalNode.eventually(
+        "the rest waits", () -> count(supervisor, ChildInfo.Status.STANDING_BY) == 10);
+
+    init.complete(null);
+
+    LocalNode.eventually("all run", () -> count(supervisor, ChildInfo.Status.RUNNING) == count);
+  }
+
+  private record Slow(CompletableFuture<Void> ready) implements GenServer<String, String> {
+    @Override
+    public Init<String> init(ProcessContext self) throws Exception {
+      ready.get();
+      return Init.ok("");
+    }
+
+    @Override
+    public Next<String> handle(String message, String state) {
+      return Next.proceed(state);
+    }
+  }
+
+  private static long count(DynamicSupervisorRef supervisor, ChildInfo.Status status) {
+    return supervisor.children().stream().filter(child -> child.status() == status).count();
   }
 
   private DynamicSupervisorRef dynamic() {
