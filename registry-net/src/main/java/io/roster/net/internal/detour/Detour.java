@@ -34,6 +34,12 @@ public record Detour(int tcpPort, int udpPort, int self, List<Integer> peerPorts
   public static final int CONNECTED = 1;
   public static final int REFUSED = 2;
 
+  /** Precedes the answer during a cut, and starts the node's timeout for connecting. */
+  public static final int CUT = 3;
+
+  /** Added to that timeout otherwise: a kernel connects at once, but a busy parent does not. */
+  static final int GRACE_MILLIS = 5_000;
+
   private static final String PROPERTY = "io.roster.internal.detour";
 
   /** Fixed when the first node starts. A node without a detour has none of it in its pipelines. */
@@ -83,8 +89,12 @@ public record Detour(int tcpPort, int udpPort, int self, List<Integer> peerPorts
     socket.connect(local(tcpPort), timeoutMillis);
     socket.getOutputStream().write(header(to));
     int readTimeout = socket.getSoTimeout();
-    socket.setSoTimeout(timeoutMillis);
+    socket.setSoTimeout(timeoutMillis + GRACE_MILLIS);
     int answer = socket.getInputStream().read();
+    if (answer == CUT) {
+      socket.setSoTimeout(timeoutMillis);
+      answer = socket.getInputStream().read();
+    }
     socket.setSoTimeout(readTimeout);
     if (answer != CONNECTED) {
       throw failure(answer, to);

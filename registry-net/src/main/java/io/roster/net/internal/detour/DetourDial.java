@@ -34,13 +34,11 @@ final class DetourDial extends ChannelOutboundHandlerAdapter {
     }
     var channel = context.channel();
     channel.attr(TARGET).set(target);
-    channel.pipeline().addFirst(new Answer(target, promise));
-    Runnable giveUp = () -> promise.tryFailure(Detour.failure(NO_ANSWER, target));
-    int millis = channel.config().getConnectTimeoutMillis();
-    var deadline = context.executor().schedule(giveUp, millis, TimeUnit.MILLISECONDS);
-    promise.addListener(done -> deadline.cancel(false));
+    var answer = new Answer(target, promise);
+    channel.pipeline().addFirst(answer);
+    answer.startTimeout(context, Detour.GRACE_MILLIS);
     // Also if the parent refuses, which says nothing about the target.
-    channel.closeFuture().addListener(closed -> giveUp.run());
+    channel.closeFuture().addListener(closed -> answer.giveUp());
     var unused = context.connect(Detour.local(detour.tcpPort()), from);
   }
 
@@ -54,6 +52,16 @@ final class DetourDial extends ChannelOutboundHandlerAdapter {
       this.connected = connected;
     }
 
+    void startTimeout(ChannelHandlerContext context, long graceMillis) {
+      long millis = context.channel().config().getConnectTimeoutMillis() + graceMillis;
+      var deadline = context.executor().schedule(this::giveUp, millis, TimeUnit.MILLISECONDS);
+      connected.addListener(done -> deadline.cancel(false));
+    }
+
+    void giveUp() {
+      connected.tryFailure(Detour.failure(NO_ANSWER, target));
+    }
+
     @Override
     public void channelActive(ChannelHandlerContext context) {
       var unused = context.writeAndFlush(Unpooled.wrappedBuffer(detour.header(target)));
@@ -62,8 +70,15 @@ final class DetourDial extends ChannelOutboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
       var bytes = (ByteBuf) message;
+      if (!bytes.isReadable()) {
+        bytes.release();
+        return;
+      }
       int answer = bytes.readByte();
-      if (answer == Detour.CONNECTED && connected.trySuccess()) {
+      if (answer == Detour.CUT) {
+        startTimeout(context, 0);
+        channelRead(context, bytes);
+      } else if (answer == Detour.CONNECTED && connected.trySuccess()) {
         context.pipeline().remove(this).fireChannelActive().fireChannelRead(bytes);
       } else {
         bytes.release();

@@ -43,13 +43,16 @@ final class RelayedConnection {
 
   /** Returns when both sockets may be closed. */
   void run(InetSocketAddress address) throws IOException, InterruptedException {
+    dialler.setTcpNoDelay(true);
+    if (isCut.getAsBoolean()) {
+      dialler.getOutputStream().write(Detour.CUT);
+    }
     if (!hold(dialler, new ByteArrayOutputStream())) {
       return;
     }
     try {
       target.connect(address, CONNECT_TIMEOUT_MILLIS);
       target.setTcpNoDelay(true);
-      dialler.setTcpNoDelay(true);
       answer(Detour.CONNECTED);
       var back = THREADS.newThread(() -> copy(target, dialler));
       back.start();
