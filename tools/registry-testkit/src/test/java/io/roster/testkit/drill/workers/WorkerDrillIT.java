@@ -40,6 +40,7 @@ class WorkerDrillIT {
   }
 
   @Test
+  @Tag("alone")
   @Timeout(600)
   void a_full_memory_store_survives_the_kill_of_a_node() throws Exception {
     var options =
