@@ -81,13 +81,13 @@ def start_nodes(ports):
     wait_for("ready nodes", lambda: all(request(port + 200, "/health/ready") for port in ports))
 
 
-def start_application(port):
+def start_application(port, *options):
     home = os.environ.get("JAVA21_HOME") or os.environ.get("JAVA_HOME")
     links = ",".join(f"127.0.0.1:{node + 100}" for node in NODES)
     start(port, f"{home}/bin/java" if home else "java", *SMALL_JVM, "-jar", JAR,
           f"--server.port={port}", f"--roster.client.addresses={links}",
           "--spring.profiles.active=" + ("caller" if port == CALLER else "default"),
-          "--management.health.roster.enabled=true", "--management.endpoint.health.show-details=always")
+          "--management.health.roster.enabled=true", "--management.endpoint.health.show-details=always", *options)
 
 
 def stop(ports, how):
@@ -177,13 +177,18 @@ def check_all():
 def check_short():
     instance = INSTANCES[0]
     start_application(CALLER)
-    start_application(instance)
+    properties = Path(logs.name, "refreshed.properties")
+    properties.write_text("management.endpoints.web.exposure.include=serviceregistry,refresh\n")
+    start_application(instance, f"--spring.config.additional-location={properties}")
     start_nodes(NODES[:1])
     wait_for("a reply", lambda: call() == instance)
     set_status(instance, "OUT_OF_SERVICE")
     wait_for("no instance in service", lambda: call() is None)
     set_status(instance, "UP")
     wait_for("a reply again", lambda: call() == instance)
+    properties.write_text(properties.read_text() + "roster.cloud.metadata.status=DOWN\n")
+    expect(request(instance, "/actuator/refresh", "{}"), "a refresh")
+    wait_for("the refreshed metadata", lambda: call() is None)
     print("ok: the load balancer finds and drops an instance")
 
 

@@ -8,11 +8,11 @@ import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
 import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
 import org.springframework.cloud.commons.util.InetUtils;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Fallback;
 import org.springframework.context.annotation.Import;
-import org.springframework.core.env.Environment;
 
 /** The beans for Spring Cloud, on a node or a client. */
 @Configuration(proxyBeanMethods = false)
@@ -40,15 +40,22 @@ final class CloudBeans {
 
     @Bean
     @Fallback
-    RosterServiceRegistry rosterServiceRegistry(ClusterRegistry registry, Environment environment) {
-      return new RosterServiceRegistry(registry, new RosterSettings(environment).timeToLive());
+    RosterServiceRegistry rosterServiceRegistry(
+        ClusterRegistry registry, ConfigurableApplicationContext context) {
+      return new RosterServiceRegistry(registry, context);
     }
 
     @Bean
     @Fallback
     OwnRegistration rosterRegistration(
-        Environment environment, ObjectProvider<InetUtils> interfaces) {
-      return new OwnRegistration(environment, interfaces);
+        ApplicationContext context, ObjectProvider<InetUtils> interfaces) {
+      return new OwnRegistration(context, interfaces);
+    }
+
+    @Bean
+    RegistrationUpdates rosterRegistrationUpdates(
+        RosterServiceRegistry registry, OwnRegistration registration) {
+      return new RegistrationUpdates(registry, registration);
     }
 
     @Bean

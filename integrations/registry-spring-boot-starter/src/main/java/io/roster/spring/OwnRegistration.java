@@ -2,28 +2,28 @@ package io.roster.spring;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
 import io.roster.net.internal.input.Quantities;
 import io.roster.net.internal.input.UserValues;
 import java.net.InetAddress;
 import java.net.URI;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.commons.util.InetUtils;
+import org.springframework.context.ApplicationContext;
 import org.springframework.core.env.Environment;
 
 /** This application as an instance. The application may change its metadata until it registers. */
 final class OwnRegistration implements Registration {
 
-  private static final String MANAGEMENT_PORT = "management.port";
-  private static final Bindable<Map<String, String>> TEXTS =
-      Bindable.mapOf(String.class, String.class);
-
+  private final ApplicationContext context;
   private final Environment environment;
   private final String service;
   private final String host;
@@ -31,11 +31,16 @@ final class OwnRegistration implements Registration {
   private final Optional<String> instanceId;
   private final Map<String, String> metadata;
   private final boolean hasTls;
-  private final boolean statesManagementPort;
+
+  /** The metadata from the properties and of Actuator, as last read. Guarded by this. */
+  private Map<String, String> configured;
+
+  private Map<String, String> actuator = Map.of();
 
   /** Reads each property once, because {@code ${random.uuid}} differs each time. */
-  OwnRegistration(Environment environment, ObjectProvider<InetUtils> interfaces) {
-    this.environment = environment;
+  OwnRegistration(ApplicationContext context, ObjectProvider<InetUtils> interfaces) {
+    this.context = context;
+    environment = context.getEnvironment();
     var settings = new RosterSettings(environment);
     service = settings.text("spring.application.name").orElse("");
     host =
@@ -45,13 +50,13 @@ final class OwnRegistration implements Registration {
                 .orElseGet(() -> ownHost(settings, interfaces)));
     port = settings.parse(RosterSettings.CLOUD_PORT, OwnRegistration::port);
     instanceId = settings.parse(RosterSettings.CLOUD_INSTANCE, UserValues::text);
-    metadata = new HashMap<>(settings.get(RosterSettings.CLOUD_METADATA, TEXTS).orElse(Map.of()));
-    statesManagementPort = metadata.containsKey(MANAGEMENT_PORT);
-    // As in Spring Boot, any key of server.ssl turns it on.
-    hasTls =
-        settings
-            .get("server.ssl.enabled", Bindable.of(Boolean.class))
-            .orElseGet(() -> settings.get("server.ssl", TEXTS).isPresent());
+    configured = configuredMetadata();
+    metadata = new ConcurrentHashMap<>(configured);
+    hasTls = settings.hasTls("server.ssl").orElse(false);
+  }
+
+  private Map<String, String> configuredMetadata() {
+    return new RosterSettings(environment).texts(RosterSettings.CLOUD_METADATA).orElse(Map.of());
   }
 
   private static String ownHost(RosterSettings settings, ObjectProvider<InetUtils> interfaces) {
@@ -113,12 +118,42 @@ final class OwnRegistration implements Registration {
   }
 
   /** Call it when the web servers have started. */
-  void addManagementPort() {
-    String management = environment.getProperty("local.management.port");
-    if (!statesManagementPort
-        && management != null
-        && !management.equals(environment.getProperty("local.server.port"))) {
-      metadata.put(MANAGEMENT_PORT, management);
+  synchronized void addActuator() {
+    actuator = ActuatorMetadata.of(context, this, configured);
+    metadata.putAll(actuator);
+  }
+
+  /**
+   * Applies the changes of the properties, and leaves other keys as the application has set them.
+   * Changes nothing if {@code announce} throws.
+   *
+   * @param announce gets the configured status, if that has changed
+   */
+  synchronized void refresh(Consumer<Optional<String>> announce) {
+    var next = configuredMetadata();
+    var before = Map.copyOf(metadata);
+    var changes = Maps.difference(configured, next);
+    if (changes.areEqual()) {
+      return;
     }
+    actuator.forEach(metadata::remove);
+    metadata.keySet().removeAll(changes.entriesOnlyOnLeft().keySet());
+    metadata.putAll(changes.entriesOnlyOnRight());
+    changes.entriesDiffering().forEach((key, value) -> metadata.put(key, value.rightValue()));
+    var nextActuator = ActuatorMetadata.of(context, this, next);
+    nextActuator.forEach(metadata::putIfAbsent);
+    try {
+      announce.accept(Optional.of(status(next)).filter(it -> !it.equals(status(configured))));
+    } catch (IllegalArgumentException e) {
+      metadata.putAll(before);
+      metadata.keySet().retainAll(before.keySet());
+      throw e;
+    }
+    configured = next;
+    actuator = nextActuator;
+  }
+
+  private static String status(Map<String, String> metadata) {
+    return metadata.getOrDefault(ServiceNames.STATUS, ServiceNames.UP);
   }
 }

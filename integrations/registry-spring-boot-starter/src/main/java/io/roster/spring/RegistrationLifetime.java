@@ -50,7 +50,7 @@ final class RegistrationLifetime
           "the application is not announced: it has neither a web server nor roster.cloud.port");
       return;
     }
-    registration.addManagementPort();
+    registration.addActuator();
     context.publishEvent(new InstancePreRegisteredEvent(this, registration));
     try {
       registry.register(registration);

@@ -1,43 +1,109 @@
 package io.roster.spring;
 
+import static com.google.common.base.Preconditions.checkArgument;
+import static io.roster.spring.ServiceNames.OUT_OF_SERVICE;
+import static io.roster.spring.ServiceNames.STARTING;
+import static io.roster.spring.ServiceNames.STATUS;
+import static io.roster.spring.ServiceNames.UP;
 import static java.util.Objects.requireNonNull;
 
 import io.roster.net.client.Announcement;
 import io.roster.net.client.ClusterRegistry;
+import io.roster.net.internal.input.UserValues;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.context.ConfigurableApplicationContext;
 
-/** Keeps an announcement for each registration. Thread-safe. */
+/**
+ * Keeps an announcement for each registration. While the application stops, it ignores what it can
+ * no longer do, because an exception in a listener would abort Spring's shutdown. Thread-safe.
+ */
 final class RosterServiceRegistry implements ServiceRegistry<Registration> {
 
-  private record Announced(Announcement announcement, Map<String, String> metadata) {}
+  private static final int METADATA_CHARS_MAX = 1024;
+
+  /** {@code status} is the one that was asked for, whatever the readiness is. */
+  private record Announced(
+      Announcement announcement, Map<String, String> metadata, String status) {}
 
   private final ClusterRegistry registry;
+  private final ConfigurableApplicationContext context;
   private final Duration timeToLive;
+  private final boolean followsReadiness;
+  private final boolean springHasHook;
 
-  /** By global name. Guarded by this. */
+  /** By global name. This and the following fields are guarded by this. */
   private final Map<String, Announced> announced = new HashMap<>();
 
-  RosterServiceRegistry(ClusterRegistry registry, Duration timeToLive) {
+  /** Empty until the application registers itself. It stays after the withdrawal. */
+  private String ownName = "";
+
+  /**
+   * The status of an application that follows its readiness, unless another than UP was asked for.
+   */
+  private String readiness = STARTING;
+
+  private boolean hasEnded;
+
+  RosterServiceRegistry(ClusterRegistry registry, ConfigurableApplicationContext context) {
     this.registry = registry;
-    this.timeToLive = timeToLive;
+    this.context = context;
+    var settings = new RosterSettings(context.getEnvironment());
+    timeToLive = settings.timeToLive();
+    followsReadiness =
+        settings.parse(RosterSettings.CLOUD_READINESS, UserValues::isTrue).orElse(false);
+    springHasHook =
+        settings.get("spring.main.register-shutdown-hook", Bindable.of(Boolean.class)).orElse(true);
   }
 
   /** Does not wait for the cluster. A repetition updates the metadata, and keeps the status. */
   @Override
-  public synchronized void register(@Nullable Registration registration) {
+  public void register(@Nullable Registration registration) {
     String name = ServiceNames.name(requireNonNull(registration, "registration"));
     var metadata = ServiceNames.metadata(registration);
-    Announced before = announced.get(name);
-    if (before == null) {
-      announced.put(name, new Announced(registry.announce(name, metadata, timeToLive), metadata));
-    } else {
-      update(name, before.announcement, metadata, status(name));
+    synchronized (this) {
+      if (registration instanceof OwnRegistration) {
+        ownName = name;
+      }
+      Announced before = announced.get(name);
+      if (before != null) {
+        announce(name, metadata, before.status);
+        return;
+      }
+      if (!isStopping()) {
+        String status = requireNonNull(metadata.get(STATUS));
+        // With readiness, that decides when the start is over.
+        announce(name, metadata, isFollowing(name) && status.equals(STARTING) ? UP : status);
+      }
+    }
+    ServiceNames.warnUnlessHostName(registration.getServiceId());
+  }
+
+  /** Announces the application's current metadata, unless it is withdrawn. */
+  synchronized void refresh(OwnRegistration registration, Optional<String> status) {
+    Announced before = announced.get(ownName);
+    if (before != null) {
+      announce(
+          ownName,
+          ServiceNames.metadata(registration),
+          status.map(ServiceNames::status).orElse(before.status));
+    }
+  }
+
+  synchronized void setReady(boolean isReady) {
+    if (followsReadiness) {
+      readiness = isReady ? UP : OUT_OF_SERVICE;
+      Announced own = announced.get(ownName);
+      if (own != null) {
+        announce(ownName, own.metadata, own.status);
+      }
     }
   }
 
@@ -50,17 +116,20 @@ final class RosterServiceRegistry implements ServiceRegistry<Registration> {
   public synchronized void setStatus(Registration registration, String status) {
     String name = ServiceNames.name(registration);
     Announced before = announced.get(name);
-    if (before == null) {
+    if (before != null) {
+      announce(name, before.metadata, ServiceNames.status(status));
+    } else if (!isStopping() && !name.equals(ownName)) {
       throw new IllegalStateException("expected a registered instance, got: " + name);
     }
-    update(name, before.announcement, before.metadata, ServiceNames.status(status));
   }
 
   /** Returns a map with the key {@code status}, which Actuator's endpoint shows as JSON. */
   @Override
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Spring Cloud's signature
   public synchronized <T> T getStatus(Registration registration) {
-    return (T) Map.of(ServiceNames.STATUS, status(ServiceNames.name(registration)));
+    String name = ServiceNames.name(registration);
+    Announced now = announced.get(name);
+    return (T) Map.of(STATUS, now == null ? "UNKNOWN" : shown(name, now.status));
   }
 
   @Override
@@ -72,17 +141,57 @@ final class RosterServiceRegistry implements ServiceRegistry<Registration> {
     return List.copyOf(announced.keySet());
   }
 
-  private String status(String name) {
-    Announced now = announced.get(name);
-    return now == null ? "UNKNOWN" : requireNonNull(now.metadata.get(ServiceNames.STATUS));
+  private boolean isStopping() {
+    return hasEnded || context.isClosed();
   }
 
-  private void update(
-      String name, Announcement announcement, Map<String, String> metadata, String status) {
-    var next = new HashMap<>(metadata);
-    next.put(ServiceNames.STATUS, status);
-    announcement.update(next);
-    announced.put(name, new Announced(announcement, next));
+  private boolean isFollowing(String name) {
+    return followsReadiness && name.equals(ownName);
+  }
+
+  private String shown(String name, String status) {
+    return isFollowing(name) && status.equals(UP) ? readiness : status;
+  }
+
+  private void announce(String name, Map<String, String> metadata, String status) {
+    var sent = new HashMap<>(metadata);
+    // Measured with the longest status, so that no change of the readiness can fail.
+    sent.put(STATUS, OUT_OF_SERVICE);
+    if (chars(sent) > METADATA_CHARS_MAX) {
+      sent.remove(ActuatorMetadata.PROMETHEUS);
+    }
+    checkArgument(
+        !isFollowing(name) || chars(sent) <= METADATA_CHARS_MAX,
+        "expected metadata of at most %s characters, got: %s",
+        METADATA_CHARS_MAX,
+        chars(sent));
+    sent.put(STATUS, shown(name, status));
+    try {
+      announced.put(name, new Announced(send(name, sent), metadata, status));
+    } catch (IllegalStateException e) {
+      // The JVM is exiting, or the client or node has stopped. Neither comes back.
+      hasEnded = true;
+      announced.remove(name);
+    }
+  }
+
+  private Announcement send(String name, Map<String, String> metadata) {
+    Announced before = announced.get(name);
+    if (before != null) {
+      before.announcement.update(metadata);
+      return before.announcement;
+    }
+    Announcement announcement = registry.announce(name, metadata, timeToLive);
+    if (springHasHook) {
+      announcement.keepAtExit();
+    }
+    return announcement;
+  }
+
+  private static int chars(Map<String, String> metadata) {
+    return metadata.entrySet().stream()
+        .mapToInt(it -> it.getKey().length() + it.getValue().length())
+        .sum();
   }
 
   /** Waits outside the monitor, which would pin a virtual thread before JDK 24. */

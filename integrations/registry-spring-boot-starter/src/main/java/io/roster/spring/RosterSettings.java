@@ -37,6 +37,7 @@ record RosterSettings(Environment environment) {
   static final String CLOUD_PORT = "roster.cloud.port";
   static final String CLOUD_INSTANCE = "roster.cloud.instance-id";
   static final String CLOUD_METADATA = "roster.cloud.metadata";
+  static final String CLOUD_READINESS = "roster.cloud.follow-readiness";
   static final String CLOUD_TTL = "roster.cloud.ttl";
 
   /** The keys that {@code reference.conf} does not have. */
@@ -52,6 +53,7 @@ record RosterSettings(Environment environment) {
           CLOUD_PORT,
           CLOUD_INSTANCE,
           CLOUD_METADATA,
+          CLOUD_READINESS,
           CLOUD_TTL);
 
   private static final Logger LOG = LoggerFactory.getLogger(RosterSettings.class);
@@ -67,6 +69,16 @@ record RosterSettings(Environment environment) {
 
   List<String> list(String key) {
     return get(key, Bindable.listOf(String.class)).orElse(List.of());
+  }
+
+  Optional<Map<String, String>> texts(String key) {
+    return get(key, Bindable.mapOf(String.class, String.class));
+  }
+
+  /** As in Spring Boot, any key under the prefix turns it on. Empty if there is none. */
+  Optional<Boolean> hasTls(String prefix) {
+    return get(prefix + ".enabled", Bindable.of(Boolean.class))
+        .or(() -> texts(prefix).map(keys -> true));
   }
 
   /** The value of a key, parsed as {@code roster node} does it. */

@@ -4,11 +4,15 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.net.InetAddresses;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.http.HttpStatus;
@@ -22,10 +26,13 @@ final class ServiceNames {
   static final String SECURE = "secure";
   static final String STATUS = "status";
   static final String UP = "UP";
+  static final String STARTING = "STARTING";
+  static final String OUT_OF_SERVICE = "OUT_OF_SERVICE";
+
+  private static final Logger LOG = LoggerFactory.getLogger(ServiceNames.class);
 
   /** Any other status gets requests, because other programs may use that key with their words. */
-  private static final List<String> NOT_UP =
-      List.of("OUT_OF_SERVICE", "DOWN", "STARTING", "UNKNOWN");
+  private static final List<String> NOT_UP = List.of(OUT_OF_SERVICE, "DOWN", STARTING, "UNKNOWN");
 
   private static final Pattern HOST_PORT =
       Pattern.compile("(?:https?://)?([\\w.-]+|\\[[\\p{XDigit}:.]+]):(\\d{1,5})/?");
@@ -59,6 +66,24 @@ final class ServiceNames {
       metadata.put(SECURE, "true");
     }
     return instance(name(instance), metadata).getMetadata();
+  }
+
+  static void warnUnlessHostName(String service) {
+    if (!isHostName(service)) {
+      LOG.warn(
+          "the service name \"{}\" is no host name: load balancers cannot call it, and it can break"
+              + " the routes of Spring Cloud Gateway. Use only letters, digits and inner hyphens",
+          service.replaceAll("\\p{C}", "?"));
+    }
+  }
+
+  /** Asks {@code URI}, as Spring Cloud does. */
+  private static boolean isHostName(String service) {
+    try {
+      return service.equals(new URI("lb://" + service).getHost());
+    } catch (URISyntaxException e) {
+      return false;
+    }
   }
 
   static String address(ServiceInstance instance) {

@@ -1,7 +1,9 @@
 package io.roster.spring;
 
+import com.google.common.collect.Sets;
 import io.roster.net.client.ClusterRegistry;
 import io.roster.net.client.NameWatch;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -73,10 +75,14 @@ final class ServiceWatch implements SmartLifecycle, AutoCloseable {
 
   private void publishChanges() {
     long published = 0;
+    Set<String> checked = Set.of();
     while (!isClosed) {
       long version = table.version();
       if (isRunning && version != published) {
         published = version;
+        var services = Set.copyOf(table.services());
+        Sets.difference(services, checked).forEach(ServiceNames::warnUnlessHostName);
+        checked = services;
         try {
           events.publishEvent(new HeartbeatEvent(this, version));
         } catch (Throwable thrown) {

@@ -182,6 +182,36 @@ class SpringCloudIT {
             });
   }
 
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource({"servlet, ''", "reactive, ''", "servlet, 0"})
+  void the_announced_url_serves_the_metrics(String type, String managementPort) throws Exception {
+    try (var web =
+        new SpringApplicationBuilder(Web.class)
+            .properties(
+                "spring.application.name=web",
+                "spring.main.web-application-type=" + type,
+                "spring.main.banner-mode=off",
+                "server.address=127.0.0.1",
+                "server.port=0",
+                "server.servlet.context-path=/context",
+                "spring.mvc.servlet.path=/mvc",
+                "spring.webflux.base-path=/flux",
+                "management.server.port=" + managementPort,
+                "management.server.base-path=/apart",
+                "management.endpoints.web.base-path=/manage/",
+                "management.endpoints.web.path-mapping.prometheus=prom",
+                "management.endpoints.web.exposure.include=prometheus",
+                "roster.client.addresses=127.0.0.1:1",
+                "roster.cloud.enabled=true")
+            .run()) {
+      String url = web.getBean(OwnRegistration.class).getMetadata().get("actuator.prometheus");
+      try (var metrics = URI.create(url).toURL().openStream()) {
+        assertThat(metrics.readAllBytes()).asString().contains("roster_client_connected");
+      }
+    }
+  }
+
   @Test
   void without_the_property_there_are_no_beans_for_spring_cloud() {
     runner
@@ -249,6 +279,7 @@ class SpringCloudIT {
     "roster.cloud.host=http://a, expected an address as host:port",
     "roster.cloud.port=0, roster.cloud.port: expected 1 to 65535",
     "roster.cloud.ttl=2h, roster.cloud.ttl: expected 1 s to 1 h",
+    "roster.cloud.follow-readiness=maybe, option roster.cloud.follow-readiness",
     "roster.cloud.hots=a, got: roster.cloud.hots"
   })
   void a_wrong_property_fails_the_start(String property, String message) {

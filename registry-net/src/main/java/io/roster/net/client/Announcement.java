@@ -27,6 +27,7 @@ public final class Announcement implements AutoCloseable {
   private record Registered(Lease lease, Map<String, String> metadata) {}
 
   private final LeaseKeeper keeper;
+  private final ExitClosers atExit;
   private final String name;
   private final Duration timeToLive;
   private final BlockingQueue<Boolean> wakeUp = new ArrayBlockingQueue<>(1);
@@ -39,8 +40,14 @@ public final class Announcement implements AutoCloseable {
   /** The attempts in a row that found another owner. Confined to the keeper's thread. */
   private long timesTaken;
 
-  Announcement(LeaseKeeper keeper, String name, Map<String, String> metadata, Duration timeToLive) {
+  Announcement(
+      LeaseKeeper keeper,
+      ExitClosers atExit,
+      String name,
+      Map<String, String> metadata,
+      Duration timeToLive) {
     this.keeper = keeper;
+    this.atExit = atExit;
     this.name = name;
     this.timeToLive = timeToLive;
     latest = metadata;
@@ -56,6 +63,15 @@ public final class Announcement implements AutoCloseable {
     checkState(!keeper.isStopping(), "announcement %s: it has ended", name);
     latest = EarlyChecks.metadata(metadata);
     wakeUp.offer(true);
+  }
+
+  /**
+   * Keeps the name while the JVM exits, for a framework that closes this at a time of its choice.
+   *
+   * @hidden Internal: only Roster calls it.
+   */
+  public void keepAtExit() {
+    atExit.remove(keeper);
   }
 
   /** Whether this program owns the name, as far as it knows. */

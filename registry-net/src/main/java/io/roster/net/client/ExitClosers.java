@@ -26,7 +26,7 @@ final class ExitClosers {
     var unused = keeper.stopped.thenRun(() -> remove(keeper));
   }
 
-  private synchronized void remove(LeaseKeeper keeper) {
+  synchronized void remove(LeaseKeeper keeper) {
     keepers.remove(keeper);
     if (keepers.isEmpty() && hook != null) {
       try {

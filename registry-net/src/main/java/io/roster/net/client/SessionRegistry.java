@@ -57,7 +57,8 @@ final class SessionRegistry implements ClusterRegistry {
     EarlyChecks.name(name);
     EarlyChecks.timeToLive(timeToLive, Duration.ofSeconds(1));
     var keeper = keeper("announcement", name, timeToLive);
-    var announcement = new Announcement(keeper, name, EarlyChecks.metadata(metadata), timeToLive);
+    var announcement =
+        new Announcement(keeper, atExit, name, EarlyChecks.metadata(metadata), timeToLive);
     atExit.add(keeper);
     keeper.start(announcement::keepRegistered);
     return announcement;

@@ -1,0 +1,295 @@
+package io.roster.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.springframework.boot.availability.ReadinessState.ACCEPTING_TRAFFIC;
+import static org.springframework.boot.availability.ReadinessState.REFUSING_TRAFFIC;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.roster.net.client.NameEntry;
+import io.roster.net.client.RosterClient;
+import io.roster.node.RosterNode;
+import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.core.env.MapPropertySource;
+
+/**
+ * What a node sees of an instance that changes. Registering by hand spares the notice at the end.
+ */
+class RegistrationChangesIT {
+
+  private static final ConditionFactory EVENTUALLY =
+      await().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(1));
+
+  @AutoClose private static RosterNode node;
+
+  @BeforeAll
+  static void startNode() throws Exception {
+    node = RosterNode.builder(NodeOptions.loopback("a").withClientOwns("services/")).start();
+    assertThat(node.awaitReady(Duration.ofMinutes(1))).isTrue();
+  }
+
+  private final String[] properties = {
+    "spring.application.name=shop",
+    "spring.main.web-application-type=none",
+    "spring.cloud.service-registry.auto-registration.enabled=false",
+    "roster.client.addresses=" + link(),
+    "roster.cloud.enabled=true",
+    "roster.cloud.host=127.0.0.1",
+    "roster.cloud.port=80"
+  };
+  private final ApplicationContextRunner runner =
+      new ApplicationContextRunner()
+          .withConfiguration(AutoConfigurations.of(RosterAutoConfiguration.class))
+          .withPropertyValues(properties);
+
+  @Test
+  void the_status_follows_readiness_unless_somebody_has_taken_the_instance_out() {
+    runner
+        .withPropertyValues("roster.cloud.follow-readiness=true")
+        .run(
+            context -> {
+              var shop = Instance.registered(context);
+              shop.awaitStatus("STARTING");
+              AvailabilityChangeEvent.publish(context, ACCEPTING_TRAFFIC);
+              shop.awaitStatus("UP");
+              AvailabilityChangeEvent.publish(context, REFUSING_TRAFFIC);
+              shop.awaitStatus("OUT_OF_SERVICE");
+              shop.setStatus("UP");
+              shop.awaitStatus("OUT_OF_SERVICE");
+
+              shop.setStatus("DOWN");
+              AvailabilityChangeEvent.publish(context, ACCEPTING_TRAFFIC);
+              shop.awaitStatus("DOWN");
+              shop.setStatus("UP");
+              shop.awaitStatus("UP");
+            });
+  }
+
+  @Test
+  void by_default_the_status_ignores_readiness() {
+    runner.run(
+        context -> {
+          var shop = Instance.registered(context);
+          AvailabilityChangeEvent.publish(context, REFUSING_TRAFFIC);
+          shop.awaitStatus("UP");
+        });
+  }
+
+  @Test
+  void a_refresh_announces_valid_changes_and_keeps_what_the_application_has_set() {
+    runner.run(
+        context -> {
+          refresh(context, Map.of("weight", "1", "old", "x"));
+          context.getBean(OwnRegistration.class).getMetadata().put("own", "y");
+          var shop = Instance.registered(context);
+          shop.setStatus("DOWN");
+
+          refresh(context, Map.of("weight", "2", "large", "x".repeat(1024)));
+          assertThat(shop.own.getMetadata())
+              .isEqualTo(Map.of("weight", "1", "old", "x", "own", "y"));
+          refresh(context, Map.of("weight", "50", "new", "z"));
+          var expected =
+              Map.of(
+                  "address",
+                  "127.0.0.1:80",
+                  "status",
+                  "DOWN",
+                  "weight",
+                  "50",
+                  "new",
+                  "z",
+                  "own",
+                  "y");
+          EVENTUALLY.untilAsserted(() -> assertThat(announced()).isEqualTo(expected));
+
+          refresh(context, Map.of("status", "out_of_service"));
+          shop.awaitStatus("OUT_OF_SERVICE");
+          shop.registry.deregister(shop.own);
+          refresh(context, Map.of("weight", "3"));
+          shop.awaitStatus("UNKNOWN");
+        });
+  }
+
+  @Test
+  void full_metadata_goes_without_the_url_and_needs_room_to_follow_readiness() {
+    var full =
+        runner
+            .withPropertyValues("roster.cloud.metadata.k=" + "x".repeat(990))
+            .withBean("prometheusEndpoint", Object.class);
+    full.run(
+        context -> {
+          context.getBean(OwnRegistration.class).addActuator();
+          Instance.registered(context).awaitStatus("UP");
+          EVENTUALLY.untilAsserted(
+              () -> assertThat(announced()).containsOnlyKeys("address", "status", "k"));
+        });
+    full.withPropertyValues("roster.cloud.follow-readiness=true")
+        .run(
+            context ->
+                assertThatThrownBy(() -> Instance.registered(context))
+                    .hasMessageContaining("at most 1024 characters"));
+  }
+
+  @Test
+  void a_stopping_application_ignores_changes() {
+    runner.run(
+        context -> {
+          var shop = Instance.registered(context);
+          shop.registry.deregister(shop.own);
+          shop.setStatus("DOWN");
+          context.close();
+          shop.registry.register(shop.own);
+          shop.setStatus("UP");
+          shop.awaitStatus("UNKNOWN");
+        });
+    runner.run(
+        context -> {
+          var shop = Instance.registered(context);
+          context.getBean(RosterClient.class).close();
+          shop.setStatus("DOWN");
+          shop.awaitStatus("UNKNOWN");
+        });
+  }
+
+  @Test
+  @Tag("slow")
+  void an_exiting_jvm_leaves_the_withdrawal_to_spring(@TempDir Path folder) throws Exception {
+    Path log = folder.resolve("log");
+    var command =
+        new ProcessBuilder(
+            System.getProperty("java.home") + "/bin/java",
+            "-XX:TieredStopAtLevel=1",
+            "-cp",
+            System.getProperty("java.class.path"),
+            Exiting.class.getName());
+    for (String property : properties) {
+      command.command().add("--" + property);
+    }
+    Process program = command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      assertThat(program.waitFor(3, TimeUnit.MINUTES)).isTrue();
+      assertThat(Files.readString(log)).contains("the node saw DOWN during the exit");
+    } finally {
+      program.destroyForcibly();
+    }
+  }
+
+  static final class Exiting {
+    private Exiting() {}
+
+    public static void main(String[] args) {
+      var context = SpringApplication.run(RosterAutoConfiguration.class, args);
+      var shop = Instance.registered(context);
+      var client = context.getBean(RosterClient.class);
+      context.addApplicationListener(
+          event -> {
+            if (event instanceof ContextClosedEvent) {
+              shop.setStatus("DOWN");
+              await()
+                  .atMost(Duration.ofMinutes(1))
+                  .until(
+                      () ->
+                          client.names("services/shop/").stream()
+                              .anyMatch(it -> it.metadata().containsValue("DOWN")));
+              System.out.println("the node saw DOWN during the exit");
+            }
+          });
+      System.exit(0);
+    }
+  }
+
+  @Test
+  void an_own_or_discovered_name_that_is_no_host_name_gets_a_warning() {
+    var logger = (Logger) LoggerFactory.getLogger(ServiceNames.class);
+    var log = new ListAppender<ILoggingEvent>();
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    logger.addAppender(log);
+    try (var _ = node.announce("services/a_b/1", Map.of("address", "127.0.0.1:80"))) {
+      runner
+          .withPropertyValues(
+              "spring.application.name=Order Service",
+              "spring.cloud.discovery.blocking.enabled=false",
+              "spring.cloud.discovery.reactive.enabled=false")
+          .run(Instance::registered);
+      runner.run(
+          context -> {
+            Instance.registered(context).awaitStatus("UP");
+            EVENTUALLY.untilAsserted(
+                () ->
+                    assertThat(log.list)
+                        .map(it -> it.getArgumentArray()[0])
+                        .containsOnly("Order Service", "a_b"));
+          });
+    } finally {
+      logger.detachAppender(log);
+    }
+  }
+
+  private record Instance(RosterServiceRegistry registry, OwnRegistration own) {
+    static Instance registered(ApplicationContext context) {
+      var instance =
+          new Instance(
+              context.getBean(RosterServiceRegistry.class), context.getBean(OwnRegistration.class));
+      instance.registry.register(instance.own);
+      return instance;
+    }
+
+    void setStatus(String status) {
+      registry.setStatus(own, status);
+    }
+
+    void awaitStatus(String status) {
+      assertThat(registry.<Map<String, String>>getStatus(own)).containsEntry("status", status);
+      EVENTUALLY.until(() -> announced().getOrDefault("status", "UNKNOWN"), status::equals);
+    }
+  }
+
+  private static HostPort link() {
+    return HostPort.of(node.linkAddress());
+  }
+
+  private static Map<String, String> announced() {
+    return node.names("services/shop/").stream()
+        .map(NameEntry::metadata)
+        .findAny()
+        .orElse(Map.of());
+  }
+
+  /** The check of examples/services covers the way from Actuator's endpoint to here. */
+  private static void refresh(
+      ConfigurableApplicationContext context, Map<String, String> metadata) {
+    var values = new HashMap<String, Object>();
+    metadata.forEach((key, value) -> values.put("roster.cloud.metadata." + key, value));
+    context
+        .getEnvironment()
+        .getPropertySources()
+        .addLast(new MapPropertySource("refreshed", values));
+    context.getBean(RegistrationUpdates.class).refresh();
+  }
+}
