@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.common.base.Stopwatch;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
+import com.sun.net.httpserver.HttpServer;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.http.internal.HttpToken.Verb;
@@ -15,6 +16,7 @@ import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,10 +57,7 @@ class PrometheusIT {
   @Test
   void prometheus_follows_the_services_and_keeps_them_without_a_quorum(@TempDir Path folder)
       throws Exception {
-    Path tokens = folder.resolve("tokens");
-    String token =
-        HttpTokens.issue(tokens, "sd", List.of(Verb.FIND), List.of("services/"), List.of());
-    Files.writeString(folder.resolve("discovery-token"), token + "\n");
+    Path tokens = issueToken(folder);
     var a = nodes.launch(voter("a").withHttp(InetAddress.getLoopbackAddress(), 0, tokens));
     var seed = HostPort.of(a.gossipAddress());
     var b = nodes.launch(voter("b", seed));
@@ -94,6 +93,73 @@ class PrometheusIT {
     assertThat(outage.elapsed())
         .as("the time for services to return")
         .isGreaterThan(Duration.ofSeconds(15));
+  }
+
+  @Test
+  void a_spring_service_is_scraped_at_its_url_and_keeps_its_labels(@TempDir Path folder)
+      throws Exception {
+    var loopback = InetAddress.getLoopbackAddress();
+    var a = nodes.launch(NodeOptions.loopback("a").withHttp(loopback, 0, issueToken(folder)));
+    var server = HttpServer.create(new InetSocketAddress(loopback, 0), 0);
+    Map.of("/manage/prom", "spring", "/metrics", "plain")
+        .forEach(
+            (path, metric) ->
+                server.createContext(
+                    path,
+                    exchange -> {
+                      try (exchange) {
+                        exchange
+                            .getResponseHeaders()
+                            .set("Content-Type", "text/plain; version=0.0.4");
+                        exchange.sendResponseHeaders(200, 0);
+                        exchange
+                            .getResponseBody()
+                            .write(
+                                (metric + "{status=\"500\",area=\"heap\",job=\"x\"} 1\n")
+                                    .getBytes(UTF_8));
+                      }
+                    }));
+    server.start();
+    try {
+      String address = HostPort.of(server.getAddress()).toString();
+      var _ = a.announce("services/plain", Map.of("address", address, "status", "UP"));
+      var _ =
+          a.announce(
+              "services/shop/1",
+              Map.of(
+                  "address",
+                  "127.0.0.1:1",
+                  "status",
+                  "UP",
+                  "area",
+                  "sales",
+                  "zone",
+                  "west",
+                  "actuator.prometheus",
+                  "http://" + address + "/manage/prom"));
+      start(folder, HostPort.of(a.httpAddress().orElseThrow()));
+
+      awaitScraped("plain", "shop");
+      EVENTUALLY.untilAsserted(
+          () -> {
+            assertThat(get("/api/v1/query?query=spring").replace("\"", ""))
+                .contains(
+                    "{__name__:spring,area:heap,exported_job:x,instance:127.0.0.1:1,"
+                        + "job:services,service:shop,status:500,zone:west}");
+            assertThat(get("/api/v1/query?query=plain").replace("\"", ""))
+                .contains("exported_status:500", ",status:UP");
+          });
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  private static Path issueToken(Path folder) throws IOException {
+    Path tokens = folder.resolve("tokens");
+    String token =
+        HttpTokens.issue(tokens, "sd", List.of(Verb.FIND), List.of("services/"), List.of());
+    Files.writeString(folder.resolve("discovery-token"), token + "\n");
+    return tokens;
   }
 
   private static NodeOptions voter(String name, HostPort... seeds) {
