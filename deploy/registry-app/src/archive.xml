@@ -18,6 +18,9 @@
     <file>
       <source>target/notices/THIRD-PARTY.txt</source>
     </file>
+    <file>
+      <source>src/README.md</source>
+    </file>
   </files>
   <fileSets>
     <fileSet>

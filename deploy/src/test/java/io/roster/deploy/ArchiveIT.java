@@ -36,6 +36,11 @@ class ArchiveIT {
   }
 
   @Test
+  void the_archive_has_a_readme() {
+    assertThat(archive.home().resolve("README.md")).content().contains("bin/roster cluster");
+  }
+
+  @Test
   void a_node_loads_nothing_of_the_demo_or_the_drills() throws Exception {
     Path classes = archive.work().resolve("classes");
     Path log = archive.work().resolve("log");
