@@ -104,7 +104,8 @@ spec:
             - {name: ROSTER_STORE_PASSWORD_FILE, value: /etc/roster/store/password}
           ports:
             - {name: gossip, containerPort: 7001, protocol: UDP}
-            - {name: gossip-tcp, containerPort: 7001}
+            # Without its protocol, Kustomize would merge this port with the one above.
+            - {name: gossip-tcp, containerPort: 7001, protocol: TCP}
             - {name: link, containerPort: 7101}
             - {name: admin, containerPort: 7201}
             - {name: hazelcast, containerPort: 7301}

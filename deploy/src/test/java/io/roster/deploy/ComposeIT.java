@@ -3,21 +3,18 @@ package io.roster.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.roster.node.config.NodeOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.yaml.snakeyaml.Yaml;
 
-/** Checks the Compose file against a node's options. */
+/** Checks the Compose files against a node's options. */
 class ComposeIT {
 
   @TempDir Path root;
@@ -55,6 +52,12 @@ class ComposeIT {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b", "c"})
+  void a_node_of_the_registry_is_one_of_three_voters(String name) throws IOException {
+    new NodeEnvironment(root).assertVoter(ComposeFile.REGISTRY.variables(name));
+  }
+
   private NodeOptions options(String name) throws IOException {
     var node = service(name);
     var files = new NodeEnvironment(root);
@@ -63,14 +66,10 @@ class ComposeIT {
     files.writeSecret("/etc/roster-store/password");
     files.writeCertificates("/etc/roster/certs/" + name);
     files.writeSecret(node.get("volumes").findValue("target").asText());
-    var variables = new HashMap<String, String>();
-    node.get("environment").forEachEntry((key, value) -> variables.put(key, value.asText()));
-    return files.read(variables, Map.of());
+    return files.read(ComposeFile.SHOP.variables(name), Map.of());
   }
 
   private static JsonNode service(String name) throws IOException {
-    // Unlike Jackson, SnakeYAML resolves anchors.
-    Object yaml = new Yaml().load(Files.readString(Path.of("compose.yaml")));
-    return new ObjectMapper().valueToTree(yaml).at("/services/" + name);
+    return ComposeFile.SHOP.service(name);
   }
 }

@@ -195,7 +195,28 @@ class KubernetesIT {
             spec -> assertThat(spec.getPrivateKey().getEncoding()).isEqualTo("PKCS8"));
   }
 
+  /** The script .ci/kubernetes applies the whole overlay. */
+  @Test
+  void the_overlay_makes_the_pod_one_of_three_voters(@TempDir Path files) throws IOException {
+    var yaml = new YAMLMapper();
+    var overlay = yaml.readTree(Files.readString(Path.of("registry/kustomization.yaml")));
+    var variables = variables();
+    for (var change : yaml.readTree(overlay.at("/patches/0/patch").asText()).findValue("env")) {
+      if (change.has("$patch")) {
+        variables.remove(change.get("name").asText());
+      } else {
+        variables.put(change.get("name").asText(), change.get("value").asText());
+      }
+    }
+
+    new NodeEnvironment(files).assertVoter(variables);
+  }
+
   private NodeOptions options(Map<String, Object> flags) {
+    return new NodeEnvironment(root).read(variables(), flags);
+  }
+
+  private Map<String, String> variables() {
     var variables = new HashMap<String, String>();
     for (var variable : container.getEnv()) {
       var source = variable.getValueFrom();
@@ -205,7 +226,7 @@ class KubernetesIT {
               ? variable.getValue()
               : POD_FIELDS.getOrDefault(source.getFieldRef().getFieldPath(), ""));
     }
-    return new NodeEnvironment(root).read(variables, flags);
+    return variables;
   }
 
   /** Like the kubelet, sends no token and ignores the host name in the certificate. */

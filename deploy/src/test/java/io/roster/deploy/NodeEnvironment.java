@@ -45,6 +45,27 @@ record NodeEnvironment(Path root) {
     return OptionsReader.layered(Path.of(""), moved, flags).node();
   }
 
+  /** Asserts that the node serves clients as one of {@code roster cluster} does, but with TLS. */
+  void assertVoter(Map<String, String> variables) throws IOException {
+    for (var variable : variables.entrySet()) {
+      if (variable.getKey().endsWith("_FILE")) {
+        writeSecret(variable.getValue());
+      } else if (variable.getKey().endsWith("_CERTS")) {
+        writeCertificates(variable.getValue());
+      }
+    }
+    var options = read(variables, Map.of("roster.listen.advertise", "192.0.2.7"));
+
+    assertThat(options.quorumVoters()).hasSize(3).contains(options.name());
+    assertThat(options.seeds()).isNotEmpty();
+    assertThat(options.clientOwns()).containsExactly("*");
+    assertThat(options.security().certificates()).isPresent();
+    assertThat(options.storeUrl()).isEmpty();
+    assertThat(variables)
+        .containsEntry("ROSTER_HTTP_BIND", "0.0.0.0")
+        .containsEntry("ROSTER_HTTP_PORT", "7401");
+  }
+
   /** How long a service manager must wait after SIGTERM. */
   static Duration timeToLeave(NodeOptions options) {
     return options.drainTimeout().plus(options.stopTimeout());

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SystemdIT {
 
   private static final Path UNIT = Path.of("systemd/roster.service").toAbsolutePath();
+  private static final Path VOTER = Path.of("registry/systemd.conf");
 
   @TempDir Path root;
 
@@ -28,33 +30,52 @@ class SystemdIT {
     var files = new NodeEnvironment(root);
     files.writeSecret("/etc/roster/secret");
     files.writeCertificates("/etc/roster/certs");
-    var variables =
-        values("Environment")
-            .map(line -> line.replace("%l", "host").split("=", 2))
-            .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
 
-    var options = files.read(variables, Map.of("roster.listen.advertise", "192.0.2.7"));
+    var options = files.read(variables(UNIT), Map.of("roster.listen.advertise", "192.0.2.7"));
 
     assertThat(options.security().certificates()).isPresent();
-    assertThat(values("TimeoutStopSec").map(seconds -> Duration.ofSeconds(Long.parseLong(seconds))))
+    assertThat(
+            values(UNIT, "TimeoutStopSec")
+                .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds))))
         .singleElement()
         .matches(timeout -> timeout.compareTo(NodeEnvironment.timeToLeave(options)) > 0);
   }
 
   @Test
+  void the_drop_in_makes_the_node_one_of_three_voters() throws IOException {
+    var variables = new HashMap<>(variables(UNIT));
+    variables.putAll(variables(VOTER));
+
+    new NodeEnvironment(root).assertVoter(variables);
+  }
+
+  @Test
   @Requires(Requirement.SYSTEMD)
   void systemd_accepts_every_line_and_rates_the_exposure_below_two() throws Exception {
-    // verify fails if the executable is not installed.
-    var unit = root.resolve(UNIT.getFileName());
-    Files.writeString(unit, Files.readString(UNIT).replace("/opt/roster/bin/roster", "/bin/true"));
-
-    assertThat(Program.run("systemd-analyze", "verify", unit.toString()))
-        .doesNotContain("roster.service");
+    installAndVerify(UNIT, "roster.service");
+    installAndVerify(VOTER, "roster.service.d/registry.conf");
     Program.run("systemd-analyze", "security", "--offline=true", "--threshold=19", UNIT.toString());
   }
 
-  private static Stream<String> values(String key) throws IOException {
-    return Files.readAllLines(UNIT).stream()
+  private void installAndVerify(Path file, String target) throws Exception {
+    Files.createDirectories(root.resolve(target).getParent());
+    // verify fails if the executable is not installed.
+    Files.writeString(
+        root.resolve(target),
+        Files.readString(file).replace("/opt/roster/bin/roster", "/bin/true"));
+
+    assertThat(Program.run("systemd-analyze", "verify", root.resolve("roster.service").toString()))
+        .doesNotContain("roster.service");
+  }
+
+  private static Map<String, String> variables(Path file) throws IOException {
+    return values(file, "Environment")
+        .map(line -> line.replace("%l", "a").split("=", 2))
+        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+  }
+
+  private static Stream<String> values(Path file, String key) throws IOException {
+    return Files.readAllLines(file).stream()
         .filter(line -> line.startsWith(key + "="))
         .map(line -> line.substring(key.length() + 1));
   }
