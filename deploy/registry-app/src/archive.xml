@@ -11,6 +11,11 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
+      <source>../src/image/bin/start-java.sh</source>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>../src/image/bin/aot-cache.sh</source>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>

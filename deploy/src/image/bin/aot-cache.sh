@@ -4,6 +4,7 @@
 #   java       the executable
 #   jvm_args   the file with the flags of every JVM
 #   node_jars  the class path of a node, without wildcards
+#   collector  the user's collector, or nothing
 #   cache      the cache's file, or nothing. FILE.jars repeats the class path, FILE.sum has checksums, FILE.log a failure
 
 # Prints the jars of the given folders as a class path. Java's own wildcard has no fixed order, which a cache needs.
@@ -43,9 +44,11 @@ add_cache_options() { options+=("-XX:AOTCache=$cache" '-Xlog:aot*=off,cds*=off')
 train() (
   work=$(mktemp -d "$cache.work.XXXXXX") || exit
   trap 'rm -rf "$work"' EXIT
+  # G1 makes a cache that also suits other collectors, and $jvm_args may name one of those.
   # Only classes. Adapters are machine code for this processor, and an image runs on others.
   # The method profiles of this short run would keep the optimizing compiler from a node's hot code.
-  jvm=("$@" env -i "LC_ALL=${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" "$java" "@$jvm_args" -Xmx384m -XX:+UseG1GC -XX:TieredStopAtLevel=1
+  jvm=("$@" env -i "LC_ALL=${LC_ALL:-${LC_CTYPE:-${LANG:-}}}" "$java" "@$jvm_args" -Xmx384m -XX:TieredStopAtLevel=1
+    ${collector:+"-XX:-Use${collector}GC"} -XX:+UseG1GC
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTRecordTraining "-XX:AOTConfiguration=$work/classes" -cp "$node_jars")
   {
     sum_of_inputs >"$work/sum" &&

@@ -130,8 +130,9 @@ class OperatorCommandsIT {
     Path home = folder.resolve("archive");
     Files.createDirectories(home.resolve("bin"));
     Files.createDirectories(home.resolve("lib"));
-    Files.copy(
-        root().resolve("deploy/src/image/bin/aot-cache.sh"), home.resolve("lib/aot-cache.sh"));
+    for (String file : new String[] {"aot-cache.sh", "start-java.sh"}) {
+      Files.copy(root().resolve("deploy/src/image/bin/" + file), home.resolve("lib/" + file));
+    }
     Files.copy(root().resolve("deploy/registry-app/src/roster"), home.resolve("bin/roster"));
     // This java skips the options of the script, and runs the six arguments with our classes.
     Files.writeString(

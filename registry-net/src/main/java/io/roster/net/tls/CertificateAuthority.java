@@ -114,7 +114,6 @@ public final class CertificateAuthority {
             List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
                 "-J-XX:TieredStopAtLevel=1",
-                "-J-XX:+UseSerialGC",
                 // The password is public, so stretching it would only take time.
                 "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
                 "-J-Dkeystore.pkcs12.certPbeIterationCount=1",

@@ -90,6 +90,12 @@ public record JvmLaunch(
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
     command.addAll(jvmOptions);
+    // The launch scripts name the user's collector, and a JVM does not start with two.
+    String collector = System.getProperty("roster.collector");
+    if (collector != null) {
+      command.removeIf(option -> option.matches("-XX:[+-]Use(Serial|G1)GC"));
+      command.add("-XX:+Use" + collector + "GC");
+    }
     command.add(mainClass);
     command.addAll(arguments);
     return place.command(command);

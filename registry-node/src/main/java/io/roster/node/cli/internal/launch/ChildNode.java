@@ -94,6 +94,11 @@ record ChildNode(Process process, Path log, long logStart) {
     Collections.addAll(command, "-cp", System.getProperty("java.class.path"));
     String file = System.getProperty(NODE_ARGS, "");
     command.add(file.isEmpty() ? "-Xmx512m" : "@" + file);
+    // The launch scripts name the user's collector, which replaces that of the file.
+    String collector = System.getProperty("roster.collector");
+    if (collector != null) {
+      Collections.addAll(command, "-XX:-UseG1GC", "-XX:+Use" + collector + "GC");
+    }
     Splitter.on(CharMatcher.whitespace())
         .omitEmptyStrings()
         .split(System.getenv().getOrDefault("ROSTER_JAVA_OPTS", ""))

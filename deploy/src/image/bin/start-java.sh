@@ -1,0 +1,77 @@
+# shellcheck shell=bash
+# How the launchers of the checkout, the archive and the image start Java. Before they assign any other variable, they set:
+#
+#   _roster_caller   the output of "declare -px; set +o"
+
+_roster_exports=()
+_roster_options=()
+
+# export_for_java NAME VALUE: a command that Roster runs gets the caller's value back, through a property.
+export_for_java() {
+  _roster_options+=("-Droster.caller.$1=${!1+=${!1}}")
+  _roster_exports+=("$1=$2")
+  export "$1=$2"
+}
+
+# Java decodes arguments and file names by the locale. C, POSIX and a missing locale have only ASCII.
+if [ "$(locale charmap 2>/dev/null)" = ANSI_X3.4-1968 ]; then export_for_java LC_ALL C.UTF-8; fi 2>/dev/null
+
+# These commands take over SIGUSR2, with which the JVM suspends threads, and SIGQUIT, with which jcmd attaches.
+if [[ ${1:-} = lock || ${1:-} = register ]]; then
+  export_for_java _JAVA_SR_SIGNUM 26 # SIGVTALRM
+  _roster_options+=(-XX:+StartAttachListener)
+fi
+
+# scan_options TEXT DEPTH: updates "collector" from JVM options and the files that they name.
+scan_options() {
+  local rest=$1 word file next="(\"[^\"]*\"|'[^']*'|[^[:space:]\"'])+"
+  local flag='^(-XX:)?([+-])Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC$'
+  while [[ $rest =~ $next ]]; do
+    word=${BASH_REMATCH[0]}
+    rest=${rest#*"$word"}
+    word=${word//[\"\']/}
+    file=''
+    case $word in
+      @*) file=${word#@} ;;
+      -XX:VMOptionsFile=* | -XX:Flags=*) file=${word#*=} ;;
+      -XX:+AggressiveHeap) collector=Parallel ;;
+    esac
+    if [[ -f $file && -r $file && $2 -lt 3 ]]; then
+      scan_options "$(sed -n 's/#.*//; /GC/p; /-XX:/p' <"$file")" $(($2 + 1))
+    elif [[ $word =~ $flag ]]; then
+      case ${BASH_REMATCH[2]}${BASH_REMATCH[3]} in
+        +*) collector=${BASH_REMATCH[3]} ;;
+        "-$collector") collector='' ;;
+      esac
+    fi
+  done
+}
+
+# A JVM does not start with two collectors. From Java's own variables and the user's options in $1, this sets:
+#
+#   collector   the user's choice, such as G1, or nothing
+#   quick       the options of short commands, which exit before the optimizing compiler or a parallel collector would help
+#   without_g1  the option that cancels the collector of node.args, or nothing
+find_collector() {
+  collector='' without_g1=''
+  scan_options "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $1 ${_JAVA_OPTIONS:-}" 0
+  quick=(-XX:TieredStopAtLevel=1)
+  if [ -z "$collector" ]; then
+    quick+=(-XX:+UseSerialGC)
+  else
+    _roster_options+=("-Droster.collector=$collector") # for the JVMs that this one starts
+    [ "$collector" = G1 ] || without_g1=-XX:-UseG1GC
+  fi
+}
+
+# start_java JAVA ARGUMENT...: an assignment in a launcher also changes an exported variable of that name, so this
+# first declares the caller's again. That fails only for read-only variables.
+start_java() {
+  set -- "$1" ${_roster_options[@]+"${_roster_options[@]}"} "${@:2}"
+  export -n JAVA_HOME
+  {
+    eval "$_roster_caller" || true
+    [ ${#_roster_exports[@]} = 0 ] || export "${_roster_exports[@]}"
+  } 2>/dev/null
+  exec "$@"
+}

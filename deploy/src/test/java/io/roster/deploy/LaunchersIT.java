@@ -1,0 +1,119 @@
+package io.roster.deploy;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The launchers of the checkout, the archive and the image, with a Java that runs $PROBE. */
+class LaunchersIT {
+  private static final String INSTALL =
+      """
+      cd ..
+      mkdir -p "$0"/{bin,lib,conf,.mvn,deploy/src/image,target/launcher/build/training}
+      cp roster "$0/checkout"
+      cp .mvn/find-jdk.sh "$0/.mvn"
+      cp deploy/registry-app/src/roster "$0/bin/archive"
+      cp -r deploy/src/image/bin "$0/deploy/src/image"
+      cd "$0"
+      for to in bin lib; do cp deploy/src/image/bin/* $to; done
+      sed 's,/opt/roster,.,g' bin/roster >image
+      echo 'JAVA_VERSION="25"' >release
+      { echo '#!/bin/bash'; echo 'eval "$PROBE"'; } | tee bin/java >bin/javac
+      chmod +x bin/*
+      { echo -XX:+UseParallelGC; echo '# -XX:+UseZGC'; } >'my options'
+      touch .mvn/commit.sh
+      for to in . conf target/launcher/build; do
+        echo -XX:+UseG1GC >$to/node.args
+        touch $to/{jvm.args,java.args,started}
+      done
+      ln -s build target/launcher/current
+      """;
+
+  private final Path folder;
+
+  LaunchersIT(@TempDir Path folder) throws IOException, InterruptedException {
+    this.folder = folder;
+    Program.run("bash", "-ec", INSTALL, folder.toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"checkout", "bin/archive", "image"})
+  void no_assignment_of_a_launcher_changes_a_variable_of_the_caller(String launcher)
+      throws Exception {
+    String scripts =
+        Files.readString(folder.resolve(launcher))
+            + Files.readString(folder.resolve("lib/start-java.sh"));
+    var given = new HashMap<>(Map.of("PROBE", "env"));
+    Pattern.compile("\\b([a-z]\\w*)=")
+        .matcher(scripts)
+        .results()
+        .forEach(it -> given.put(it.group(1), "the \"caller's\"\n$(value) *"));
+
+    String seen = "\n" + run(launcher, "lock", given);
+
+    assertThat(given).containsKeys("java", "options");
+    given.forEach((name, value) -> assertThat(seen).contains("\n" + name + "=" + value + "\n"));
+    assertThat(seen).doesNotContain("JAVA_HOME", "_roster");
+  }
+
+  @Test
+  void java_learns_the_callers_value_of_what_is_exported_for_it() throws Exception {
+    String seen =
+        run("image", "lock", Map.of("_JAVA_SR_SIGNUM", "12", "PROBE", "echo \"$@\"; env"));
+
+    assertThat(seen)
+        .contains(
+            "-Droster.caller._JAVA_SR_SIGNUM==12 ",
+            "\n_JAVA_SR_SIGNUM=26",
+            "-Droster.caller.ROSTER_ADMIN= ",
+            "\nROSTER_ADMIN=http");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "checkout, lock, JAVA_TOOL_OPTIONS, -XX:+UseG1GC, G1",
+    "checkout, node, ROSTER_JAVA_OPTS, -XX:+UseSerialGC, Serial",
+    "bin/archive, lock, JAVA_TOOL_OPTIONS, -Dtext=-XX:+UseG1GC, Serial",
+    "bin/archive, cluster, JDK_JAVA_OPTIONS, \"@my options\", Parallel",
+    "bin/archive, node, JAVA_TOOL_OPTIONS, -XX:+UseG1GC, G1",
+    "bin/archive, node, _JAVA_OPTIONS, -XX:+UseParallelGC, Parallel",
+    "bin/archive, node, ROSTER_JAVA_OPTS, -XX:-UseG1GC -XX:+UseSerialGC, Serial",
+    "image, register, JDK_JAVA_OPTIONS, -XX:+UseG1GC, G1",
+    "image, node, JDK_JAVA_OPTIONS, -XX:+UseSerialGC, Serial",
+    "image, node, JAVA_TOOL_OPTIONS, -XX:+UseParallelGC, Parallel",
+    "image, node, ROSTER_JAVA_OPTS, -XX:+UseParallelGC, G1"
+  })
+  void the_users_collector_replaces_that_of_the_launcher(
+      String launcher, String command, String variable, String options, String collector)
+      throws Exception {
+    String probe = "\"$JDK/bin/java\" \"${@:1:$#-2}\" -Xlog:gc -version";
+
+    assertThat(run(launcher, command, Map.of(variable, options, "PROBE", probe)))
+        .contains("Using " + collector);
+  }
+
+  private String run(String launcher, String command, Map<String, String> variables)
+      throws IOException, InterruptedException {
+    var builder = new ProcessBuilder("bash", launcher, command).directory(folder.toFile());
+    builder.environment().clear();
+    builder.environment().put("PATH", folder + "/bin:/usr/bin:/bin");
+    builder.environment().put("JDK", System.getProperty("java.home"));
+    builder.environment().put("ROSTER_AOT", "off");
+    builder.environment().putAll(variables);
+    var process = builder.redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
+  }
+}
