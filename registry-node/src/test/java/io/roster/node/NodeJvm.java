@@ -44,7 +44,19 @@ final class NodeJvm implements AutoCloseable {
   static NodeJvm start(
       Path folder, Map<String, String> environment, Class<?> main, String... arguments)
       throws IOException {
-    var command = new ArrayList<String>();
+    return startThrough("exec @ARGV", folder, environment, main, arguments);
+  }
+
+  /**
+   * Runs the JVM from a line of Perl. Unlike a JVM or a shell, Perl can enable the signals that a
+   * build under nohup or in the background inherits as ignored.
+   */
+  static NodeJvm startThrough(
+      String perl, Path folder, Map<String, String> environment, Class<?> main, String... arguments)
+      throws IOException {
+    var command =
+        new ArrayList<>(
+            List.of("perl", "-e", "$SIG{$_} = 'DEFAULT' for qw(HUP INT QUIT TERM); " + perl));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(argument -> argument.startsWith("--"))
@@ -66,6 +78,7 @@ final class NodeJvm implements AutoCloseable {
     var builder =
         new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
     builder.environment().keySet().removeIf(variable -> variable.startsWith("ROSTER_"));
+    builder.environment().put("PERL_BADLANG", "0"); // no warning about a missing locale
     builder.environment().putAll(environment);
     return new NodeJvm(builder.start(), out, err);
   }
