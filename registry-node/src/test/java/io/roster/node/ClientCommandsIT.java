@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code roster lock}, {@code register} and {@code watch} against a cluster with secrets. */
 @Timeout(300)
@@ -35,6 +38,14 @@ class ClientCommandsIT {
   /** Prints the pid of a child that ignores SIGTERM, and reports the signal itself. */
   private static final String STUBBORN =
       "trap '' TERM; sleep 300 & trap 'echo term' TERM; echo $!; wait; wait";
+
+  /** A start script without exec. At SIGTERM, its server prints the named pipe $0. */
+  private static final String START_SCRIPT =
+      """
+      trap 'exit 0' TERM
+      sh -c 'trap "echo draining; cat $0; exit" TERM; echo $$; while :; do sleep 1; done' "$0" &
+      wait
+      """;
 
   @TempDir Path folder;
 
@@ -91,7 +102,7 @@ class ClientCommandsIT {
     var lock = roster("lock", "--ttl=1h", "my/job", "--", "sh", "-c", STUBBORN);
     ProcessHandle grandchild = printedProcess(lock);
 
-    node.system().exit(node.names().lockClaims().getFirst().owner(), ExitReason.killed());
+    loseLock();
 
     assertThat(lock.exitCode()).isEqualTo(137);
     assertThat(lock.err()).contains("lost the lock my/job");
@@ -186,6 +197,137 @@ class ClientCommandsIT {
     assertThat(node.locks().list()).hasSize(1);
   }
 
+  @Test
+  @Tag("slow")
+  void a_command_that_stops_cleanly_for_a_lost_lock_is_no_success() throws Exception {
+    var lock = lock("trap 'exit 0' TERM; sleep 300 & echo $!; wait");
+    var _ = printedProcess(lock);
+
+    loseLock();
+
+    assertThat(lock.exitCode()).isEqualTo(74);
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource({"drained, 1h, 0", "lost, 1h, 74", "second signal, 1h, 0", "timeout, 1s, 0"})
+  void after_a_stop_the_rest_of_the_group_has_its_grace(String end, String grace, int code)
+      throws Exception {
+    Path pipe = folder.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    var lock =
+        roster(
+            "lock",
+            "--ttl=1h",
+            "--stop-grace=" + grace,
+            "my/job",
+            "--",
+            "sh",
+            "-c",
+            START_SCRIPT,
+            pipe.toString());
+    ProcessHandle server = printedProcess(lock);
+
+    lock.signal("TERM");
+    if (!end.equals("timeout")) {
+      until(() -> lock.out().contains("draining"));
+      await()
+          .during(Duration.ofSeconds(2))
+          .atMost(WAIT)
+          .until(() -> !node.locks().list().isEmpty());
+    }
+    switch (end) {
+      case "drained" -> Files.writeString(pipe, "drained");
+      case "lost" -> loseLock();
+      case "second signal" -> lock.signal("TERM");
+      default -> {}
+    }
+
+    // Five seconds after a second signal, the JVM halts with 130.
+    assertThat(lock.exitCode()).isIn(code, end.equals("second signal") ? 130 : code);
+    assertThat(lock.out().contains("drained")).isEqualTo(end.equals("drained"));
+    awaitEnd(server);
+  }
+
+  @Test
+  @Tag("slow")
+  void after_ctrl_c_roster_releases_the_lock_and_dies_of_the_signal() throws Exception {
+    String script = "trap 'exit 0' TERM; sleep 300 & kill -INT $PPID; wait";
+    String[] arguments = {"lock", "--ttl=1h", "my/job", "--", "sh", "-c", script};
+    programs.add(
+        NodeJvm.startThrough(
+            "system @ARGV; print 'signal ', $? & 127",
+            folder,
+            environment(),
+            Main.class,
+            arguments));
+
+    assertThat(programs.getLast().exitCode()).isZero();
+    assertThat(programs.getLast().out()).isEqualTo("signal 2");
+    until(() -> node.locks().list().isEmpty());
+  }
+
+  @Test
+  @Tag("slow")
+  void other_signals_reach_the_command_but_not_its_children_and_print_nothing() throws Exception {
+    var lock =
+        lock(
+            "sleep 300 & for s in USR1 USR2 ALRM WINCH; do trap \"echo $s\" $s; done; echo $!; while kill -0 $!; do sleep 0.1; done");
+    ProcessHandle child = printedProcess(lock);
+    var signals = List.of("USR1", "USR2", "ALRM", "WINCH");
+
+    lock.signal("QUIT");
+    for (String signal : signals) {
+      lock.signal(signal);
+      until(() -> lock.out().contains(signal));
+    }
+
+    assertThat(lock.out().lines().skip(1)).containsExactlyElementsOf(signals);
+    assertThat(lock.err()).doesNotContain("thread dump");
+    assertThat(child.info().command()).isPresent();
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource({"0, my/held, 75", "2s, my/held, 75", "0, my/free, 7", "-1s, my/free, 2"})
+  void a_limited_wait_skips_the_command_if_another_holds_the_lock(
+      String wait, String name, int code) throws Exception {
+    assertThat(node.lease(WAIT).lock("my/held", WAIT)).isPresent();
+
+    var lock = roster("lock", "--ttl=1h", "--wait=" + wait, name, "--", "sh", "-c", "exit 7");
+
+    assertThat(lock.exitCode()).isEqualTo(code);
+    assertThat(lock.out()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void the_command_gets_back_the_variables_that_a_launcher_has_set_for_java() throws Exception {
+    var environment = new HashMap<>(environment());
+    environment.putAll(
+        Map.of(
+            "A",
+            "java",
+            "B",
+            "java",
+            "JDK_JAVA_OPTIONS",
+            "-Droster.caller.A= -Droster.caller.B==mine"));
+    programs.add(
+        NodeJvm.start(
+            folder,
+            environment,
+            Main.class,
+            "register",
+            "my/1",
+            "--",
+            "sh",
+            "-c",
+            "echo ${A-unset} $B"));
+
+    assertThat(programs.getLast().exitCode()).isZero();
+    assertThat(programs.getLast().out()).isEqualTo("unset mine\n");
+  }
+
   static final class ExitingLeader {
     private ExitingLeader() {}
 
@@ -245,16 +387,26 @@ class ClientCommandsIT {
     return nodes.getLast();
   }
 
+  private void loseLock() {
+    node.system().exit(node.names().lockClaims().getFirst().owner(), ExitReason.killed());
+  }
+
+  private NodeJvm lock(String script) throws IOException {
+    return roster("lock", "--ttl=1h", "my/job", "--", "sh", "-c", script);
+  }
+
+  private Map<String, String> environment() {
+    return Map.of(
+        "ROSTER_CONNECT",
+        HostPort.of(node.linkAddress()).toString(),
+        "ROSTER_CLUSTER_NAME",
+        "shop",
+        "ROSTER_CLUSTER_CLIENT_SECRET",
+        SECRET);
+  }
+
   private NodeJvm roster(String... arguments) throws IOException {
-    var environment =
-        Map.of(
-            "ROSTER_CONNECT",
-            HostPort.of(node.linkAddress()).toString(),
-            "ROSTER_CLUSTER_NAME",
-            "shop",
-            "ROSTER_CLUSTER_CLIENT_SECRET",
-            SECRET);
-    programs.add(NodeJvm.start(folder, environment, Main.class, arguments));
+    programs.add(NodeJvm.start(folder, environment(), Main.class, arguments));
     return programs.getLast();
   }
 

@@ -2,6 +2,7 @@ package io.roster.node.cli;
 
 import io.roster.net.internal.input.Quantities;
 import io.roster.net.internal.input.UserValues;
+import io.roster.node.cli.internal.console.StopSignals;
 import io.roster.node.cli.internal.launch.ClusterCommand;
 import io.roster.node.cli.internal.launch.NodeCommand;
 import io.roster.node.cli.internal.launch.NodeFlags;
@@ -75,10 +76,13 @@ public final class Main implements Runnable {
   }
 
   public static void main(String[] args) {
+    if (ChildCommand.isWrapper(args)) {
+      StopSignals.dieOfCtrlC();
+    }
     configureLogging();
     var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     var err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-    System.exit(run(out, err, args));
+    System.exit(StopSignals.beforeExit(run(out, err, args)));
   }
 
   /** Runs one command and returns its exit code. */

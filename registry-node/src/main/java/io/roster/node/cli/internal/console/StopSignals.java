@@ -6,8 +6,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
 /**
  * Handles Ctrl-C and SIGTERM: the first signal stops gracefully, the second halts the JVM. A
@@ -19,7 +21,37 @@ public final class StopSignals {
 
   public static final int FORCED = 130;
 
+  private static volatile boolean diesOfCtrlC;
+  private static volatile boolean hasGotCtrlC;
+
   private StopSignals() {}
+
+  /**
+   * Makes this program die of SIGINT once it has handled one. A shell continues its script after
+   * any ordinary exit, even with 130.
+   */
+  public static void dieOfCtrlC() {
+    diesOfCtrlC = true;
+    onCtrlC(() -> System.exit(beforeExit(FORCED)));
+  }
+
+  /** Returns the exit code, unless {@link #dieOfCtrlC} applies. */
+  public static int beforeExit(int code) {
+    if (diesOfCtrlC && hasGotCtrlC) {
+      NativeSignals.dieOfInterrupt();
+      return FORCED; // the first process of a container survives it
+    }
+    return code;
+  }
+
+  private static void onCtrlC(Runnable action) {
+    handle(
+        "INT",
+        () -> {
+          hasGotCtrlC = true;
+          action.run();
+        });
+  }
 
   /** Runs {@code stop} on a new thread at the first signal, and {@code again} at the second. */
   public static void onStop(Runnable stop, Runnable again) {
@@ -30,10 +62,10 @@ public final class StopSignals {
             Thread.ofPlatform().name("stop").start(stop);
           } else {
             again.run();
-            Runtime.getRuntime().halt(FORCED);
+            Runtime.getRuntime().halt(beforeExit(FORCED));
           }
         };
-    handle("INT", onSignal);
+    onCtrlC(onSignal);
     handle("TERM", onSignal);
   }
 
@@ -60,6 +92,19 @@ public final class StopSignals {
         });
   }
 
+  /**
+   * Reports the signals that are meant for a wrapped command by name, on any thread. Drops SIGQUIT,
+   * for which the JVM allows no handler and would print its threads.
+   */
+  public static void onOthers(Consumer<String> action) {
+    for (String name :
+        List.of(
+            "USR1", "USR2", "ALRM", "WINCH", "CONT", "TTIN", "TTOU", "URG", "IO", "PWR", "ABRT")) {
+      handle(name, () -> action.accept(name));
+    }
+    NativeSignals.dropQuit();
+  }
+
   /** Disables Ctrl-Z. */
   public static void ignoreSuspend() {
     handle("TSTP", () -> {});
@@ -82,7 +127,7 @@ public final class StopSignals {
     } catch (ReflectiveOperationException e) {
       if (e instanceof InvocationTargetException broken
           && broken.getCause() instanceof IllegalArgumentException) {
-        return; // The JVM was started with -Xrs, which disables signal handlers.
+        return; // This system lacks the signal, or -Xrs has disabled its handler.
       }
       throw new IllegalStateException("invariant: the JDK has sun.misc.Signal", e);
     }

@@ -31,6 +31,18 @@ public final class ChildCommand {
       description = "How long the lease outlasts a crash of this program: 2s to 1h. Default: 15s.")
   private String ttl = "15s";
 
+  @Option(
+      names = "--stop-grace",
+      paramLabel = "TIME",
+      description =
+          "After a requested stop, how long the rest of the process group may outlast the command. Default: 30s.")
+  private String stopGrace = "30s";
+
+  /** Whether this program only wraps a command, so that scripts see it in that command's place. */
+  public static boolean isWrapper(String[] args) {
+    return isTakenBy(args) && !args[0].equals("drill") && List.of(args).contains("--");
+  }
+
   /** Whether an argument such as {@code @file} can be meant for another program. */
   public static boolean isTakenBy(String[] args) {
     return (args.length > 0 && Set.of("lock", "register").contains(args[0]))
@@ -59,6 +71,18 @@ public final class ChildCommand {
       throw CommandFailure.usage("expected a command after --, got: none");
     }
     return start == 0 ? List.of() : all.subList(start, all.size());
+  }
+
+  Duration stopGrace() {
+    return zeroOrMore("--stop-grace", stopGrace);
+  }
+
+  static Duration zeroOrMore(String flag, String text) {
+    Duration time = AdminConsole.option(flag, () -> Quantities.duration(text, ChronoUnit.SECONDS));
+    if (time.isNegative()) {
+      throw CommandFailure.usage("option " + flag + ": expected 0 or more, got: " + text);
+    }
+    return time;
   }
 
   Duration timeToLive() {

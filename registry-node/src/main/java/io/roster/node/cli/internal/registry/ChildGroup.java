@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
@@ -26,11 +27,16 @@ public final class ChildGroup {
   static final Duration GRACE = Duration.ofMillis(700);
 
   private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration GROUP_POLL = Duration.ofMillis(100);
+
+  /** Followed by a variable that the launcher has set: "=" and the caller's value, or empty. */
+  private static final String CALLER = "roster.caller.";
+
   private static final String GUARD =
       """
-      trap '' HUP INT TERM PIPE
+      trap '' HUP INT TERM PIPE QUIT USR1 USR2
       read -r group || exit
-      while read -r signal; do kill -s "$signal" -- "-$group"; echo $?; done
+      while read -r signal target; do kill -s "$signal" -- "${target:--$group}"; echo $?; done
       kill -s KILL -- "-$group"
       """;
 
@@ -52,9 +58,12 @@ public final class ChildGroup {
   /** As they were before SIGTERM. Some leave the group, as {@code timeout} does. */
   private List<ProcessHandle> descendants = List.of();
 
-  /** Starts the command with this program's standard streams. */
-  ChildGroup(List<String> words, Map<String, String> variables) {
-    this(new ProcessBuilder().inheritIO(), words, variables);
+  /** Starts the command with this program's standard streams, and passes signals on to it. */
+  static ChildGroup wrap(List<String> words, Map<String, String> variables) {
+    var started = new CompletableFuture<ChildGroup>();
+    StopSignals.onOthers(name -> started.join().forward(name));
+    started.complete(new ChildGroup(new ProcessBuilder().inheritIO(), words, variables));
+    return started.join();
   }
 
   /** Starts the command with the streams and the environment of {@code builder}. */
@@ -65,6 +74,7 @@ public final class ChildGroup {
         start(
             new ProcessBuilder().redirectError(ProcessBuilder.Redirect.DISCARD),
             List.of("/bin/sh", "-c", GUARD));
+    restoreCallersVariables(builder.environment());
     builder.environment().putAll(variables);
     command = start(builder, words);
     try {
@@ -72,6 +82,16 @@ public final class ChildGroup {
     } catch (IOException e) {
       command.destroyForcibly();
       throw CommandFailure.failed("cannot guard the command with /bin/sh: " + e.getMessage());
+    }
+  }
+
+  private static void restoreCallersVariables(Map<String, String> environment) {
+    for (String key : System.getProperties().stringPropertyNames()) {
+      if (key.startsWith(CALLER)) {
+        String value = System.getProperty(key, "");
+        environment.compute(
+            key.substring(CALLER.length()), (_, _) -> value.isEmpty() ? null : value.substring(1));
+      }
     }
   }
 
@@ -89,15 +109,16 @@ public final class ChildGroup {
 
   /**
    * Waits until the command exits or may not run any longer. The first interrupt runs {@code
-   * onStop} and sends SIGTERM, and the second ends the wait.
+   * onStop} and sends SIGTERM, and the second ends the wait. After the first, the rest of the group
+   * may outlast the command by {@code stopGrace}.
    *
    * @return false if {@code mayRun} has ended the wait
    */
-  boolean await(BooleanSupplier mayRun, Runnable onStop) {
+  boolean await(BooleanSupplier mayRun, Runnable onStop, Duration stopGrace) {
     while (mayRun.getAsBoolean()) {
       try {
         if (command.waitFor(POLL)) {
-          return true;
+          return !isTerminated || awaitRest(mayRun, stopGrace);
         }
       } catch (InterruptedException e) {
         if (isTerminated) {
@@ -108,6 +129,27 @@ public final class ChildGroup {
       }
     }
     return false;
+  }
+
+  private boolean awaitRest(BooleanSupplier mayRun, Duration grace) throws InterruptedException {
+    var spent = Stopwatch.createStarted();
+    while (spent.elapsed().compareTo(grace) < 0
+        && signal("0")
+        && !Zombies.areAllOf(command.pid())) {
+      if (!mayRun.getAsBoolean()) {
+        return false;
+      }
+      Thread.sleep(GROUP_POLL);
+    }
+    return true;
+  }
+
+  /** Most signals would kill the command's children, but a terminal sends these two to all. */
+  private void forward(String name) {
+    if (command.isAlive()) {
+      var _ =
+          signal(name.equals("WINCH") || name.equals("CONT") ? name : name + " " + command.pid());
+    }
   }
 
   /** Empty while the command runs. */
@@ -141,8 +183,8 @@ public final class ChildGroup {
     isTerminated = true;
   }
 
-  /** Returns whether a process has got the signal. */
-  private boolean signal(String name) {
+  /** Signals the group, or the pid after the name. Returns whether a process has got it. */
+  private synchronized boolean signal(String name) {
     try {
       tellGuard(name);
       return "0".equals(guard.inputReader(UTF_8).readLine());

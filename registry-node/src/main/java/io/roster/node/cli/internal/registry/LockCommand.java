@@ -1,5 +1,6 @@
 package io.roster.node.cli.internal.registry;
 
+import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.client.Lease;
@@ -12,8 +13,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code roster lock}: runs a program while it holds a cluster-wide lock. */
@@ -23,18 +26,35 @@ import picocli.CommandLine.Parameters;
     description = {
       "Runs a command under a lock, and returns its exit code.",
       "The fencing token is in ROSTER_TOKEN. In the last second before the lease can expire, the"
-          + " command's process group gets SIGTERM and then SIGKILL."
+          + " command's process group gets SIGTERM and then SIGKILL. Its exit code 0 then becomes 74."
     },
     preprocessor = ChildCommand.Hidden.class)
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 public final class LockCommand implements RosterCommand {
   private static final Duration MARGIN = Duration.ofSeconds(1);
 
+  /** EX_IOERR of sysexits.h. */
+  private static final int LOST = 74;
+
+  /** EX_TEMPFAIL of sysexits.h. */
+  private static final int BUSY = 75;
+
+  private record Job(List<String> words, Duration ttl, Duration waitMax, Duration stopGrace) {}
+
+  private record Busy(String event, String name) {}
+
   /** Like the HTTP port, it has the token as a string, which no JSON parser rounds. */
   private record Locked(String event, String name, String fencingToken) {}
 
   @Mixin private ClientConsole console;
   @Mixin private ChildCommand child;
+
+  @Option(
+      names = "--wait",
+      paramLabel = "TIME",
+      description =
+          "Exit with 75 if others hold the lock for this long; 0 tries once. Default: no limit.")
+  private @Nullable String wait;
 
   @Parameters(paramLabel = "NAME", description = "The lock.")
   private String name;
@@ -46,31 +66,43 @@ public final class LockCommand implements RosterCommand {
     if (words.isEmpty()) {
       throw CommandFailure.usage("expected -- and a command after the name, got: none");
     }
-    Duration ttl = child.timeToLive();
-    return console.run(StopSignals.FORCED, client -> lockAndRun(client, ttl, words));
+    Duration waitMax =
+        wait == null ? ChronoUnit.FOREVER.getDuration() : ChildCommand.zeroOrMore("--wait", wait);
+    var job = new Job(words, child.timeToLive(), waitMax, child.stopGrace());
+    return console.run(StopSignals.FORCED, client -> lockAndRun(client, job));
   }
 
-  private int lockAndRun(RosterClient client, Duration ttl, List<String> words) {
+  private int lockAndRun(RosterClient client, Job job) {
     console.awaitNode(client);
-    while (true) {
-      try (Lease lease = client.lease(ttl, "roster-lock, pid " + ProcessHandle.current().pid())) {
-        OptionalLong token = awaitLock(lease);
+    var spent = Stopwatch.createStarted();
+    do {
+      try (Lease lease =
+          client.lease(job.ttl, "roster-lock, pid " + ProcessHandle.current().pid())) {
+        OptionalLong token = awaitLock(lease, job.waitMax.minus(spent.elapsed()));
         if (token.isPresent() && isSafe(lease)) {
-          return run(lease, Long.toString(token.getAsLong()), words);
+          return run(lease, Long.toString(token.getAsLong()), job);
+        }
+        if (token.isEmpty() && lease.isAlive() && wait != null) {
+          console.print(
+              console.err(),
+              "roster: did not run the command, because another holds " + name,
+              new Busy("busy", name));
+          return BUSY;
         }
       }
-    }
+    } while (spent.elapsed().compareTo(job.waitMax) < 0);
+    throw CommandFailure.failed("cannot lock " + name + ": the lease could not be renewed");
   }
 
-  /** Returns empty if the lease ends first. */
-  private OptionalLong awaitLock(Lease lease) {
+  /** Returns empty if the lease or the time ends first. */
+  private OptionalLong awaitLock(Lease lease, Duration time) {
     try {
       OptionalLong token = lease.lock(name, Duration.ZERO);
-      if (token.isPresent()) {
+      if (token.isPresent() || !time.isPositive()) {
         return token;
       }
       console.note("waiting for the holder of " + name);
-      return lease.lock(name, ChronoUnit.FOREVER.getDuration());
+      return lease.lock(name, time);
     } catch (IllegalStateException e) {
       if (lease.isAlive() || Thread.currentThread().isInterrupted()) {
         throw e;
@@ -79,19 +111,19 @@ public final class LockCommand implements RosterCommand {
     }
   }
 
-  private int run(Lease lease, String token, List<String> words) {
+  private int run(Lease lease, String token, Job job) {
     if (console.isJson()) {
       console.print(console.err(), "", new Locked("locked", name, token));
     }
-    var group = new ChildGroup(words, Map.of("ROSTER_TOKEN", token));
-    boolean isKept = group.await(() -> isSafe(lease), () -> {});
+    var group = ChildGroup.wrap(job.words, Map.of("ROSTER_TOKEN", token));
+    boolean isKept = group.await(() -> isSafe(lease), () -> {}, job.stopGrace);
     String reason = lease.ended().getNow("the lease could not be renewed");
     int code = group.end(grace(lease.remaining()));
     // Only now, because the command can have filled the pipe of standard error.
     if (!isKept) {
       console.note("lost the lock " + name + " and ended the command: " + reason);
     }
-    return code;
+    return isKept || code != OK ? code : LOST;
   }
 
   /** SIGKILL comes before the expiry. If the lease has already ended, haste gains nothing. */

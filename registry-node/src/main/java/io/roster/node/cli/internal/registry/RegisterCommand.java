@@ -48,6 +48,7 @@ public final class RegisterCommand implements RosterCommand {
     Map<String, String> metadata = metadata();
     List<String> words = child.words();
     Duration ttl = child.timeToLive();
+    Duration stopGrace = child.stopGrace();
     return console.run(
         words.isEmpty() ? OK : StopSignals.FORCED,
         client -> {
@@ -55,7 +56,7 @@ public final class RegisterCommand implements RosterCommand {
             awaitFirst(client, announcement);
             return words.isEmpty()
                 ? reportUntilInterrupted(announcement)
-                : run(announcement, words);
+                : run(announcement, words, stopGrace);
           }
         });
   }
@@ -97,11 +98,11 @@ public final class RegisterCommand implements RosterCommand {
     }
   }
 
-  private int run(Announcement announcement, List<String> words) {
+  private int run(Announcement announcement, List<String> words, Duration stopGrace) {
     print(console.err(), "registered"); // standard output is the command's
-    var group = new ChildGroup(words, Map.of());
+    var group = ChildGroup.wrap(words, Map.of());
     // The name goes first, so that callers stop coming before the command stops.
-    var _ = group.await(() -> true, announcement::close);
+    var _ = group.await(() -> true, announcement::close, stopGrace);
     announcement.close();
     return group.end(ChildGroup.GRACE);
   }
