@@ -328,6 +328,23 @@ class ClientCommandsIT {
     assertThat(programs.getLast().out()).isEqualTo("unset mine\n");
   }
 
+  @Test
+  @Tag("slow")
+  void signals_for_a_command_that_has_not_started_are_dropped() throws Exception {
+    var holder = node.lease(WAIT);
+    assertThat(holder.lock("my/job", WAIT)).isPresent();
+    // A JVM handles signals on other threads, which may run only after the command has started.
+    var standby = lock("trap '' USR1; echo ran");
+    until(() -> standby.err().contains("waiting for the holder"));
+
+    standby.signal("QUIT");
+    standby.signal("USR1");
+    holder.close();
+
+    assertThat(standby.exitCode()).isZero();
+    assertThat(standby.out()).isEqualTo("ran\n");
+  }
+
   static final class ExitingLeader {
     private ExitingLeader() {}
 

@@ -78,6 +78,7 @@ public final class Main implements Runnable {
   public static void main(String[] args) {
     if (ChildCommand.isWrapper(args)) {
       StopSignals.dieOfCtrlC();
+      StopSignals.dropOthers();
     }
     configureLogging();
     var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);

@@ -93,16 +93,22 @@ public final class StopSignals {
   }
 
   /**
-   * Reports the signals that are meant for a wrapped command by name, on any thread. Drops SIGQUIT,
-   * for which the JVM allows no handler and would print its threads.
+   * Drops the user's signals until {@link #onOthers}, so that log rotation does not end a standby.
+   * Drops SIGQUIT for good, for which the JVM allows no handler and would print its threads.
    */
+  public static void dropOthers() {
+    handle("USR1", () -> {});
+    handle("USR2", () -> {});
+    NativeSignals.dropQuit();
+  }
+
+  /** Reports the signals that are meant for a wrapped command by name, on any thread. */
   public static void onOthers(Consumer<String> action) {
     for (String name :
         List.of(
             "USR1", "USR2", "ALRM", "WINCH", "CONT", "TTIN", "TTOU", "URG", "IO", "PWR", "ABRT")) {
       handle(name, () -> action.accept(name));
     }
-    NativeSignals.dropQuit();
   }
 
   /** Disables Ctrl-Z. */
