@@ -2,6 +2,7 @@ package io.roster.spring;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.collect.ForwardingMap;
 import com.google.common.collect.Maps;
 import com.google.common.net.InetAddresses;
 import io.roster.net.internal.input.Quantities;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.cloud.client.ServiceInstance;
@@ -23,13 +25,33 @@ import org.springframework.core.env.Environment;
 /** This application as an instance. The application may change its metadata until it registers. */
 final class OwnRegistration implements Registration {
 
+  /** A refresh may change it while the application reads it. A null value means no key. */
+  private static final class Metadata extends ForwardingMap<String, String> {
+    private final Map<String, String> entries = new ConcurrentHashMap<>();
+
+    @Override
+    protected Map<String, String> delegate() {
+      return entries;
+    }
+
+    @Override
+    public @Nullable String put(String key, @Nullable String value) {
+      return value == null ? entries.remove(key) : entries.put(key, value);
+    }
+
+    @Override
+    public void putAll(Map<? extends String, ? extends String> more) {
+      standardPutAll(more);
+    }
+  }
+
   private final ApplicationContext context;
   private final Environment environment;
   private final String service;
   private final String host;
   private final Optional<Integer> port;
   private final Optional<String> instanceId;
-  private final Map<String, String> metadata;
+  private final Map<String, String> metadata = new Metadata();
   private final boolean hasTls;
 
   /** The metadata from the properties and of Actuator, as last read. Guarded by this. */
@@ -51,7 +73,7 @@ final class OwnRegistration implements Registration {
     port = settings.parse(RosterSettings.CLOUD_PORT, OwnRegistration::port);
     instanceId = settings.parse(RosterSettings.CLOUD_INSTANCE, UserValues::text);
     configured = configuredMetadata();
-    metadata = new ConcurrentHashMap<>(configured);
+    metadata.putAll(configured);
     hasTls = settings.hasTls("server.ssl").orElse(false);
   }
 

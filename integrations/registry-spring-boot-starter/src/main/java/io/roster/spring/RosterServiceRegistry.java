@@ -1,6 +1,5 @@
 package io.roster.spring;
 
-import static com.google.common.base.Preconditions.checkArgument;
 import static io.roster.spring.ServiceNames.OUT_OF_SERVICE;
 import static io.roster.spring.ServiceNames.STARTING;
 import static io.roster.spring.ServiceNames.STATUS;
@@ -9,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.roster.net.client.Announcement;
 import io.roster.net.client.ClusterRegistry;
+import io.roster.net.internal.input.MetadataLimit;
 import io.roster.net.internal.input.UserValues;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
@@ -27,7 +29,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  */
 final class RosterServiceRegistry implements ServiceRegistry<Registration> {
 
-  private static final int METADATA_CHARS_MAX = 1024;
+  private static final Logger LOG = LoggerFactory.getLogger(RosterServiceRegistry.class);
 
   /** {@code status} is the one that was asked for, whatever the readiness is. */
   private record Announced(
@@ -77,7 +79,7 @@ final class RosterServiceRegistry implements ServiceRegistry<Registration> {
         announce(name, metadata, before.status);
         return;
       }
-      if (!isStopping()) {
+      if (!context.isClosed()) {
         String status = requireNonNull(metadata.get(STATUS));
         // With readiness, that decides when the start is over.
         announce(name, metadata, isFollowing(name) && status.equals(STARTING) ? UP : status);
@@ -157,19 +159,20 @@ final class RosterServiceRegistry implements ServiceRegistry<Registration> {
     var sent = new HashMap<>(metadata);
     // Measured with the longest status, so that no change of the readiness can fail.
     sent.put(STATUS, OUT_OF_SERVICE);
-    if (chars(sent) > METADATA_CHARS_MAX) {
+    if (!MetadataLimit.allows(sent)) {
       sent.remove(ActuatorMetadata.PROMETHEUS);
     }
-    checkArgument(
-        !isFollowing(name) || chars(sent) <= METADATA_CHARS_MAX,
-        "expected metadata of at most %s characters, got: %s",
-        METADATA_CHARS_MAX,
-        chars(sent));
+    if (isFollowing(name)) {
+      MetadataLimit.check(sent);
+    }
     sent.put(STATUS, shown(name, status));
     try {
       announced.put(name, new Announced(send(name, sent), metadata, status));
     } catch (IllegalStateException e) {
       // The JVM is exiting, or the client or node has stopped. Neither comes back.
+      if (!context.isClosed()) {
+        LOG.warn("cannot announce {} any more: {}", name, e.getMessage());
+      }
       hasEnded = true;
       announced.remove(name);
     }
@@ -186,12 +189,6 @@ final class RosterServiceRegistry implements ServiceRegistry<Registration> {
       announcement.keepAtExit();
     }
     return announcement;
-  }
-
-  private static int chars(Map<String, String> metadata) {
-    return metadata.entrySet().stream()
-        .mapToInt(it -> it.getKey().length() + it.getValue().length())
-        .sum();
   }
 
   /** Waits outside the monitor, which would pin a virtual thread before JDK 24. */

@@ -17,6 +17,7 @@ import io.roster.node.config.NodeOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -136,6 +137,38 @@ class RegistrationChangesIT {
   }
 
   @Test
+  void a_null_value_in_the_metadata_means_no_key() {
+    runner.run(
+        context -> {
+          var shop = Instance.registered(context);
+          shop.own.getMetadata().put("zone", "a");
+          shop.own.getMetadata().put("zone", null);
+          shop.own.getMetadata().putAll(Collections.singletonMap("rack", null));
+          refresh(context, Map.of("weight", "2"));
+
+          EVENTUALLY.untilAsserted(
+              () -> assertThat(announced()).containsOnlyKeys("address", "status", "weight"));
+        });
+  }
+
+  @Test
+  void a_refresh_does_not_bring_back_the_initial_status() {
+    runner
+        .withPropertyValues("roster.cloud.metadata.status=OUT_OF_SERVICE")
+        .run(
+            context -> {
+              var shop = Instance.registered(context);
+              shop.setStatus("UP");
+              for (int weight = 1; weight <= 10; weight++) {
+                refresh(context, Map.of("weight", Integer.toString(weight)));
+              }
+
+              EVENTUALLY.untilAsserted(() -> assertThat(announced()).containsEntry("weight", "10"));
+              shop.awaitStatus("UP");
+            });
+  }
+
+  @Test
   void full_metadata_goes_without_the_url_and_needs_room_to_follow_readiness() {
     var full =
         runner
@@ -167,13 +200,26 @@ class RegistrationChangesIT {
           shop.setStatus("UP");
           shop.awaitStatus("UNKNOWN");
         });
-    runner.run(
-        context -> {
-          var shop = Instance.registered(context);
-          context.getBean(RosterClient.class).close();
-          shop.setStatus("DOWN");
-          shop.awaitStatus("UNKNOWN");
-        });
+  }
+
+  @Test
+  void a_change_without_a_client_is_ignored_with_a_warning() {
+    var logger = (Logger) LoggerFactory.getLogger(RosterServiceRegistry.class);
+    var log = new ListAppender<ILoggingEvent>();
+    log.start();
+    logger.addAppender(log);
+    try {
+      runner.run(
+          context -> {
+            var shop = Instance.registered(context);
+            context.getBean(RosterClient.class).close();
+            shop.setStatus("DOWN");
+            shop.awaitStatus("UNKNOWN");
+          });
+      assertThat(log.list).singleElement().asString().contains("cannot announce services/shop/");
+    } finally {
+      logger.detachAppender(log);
+    }
   }
 
   @Test

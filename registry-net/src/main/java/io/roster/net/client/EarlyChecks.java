@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.base.Utf8;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.internal.input.MetadataLimit;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +13,6 @@ import java.util.concurrent.TimeUnit;
 /** Refuses what every node would refuse, for the methods that return before they ask one. */
 final class EarlyChecks {
   private static final int LOCK_BYTES_MAX = 249;
-  private static final int METADATA_CHARS_MAX = 1024;
 
   private EarlyChecks() {}
 
@@ -35,18 +35,12 @@ final class EarlyChecks {
 
   /** Returns an immutable copy. */
   static Map<String, String> metadata(Map<String, String> metadata) {
-    long chars = 0;
     for (var entry : metadata.entrySet()) {
-      chars += (long) entry.getKey().length() + entry.getValue().length();
       checkArgument(
           UTF_8.newEncoder().canEncode(entry.getKey() + " " + entry.getValue()),
           "expected metadata without lone surrogates");
     }
-    checkArgument(
-        chars <= METADATA_CHARS_MAX,
-        "expected metadata of at most %s characters, got: %s",
-        METADATA_CHARS_MAX,
-        chars);
+    MetadataLimit.check(metadata);
     checkArgument(!metadata.containsKey("fence"), "the metadata key fence is reserved");
     return Map.copyOf(metadata);
   }
