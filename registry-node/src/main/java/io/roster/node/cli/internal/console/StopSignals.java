@@ -21,8 +21,9 @@ public final class StopSignals {
 
   public static final int FORCED = 130;
 
-  private static volatile boolean diesOfCtrlC;
-  private static volatile boolean hasGotCtrlC;
+  // Static, because the handler of a signal belongs to the whole process.
+  private static final AtomicBoolean DIES_OF_CTRL_C = new AtomicBoolean();
+  private static final AtomicBoolean HAS_GOT_CTRL_C = new AtomicBoolean();
 
   private StopSignals() {}
 
@@ -31,13 +32,13 @@ public final class StopSignals {
    * any ordinary exit, even with 130.
    */
   public static void dieOfCtrlC() {
-    diesOfCtrlC = true;
+    DIES_OF_CTRL_C.set(true);
     onCtrlC(() -> System.exit(beforeExit(FORCED)));
   }
 
   /** Returns the exit code, unless {@link #dieOfCtrlC} applies. */
   public static int beforeExit(int code) {
-    if (diesOfCtrlC && hasGotCtrlC) {
+    if (DIES_OF_CTRL_C.get() && HAS_GOT_CTRL_C.get()) {
       NativeSignals.dieOfInterrupt();
       return FORCED; // the first process of a container survives it
     }
@@ -48,7 +49,7 @@ public final class StopSignals {
     handle(
         "INT",
         () -> {
-          hasGotCtrlC = true;
+          HAS_GOT_CTRL_C.set(true);
           action.run();
         });
   }
