@@ -211,4 +211,14 @@ ROSTER_REQUIRE=netns,docker,promtool,systemd,postgres,pgbouncer,chromium makes l
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- These nodes have the shipped timeouts and compilers, so two clusters would starve each other. -->
+      <id>slow</id>
+      <properties>
+        <roster.test.forks>1</roster.test.forks>
+      </properties>
+    </profile>
+  </profiles>
 </project>
