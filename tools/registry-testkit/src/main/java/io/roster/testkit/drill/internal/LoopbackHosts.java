@@ -28,12 +28,7 @@ public final class LoopbackHosts extends JvmHosts {
   private final RelayNetwork network;
 
   public LoopbackHosts(int size, Path logs) {
-    checkArgument(
-        size >= 1 && size <= HOSTS_MAX,
-        "expected 1 to %s hosts without network namespaces, got: %s",
-        HOSTS_MAX,
-        size);
-    super(size, logs);
+    super(checkSize(size), logs);
     var names = IntStream.rangeClosed(1, size).mapToObj(number -> "n" + number).toList();
     try {
       network = RelayNetwork.open(Maps.toMap(names, ports::of));
@@ -41,6 +36,15 @@ public final class LoopbackHosts extends JvmHosts {
       super.close();
       throw new IllegalStateException("cannot open a network on loopback: " + e.getMessage(), e);
     }
+  }
+
+  private static int checkSize(int size) {
+    checkArgument(
+        size >= 1 && size <= HOSTS_MAX,
+        "expected 1 to %s hosts without network namespaces, got: %s",
+        HOSTS_MAX,
+        size);
+    return size;
   }
 
   public int gossipPort(int number) {
