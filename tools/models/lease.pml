@@ -1,0 +1,137 @@
+/* LeaseMachine, Grants and Voter: no holder is overlooked.
+ * Any enabled step may come next or never, which covers delay, loss, splits and crashes. */
+#include "quorum.h"
+
+#define VOTERS 3
+#define MAJORITY 2
+
+/* In ticks. As in LeaseTiming, EXPIRY covers HOLD + GRACE and HOLD + REPLY.
+ * Both margins are searched, because only with 0 can a grant come after REPLY but within HOLD. */
+bit margin;
+#define HOLD 2
+#define REPLY margin
+#define GRACE margin
+#define EXPIRY (WITHOUT_MARGIN -> HOLD : HOLD + margin)
+
+typedef Voter {
+  byte silent;    /* ticks until it grants again */
+  byte lists[2];  /* ticks until it omits n */
+  bool granted[2] /* n's open round */
+}
+Voter voter[VOTERS];
+
+byte tenure[2]; /* ticks until n's owners have ended */
+bool isOpen[2]; /* n has a round, which the next two describe */
+byte age[2];
+byte omissions[2];
+byte i, j, spare; /* 0 between steps */
+
+#define isEnding (tenure[n] > 0 && tenure[n] <= GRACE)
+#define grants (voter[0].granted[n] + voter[1].granted[n] + voter[2].granted[n])
+#define countDown(ticks) ticks = (ticks > 0 -> ticks - 1 : 0)
+
+/* The nodes are alike, so it is enough to record what mayOmit needs for one of them. */
+#define isChecked (n == 0)
+
+/* The voters are interchangeable, so sorting them only saves states. */
+#define rank(v) ((((voter[v].silent * 16 + voter[v].lists[0]) * 16 + voter[v].lists[1]) * 2 \
+                  + voter[v].granted[0]) * 2 + voter[v].granted[1])
+#define swap(f) spare = voter[j].f; voter[j].f = voter[j + 1].f; voter[j + 1].f = spare
+inline sortVoters() {
+  for (i : 0 .. 2) {
+    j = i % 2;
+    if
+    :: rank(j) > rank(j + 1) ->
+       swap(silent); swap(lists[0]); swap(lists[1]); swap(granted[0]); swap(granted[1])
+    :: else
+    fi
+  }
+  i = 0; j = 0; spare = 0
+}
+
+inline closeRound(node) {
+  for (i : 0 .. VOTERS - 1) { voter[i].granted[node] = false }
+  isOpen[node] = false;
+  age[node] = 0;
+  omissions[node] = 0;
+  sentInTenure[node] = false
+}
+
+inline sendRenew() {
+  closeRound(n);
+  isOpen[n] = true;
+  sentInTenure[n] = isChecked && tenure[other] > 0;
+  sortVoters()
+}
+
+inline grant(v) {
+  isOpen[n] && !voter[v].granted[n] && !voter[v].silent ->
+  voter[v].granted[n] = true;
+  voter[v].lists[n] = EXPIRY;
+  omissions[n] = omissions[n] + (voter[v].lists[other] == 0);
+  sortVoters()
+}
+
+/* The round stays open, because a further grant can complete a majority of omissions. */
+inline acceptRound() {
+  grants >= (WITHOUT_MAJORITY -> 1 : MAJORITY) && (!isEnding || WITHOUT_NO_REVIVAL) ->
+  tenure[n] = HOLD + GRACE - (WITHOUT_FROM_SENDING -> 0 : age[n]);
+  if
+  :: omissions[n] >= (WITHOUT_OMITTED_BY_MAJORITY -> 1 : MAJORITY) ->
+     assert(mayOmit);
+     hasOmitted[n] = !isChecked
+  :: else
+  fi;
+  assert(!(REACH && hasOmitted[n] && tenure[other] > GRACE))
+}
+
+inline restartVoter(v) {
+  !voter[v].silent ->
+  voter[v].lists[0] = 0;
+  voter[v].lists[1] = 0;
+  voter[v].silent = (WITHOUT_SILENCE -> 0 : EXPIRY);
+  sortVoters()
+}
+
+inline tick() {
+  for (i : 0 .. VOTERS - 1) {
+    countDown(voter[i].silent); countDown(voter[i].lists[0]); countDown(voter[i].lists[1])
+  }
+  for (j : 0 .. 1) {
+    countDown(tenure[j]);
+    age[j] = age[j] + isOpen[j];
+    if
+    :: tenure[j] == 0 -> endTenure(j)
+    :: else
+    fi;
+    if
+    :: age[j] > (WITHOUT_REPLY_LIMIT -> HOLD - 1 : REPLY) -> closeRound(j)
+    :: else
+    fi
+  }
+  sortVoters()
+}
+
+proctype Node(bit n) {
+  do
+  :: d_step { acceptRound() }
+  :: d_step { grant(0) }
+  :: d_step { grant(1) }
+  :: d_step { grant(2) }
+  :: d_step { sendRenew() }
+  od
+}
+
+init {
+  if
+  :: margin = 0
+  :: margin = 1
+  fi;
+  atomic { run Node(0); run Node(1) }
+  do
+  :: d_step { tick() }
+  :: d_step { restartVoter(0) }
+  :: d_step { restartVoter(1) }
+  :: d_step { restartVoter(2) }
+  od
+}
