@@ -1,10 +1,10 @@
 package io.roster.node;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.Library;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
 /** The libraries whose versions a node checks before it starts. */
 final class NodeLibraries {
@@ -47,7 +47,7 @@ final class NodeLibraries {
     vulnerability(NodeLibraries.class.getClassLoader())
         .ifPresent(
             problem ->
-                LoggerFactory.getLogger(NodeLibraries.class)
+                Loggers.of(NodeLibraries.class)
                     .warn("the admin and HTTP ports allow request smuggling: {}", problem));
   }
 

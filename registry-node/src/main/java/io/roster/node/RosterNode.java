@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.carrier.ContextLoader;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
@@ -65,7 +66,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One node of a cluster. Thread-safe. A JVM can run many nodes.
@@ -77,7 +77,7 @@ import org.slf4j.LoggerFactory;
  * }
  */
 public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(RosterNode.class);
+  private static final Logger LOG = Loggers.of(RosterNode.class);
   private static final Duration READY_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration READY_POLL = Duration.ofMillis(10);
 
@@ -610,6 +610,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
     } finally {
       var took = Duration.ofNanos(System.nanoTime() - started);
       var drained = services.fleet().drainProgress();
+      Loggers.flush();
       stopped.complete(new LeaveReport(drained.moved(), drained.ended(), took));
       Unloading.afterClose();
     }

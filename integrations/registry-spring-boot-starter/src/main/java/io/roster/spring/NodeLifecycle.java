@@ -1,11 +1,11 @@
 package io.roster.spring;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.RosterNode;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationContext;
@@ -14,7 +14,7 @@ import org.springframework.context.SmartLifecycle;
 /** Waits for the node before requests arrive, and leaves after the last request. Thread-safe. */
 final class NodeLifecycle implements SmartLifecycle {
 
-  private static final Logger LOG = LoggerFactory.getLogger(NodeLifecycle.class);
+  private static final Logger LOG = Loggers.of(NodeLifecycle.class);
 
   /**
    * Higher phases stop first. Web servers, message listeners and task executors are higher, and may

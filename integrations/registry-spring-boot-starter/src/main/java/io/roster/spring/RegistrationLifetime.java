@@ -1,10 +1,10 @@
 package io.roster.spring;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.core.internal.log.Loggers;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.discovery.event.InstancePreRegisteredEvent;
 import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
@@ -25,7 +25,7 @@ final class RegistrationLifetime
         ApplicationListener<ContextClosedEvent>,
         Ordered {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RegistrationLifetime.class);
+  private static final Logger LOG = Loggers.of(RegistrationLifetime.class);
 
   /** For callers to learn of the withdrawal, and for their last requests to arrive. */
   private static final Duration NOTICE = Duration.ofSeconds(1);

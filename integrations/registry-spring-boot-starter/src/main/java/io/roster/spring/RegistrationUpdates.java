@@ -1,7 +1,7 @@
 package io.roster.spring;
 
+import io.roster.core.internal.log.Loggers;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.properties.bind.BindException;
@@ -11,7 +11,7 @@ import org.springframework.context.event.SmartApplicationListener;
 /** Passes changes of the application's readiness and properties on to its announcement. */
 final class RegistrationUpdates implements SmartApplicationListener {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RegistrationUpdates.class);
+  private static final Logger LOG = Loggers.of(RegistrationUpdates.class);
 
   /** By name, because an application may lack spring-cloud-context. */
   private static final String REFRESH =

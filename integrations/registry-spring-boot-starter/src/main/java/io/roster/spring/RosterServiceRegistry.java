@@ -6,6 +6,7 @@ import static io.roster.spring.ServiceNames.STATUS;
 import static io.roster.spring.ServiceNames.UP;
 import static java.util.Objects.requireNonNull;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.client.Announcement;
 import io.roster.net.client.ClusterRegistry;
 import io.roster.net.internal.input.MetadataLimit;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
@@ -29,7 +29,7 @@ import org.springframework.context.ConfigurableApplicationContext;
  */
 final class RosterServiceRegistry implements ServiceRegistry<Registration> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RosterServiceRegistry.class);
+  private static final Logger LOG = Loggers.of(RosterServiceRegistry.class);
 
   /** {@code status} is the one that was asked for, whatever the readiness is. */
   private record Announced(

@@ -1,5 +1,6 @@
 package io.roster.spring;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.input.OptionNames;
 import io.roster.net.internal.input.Quantities;
 import java.time.Duration;
@@ -14,7 +15,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -56,7 +56,7 @@ record RosterSettings(Environment environment) {
           CLOUD_READINESS,
           CLOUD_TTL);
 
-  private static final Logger LOG = LoggerFactory.getLogger(RosterSettings.class);
+  private static final Logger LOG = Loggers.of(RosterSettings.class);
   private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("roster");
 
   <T> Optional<T> get(String key, Bindable<T> type) {

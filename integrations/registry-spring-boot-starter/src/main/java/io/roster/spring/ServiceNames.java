@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.net.InetAddresses;
+import io.roster.core.internal.log.Loggers;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.HashMap;
@@ -12,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.http.HttpStatus;
@@ -29,7 +29,7 @@ final class ServiceNames {
   static final String STARTING = "STARTING";
   static final String OUT_OF_SERVICE = "OUT_OF_SERVICE";
 
-  private static final Logger LOG = LoggerFactory.getLogger(ServiceNames.class);
+  private static final Logger LOG = Loggers.of(ServiceNames.class);
 
   /** Any other status gets requests, because other programs may use that key with their words. */
   private static final List<String> NOT_UP = List.of(OUT_OF_SERVICE, "DOWN", STARTING, "UNKNOWN");

@@ -1,5 +1,6 @@
 package io.roster.spring;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.client.NameEntry;
 import io.roster.net.client.NameWatch;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.DefaultServiceInstance;
 import org.springframework.cloud.client.ServiceInstance;
 
@@ -32,7 +32,7 @@ import org.springframework.cloud.client.ServiceInstance;
  */
 final class ServiceTable implements NameWatch.Listener {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ServiceTable.class);
+  private static final Logger LOG = Loggers.of(ServiceTable.class);
 
   private final long keepNanos;
   private final LongSupplier nanoTime;

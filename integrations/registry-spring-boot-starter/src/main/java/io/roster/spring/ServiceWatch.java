@@ -1,6 +1,7 @@
 package io.roster.spring;
 
 import com.google.common.collect.Sets;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.client.ClusterRegistry;
 import io.roster.net.client.NameWatch;
 import java.util.Set;
@@ -9,7 +10,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
@@ -21,7 +21,7 @@ import org.springframework.core.env.Environment;
  */
 final class ServiceWatch implements SmartLifecycle, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ServiceWatch.class);
+  private static final Logger LOG = Loggers.of(ServiceWatch.class);
   private static final long FIRST_NAMES_SECONDS = 5;
 
   private final ApplicationEventPublisher events;

@@ -1,18 +1,18 @@
 package io.roster.spring;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.tracing.Tracings;
 import io.roster.worker.ModuleContext;
 import io.roster.worker.RosterModule;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.BeanFactory;
 
 /** Lets a node or client record its spans with the application's OpenTelemetry bean. */
 record TelemetryModule(BeanFactory beans) implements RosterModule {
 
-  private static final Logger LOG = LoggerFactory.getLogger(TelemetryModule.class);
+  private static final Logger LOG = Loggers.of(TelemetryModule.class);
 
   @Override
   public void install(ModuleContext context) {

@@ -2,6 +2,7 @@ package io.roster.net.client;
 
 import static com.google.common.base.Preconditions.checkState;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.Waits;
 import java.time.Duration;
 import java.util.Map;
@@ -10,7 +11,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a global name registered until it is closed or the JVM exits. Thread-safe.
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * name again with the latest metadata. It logs failures, and keeps trying.
  */
 public final class Announcement implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Announcement.class);
+  private static final Logger LOG = Loggers.of(Announcement.class);
 
   /** A wait on the node would be granted with the metadata from its start. */
   private static final Duration TAKEN_RETRY = Duration.ofMillis(250);

@@ -2,6 +2,7 @@ package io.roster.net.client;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
@@ -35,7 +36,6 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A client's connection, which moves to another node when it is lost. Thread-safe.
@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * ends after two seconds, because a server may defer a reply on purpose.
  */
 final class ClientConnection implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+  private static final Logger LOG = Loggers.of(ClientConnection.class);
   private static final int PENDING_MAX = 65_536;
 
   /** Includes the old connections that still owe replies. At this limit, the client stays. */

@@ -2,12 +2,12 @@ package io.roster.net.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.roster.core.internal.log.Loggers;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A candidate that runs code while it leads, and campaigns until it is closed. Thread-safe.
@@ -22,7 +22,7 @@ public final class Election implements AutoCloseable {
   /** The time that the code gets to return before its lease can expire. */
   static final Duration MARGIN = Duration.ofSeconds(1);
 
-  private static final Logger LOG = LoggerFactory.getLogger(Election.class);
+  private static final Logger LOG = Loggers.of(Election.class);
   private static final Duration FOREVER = ChronoUnit.FOREVER.getDuration();
 
   /** The work of a leader. */

@@ -1,5 +1,6 @@
 package io.roster.net.client;
 
+import io.roster.core.internal.log.Loggers;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -46,5 +47,6 @@ final class ExitClosers {
     RegistryCalls.awaitClose(
         CompletableFuture.allOf(
             all.stream().map(LeaseKeeper::stop).toArray(CompletableFuture<?>[]::new)));
+    Loggers.flush();
   }
 }

@@ -1,5 +1,6 @@
 package io.roster.net.client;
 
+import io.roster.core.internal.log.Loggers;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +10,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gives an announcement or an election one lease after another, on a thread of its own. The leases
@@ -25,7 +25,7 @@ final class LeaseKeeper {
   static final Duration PAUSE = Duration.ofSeconds(1);
 
   private static final long EXIT_CHECK_MILLIS = 200;
-  private static final Logger LOG = LoggerFactory.getLogger(LeaseKeeper.class);
+  private static final Logger LOG = Loggers.of(LeaseKeeper.class);
 
   /** The use of one lease. {@link #stop} interrupts it. */
   interface Term {

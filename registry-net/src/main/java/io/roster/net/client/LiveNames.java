@@ -2,6 +2,7 @@ package io.roster.net.client;
 
 import static java.util.Objects.requireNonNull;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.Waits;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +12,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A copy of the global names with a prefix, which answers from local memory. Thread-safe.
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * {@linkplain #isCurrent current}. The next node's names then replace them in one step.
  */
 public final class LiveNames implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LiveNames.class);
+  private static final Logger LOG = Loggers.of(LiveNames.class);
 
   private final NameWatch watch;
   private final Consumer<LiveNames> onChange;

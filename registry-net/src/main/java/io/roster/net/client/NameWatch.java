@@ -4,16 +4,16 @@ import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.wire.RegistryRequest.AfterSnapshot;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Follows the global names with a prefix until it or its client is closed. Thread-safe. */
 public final class NameWatch implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(NameWatch.class);
+  private static final Logger LOG = Loggers.of(NameWatch.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   /**

@@ -11,6 +11,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.SendResult;
 import io.roster.core.process.Tracing;
@@ -467,6 +468,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
     connection.close();
     dialer.close();
     handles.close();
+    Loggers.flush();
     Unloading.afterClose();
   }
 

@@ -1,19 +1,19 @@
 package io.roster.net.internal;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Scheduler;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A {@link Scheduler} on a Netty event loop or another single-threaded executor. Logs what tasks
  * throw and drops tasks after shutdown.
  */
 public final class EventLoopScheduler implements Scheduler {
-  private static final Logger LOG = LoggerFactory.getLogger(EventLoopScheduler.class);
+  private static final Logger LOG = Loggers.of(EventLoopScheduler.class);
 
   private final ScheduledExecutorService loop;
 

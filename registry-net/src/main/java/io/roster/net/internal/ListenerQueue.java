@@ -1,6 +1,7 @@
 package io.roster.net.internal;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.process.FailureLog;
 import io.roster.core.process.ProcessSystem;
 import java.time.Duration;
@@ -15,7 +16,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls listeners in order, on a thread that exits when it is idle. It drops nothing, so only its
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ListenerQueue implements Executor {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ListenerQueue.class);
+  private static final Logger LOG = Loggers.of(ListenerQueue.class);
 
   /** A backlog is reported at this size, and whenever it has doubled. */
   private static final int LARGE_BACKLOG = 10_000;

@@ -1,6 +1,7 @@
 package io.roster.net.internal;
 
 import io.netty.util.internal.PlatformDependent;
+import io.roster.core.internal.log.Loggers;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
@@ -9,7 +10,6 @@ import java.lang.runtime.ObjectMethods;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.util.List;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps Netty and the JDK from retaining the class loader of an application that has closed its
@@ -63,7 +63,7 @@ public final class Unloading {
                 getter);
       }
     } catch (Throwable e) {
-      LoggerFactory.getLogger(Unloading.class).debug("cannot clear the JDK's record caches", e);
+      Loggers.of(Unloading.class).debug("cannot clear the JDK's record caches", e);
     }
   }
 

@@ -7,6 +7,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.budget.Charge;
 import io.roster.core.internal.budget.Weight;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.process.FailureLog;
 import io.roster.core.internal.process.Request;
 import io.roster.core.internal.process.SignalGateway;
@@ -30,7 +31,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Starts a process for each remote call. It runs no user code, so it neither blocks nor fails. */
 record RpcServer(ProcessSystem system, ByteBudget budget, Payloads payloads, Exports exports)
@@ -38,7 +38,7 @@ record RpcServer(ProcessSystem system, ByteBudget budget, Payloads payloads, Exp
 
   static final ProcessName NAME = new ProcessName("$rpc");
 
-  private static final Logger LOG = LoggerFactory.getLogger(RpcServer.class);
+  private static final Logger LOG = Loggers.of(RpcServer.class);
   private static final int PROCESS_BYTES = 2 << 10;
 
   @Override

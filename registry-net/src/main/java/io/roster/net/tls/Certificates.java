@@ -1,5 +1,6 @@
 package io.roster.net.tls;
 
+import io.roster.core.internal.log.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -23,7 +24,6 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The certificate and private key of a node or client, and the trusted authorities. Thread-safe.
@@ -51,7 +51,7 @@ public final class Certificates {
 
   public static final String AUTHORITY = "ca.crt";
 
-  private static final Logger LOG = LoggerFactory.getLogger(Certificates.class);
+  private static final Logger LOG = Loggers.of(Certificates.class);
   private static final String SERVER_AUTHENTICATION = "1.3.6.1.5.5.7.3.1";
   private static final String CLIENT_AUTHENTICATION = "1.3.6.1.5.5.7.3.2";
   private static final char[] NO_PASSWORD = {};

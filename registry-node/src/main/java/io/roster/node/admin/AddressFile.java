@@ -1,5 +1,6 @@
 package io.roster.node.admin;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.internal.IpAddresses;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code admin-NAME.address} in the data directory, if the node has one. It tells the
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AddressFile {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AddressFile.class);
+  private static final Logger LOG = Loggers.of(AddressFile.class);
 
   private final Optional<Path> file;
 

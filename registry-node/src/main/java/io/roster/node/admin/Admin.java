@@ -1,6 +1,7 @@
 package io.roster.node.admin;
 
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Part;
 import io.roster.core.time.Ticker;
 import io.roster.node.admin.internal.health.CertificateExpiry;
@@ -31,7 +32,6 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The admin part of a node: runs the HTTP server, records the history and watches the certificate's
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * @hidden Internal: public only for Roster's own packages.
  */
 public final class Admin implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Admin.class);
+  private static final Logger LOG = Loggers.of(Admin.class);
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final NodeOptions options;

@@ -9,6 +9,7 @@ import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
 import io.javalin.router.Endpoint;
 import io.javalin.router.EndpointNotFound;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.input.UserText;
 import io.roster.node.admin.internal.StreamingHandler;
 import io.roster.node.admin.internal.list.ListPage;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP server of the admin port. Each request runs on a virtual thread. An invalid request gets
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AdminServer implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+  private static final Logger LOG = Loggers.of(AdminServer.class);
   static final int CONNECTIONS_MAX = 256;
 
   /** With this header, a request reaches Roster's route even if a module's route matches too. */

@@ -2,6 +2,7 @@ package io.roster.node.admin;
 
 import com.google.gson.JsonParser;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.admin.AdminRoutes.Answer;
 import io.roster.node.admin.AdminRoutes.Request;
 import io.roster.node.admin.internal.workers.ExportRoutes;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Offers a few routes of every node under {@code /nodes/{node}}, because a browser may reach only
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerRoutes {
 
-  private static final Logger LOG = LoggerFactory.getLogger(PeerRoutes.class);
+  private static final Logger LOG = Loggers.of(PeerRoutes.class);
 
   /** The routes that other nodes may use, and how long they wait for them. */
   private static final Map<String, Duration> SHARED =

@@ -2,6 +2,7 @@ package io.roster.node.config;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.input.UserAddresses;
 import io.roster.net.membership.internal.discovery.DnsSeeds;
 import io.roster.net.membership.internal.discovery.SeedName;
@@ -19,11 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Reads {@code roster.listen.advertise}, or finds an address if it is empty. */
 final class Advertising {
-  private static final Logger LOG = LoggerFactory.getLogger(Advertising.class);
+  private static final Logger LOG = Loggers.of(Advertising.class);
 
   private Advertising() {}
 

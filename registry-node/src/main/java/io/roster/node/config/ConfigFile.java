@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigValueType;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.input.UserText;
 import io.roster.node.config.internal.StoreUrl;
 import java.io.IOException;
@@ -23,12 +24,11 @@ import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The file of {@code --config}: HOCON, JSON, properties or YAML. */
 final class ConfigFile {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ConfigFile.class);
+  private static final Logger LOG = Loggers.of(ConfigFile.class);
   private static final int BYTES_MAX = 1 << 20;
   private static final Pattern LIKE_HOCON = Pattern.compile("(?m)^\\s*roster[\\w.-]*\\s*[={]");
   private static final Pattern LIKE_YAML = Pattern.compile("(?m)^roster:\\h*(#.*)?$(?!\\s*\\{)");

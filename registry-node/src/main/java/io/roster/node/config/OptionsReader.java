@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueType;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.process.Limits;
 import io.roster.net.internal.input.Quantities;
 import io.roster.net.internal.input.Secrets;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads options from {@code reference.conf}, a file, the environment and flags. Later sources
@@ -48,7 +48,7 @@ public final class OptionsReader {
           "roster.admin.port",
           "roster.listen.arbiter-port");
 
-  private static final Logger LOG = LoggerFactory.getLogger(OptionsReader.class);
+  private static final Logger LOG = Loggers.of(OptionsReader.class);
 
   private final Config config;
 

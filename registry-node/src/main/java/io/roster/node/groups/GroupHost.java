@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.hook.MonitorEvent;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.process.HeldKeys;
 import io.roster.core.machine.Host;
 import io.roster.core.machine.Part;
@@ -27,7 +28,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link GroupMachine} under this object's lock. Inputs run on the caller's thread, so a
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 final class GroupHost implements Scheduler {
 
-  private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
+  private static final Logger LOG = Loggers.of(GroupHost.class);
 
   /** What a monitor watches: one group, or all of a scope. */
   record Watched(ProcessName scope, Optional<ProcessName> group) {}

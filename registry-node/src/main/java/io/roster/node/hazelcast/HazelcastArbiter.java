@@ -7,6 +7,7 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.core.LifecycleEvent;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
@@ -54,7 +55,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the embedded Hazelcast member that stores names and worker records. Thread-safe.
@@ -67,7 +67,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HazelcastArbiter implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(HazelcastArbiter.class);
+  private static final Logger LOG = Loggers.of(HazelcastArbiter.class);
   private static final long CHECK_MILLIS = 250;
   private static final long START_CHECK_MILLIS = 25;
 

@@ -1,6 +1,7 @@
 package io.roster.node.internal;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Part;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.NodeMetadata;
@@ -30,13 +31,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Prepares gossip from a node's options: keys, seeds and the incarnation. Close it after gossip.
  */
 public final class GossipSetup implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(GossipSetup.class);
+  private static final Logger LOG = Loggers.of(GossipSetup.class);
   private static final Duration SEED_TIMEOUT = Duration.ofMillis(1_500);
 
   /** What the development secret gives in the cluster "roster". It is as public as that secret. */

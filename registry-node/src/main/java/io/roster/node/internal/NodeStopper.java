@@ -2,6 +2,7 @@ package io.roster.node.internal;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.MemberState;
 import io.roster.node.config.NodeOptions;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -21,7 +21,7 @@ import org.slf4j.event.Level;
  * over the node's copies, and ignore interrupts.
  */
 public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops) {
-  private static final Logger LOG = LoggerFactory.getLogger(NodeStopper.class);
+  private static final Logger LOG = Loggers.of(NodeStopper.class);
   private static final Duration ANNOUNCE_TIMEOUT = Duration.ofSeconds(2);
 
   /** Moves the workers to other nodes, then leaves the cluster. */

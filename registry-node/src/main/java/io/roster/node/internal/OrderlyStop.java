@@ -3,6 +3,7 @@ package io.roster.node.internal;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessInfo;
 import io.roster.core.process.ProcessSystem;
@@ -17,7 +18,6 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stops the top-level processes of a leaving node, newest first, each with its supervision tree.
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class OrderlyStop {
 
-  private static final Logger LOG = LoggerFactory.getLogger(OrderlyStop.class);
+  private static final Logger LOG = Loggers.of(OrderlyStop.class);
 
   private OrderlyStop() {}
 

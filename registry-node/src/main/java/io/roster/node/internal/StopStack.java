@@ -1,14 +1,14 @@
 package io.roster.node.internal;
 
+import io.roster.core.internal.log.Loggers;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Closes resources in reverse order, and continues if one fails. Not thread-safe. */
 public final class StopStack {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StopStack.class);
+  private static final Logger LOG = Loggers.of(StopStack.class);
 
   private final Deque<Entry> entries = new ArrayDeque<>();
 

@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.PendingRequests;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
@@ -24,7 +25,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends an operation to a peer when this node's own store is unavailable, for example because
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ForwardingNameStore implements NameStore {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ForwardingNameStore.class);
+  private static final Logger LOG = Loggers.of(ForwardingNameStore.class);
 
   /** Nodes with an older protocol would not reply. */
   private static final int PROTOCOL_MIN = 2;

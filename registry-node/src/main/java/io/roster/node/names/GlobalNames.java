@@ -5,6 +5,7 @@ import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.named.NameCalls;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
@@ -39,7 +40,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Cluster-wide process names. Thread-safe.
@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GlobalNames implements NameRegistry, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(GlobalNames.class);
+  private static final Logger LOG = Loggers.of(GlobalNames.class);
 
   private final NamesPart part;
   private final AtomicBoolean hasWarned = new AtomicBoolean();

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.machine.Host;
@@ -60,11 +61,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs the {@link NameTable} and connects it to processes, links, gossip and the store. */
 final class NamesPart {
-  private static final Logger LOG = LoggerFactory.getLogger(NamesPart.class);
+  private static final Logger LOG = Loggers.of(NamesPart.class);
   private static final Duration MOVE_DELAY = Duration.ofMillis(500);
   private static final Duration FIRST_SNAPSHOT_WAIT = Duration.ofSeconds(3);
 

@@ -2,6 +2,7 @@ package io.roster.node.names;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.UpdateListener;
 import io.roster.node.names.internal.table.PrefixIndex;
@@ -11,12 +12,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The listeners for name events. Thread-safe. */
 final class Watches {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
+  private static final Logger LOG = Loggers.of(Watches.class);
 
   private final ConcurrentHashMap<ProcessName, List<NameEvent.Listener>> byName =
       new ConcurrentHashMap<>();

@@ -81,6 +81,23 @@ class ArrowsTest {
           .dependOnClassesThat()
           .resideInAnyPackage("io.roster.demo..", "io.roster.bench..");
 
+  /** The training run halts the JVM right after its line. */
+  @ArchTest
+  static final ArchRule nodes_and_clients_log_through_the_queue =
+      noClasses()
+          .that()
+          .resideInAnyPackage(
+              "io.roster.core..",
+              "io.roster.net..",
+              "io.roster.node..",
+              "io.roster.sql..",
+              "io.roster.spring..")
+          .and()
+          .haveNameNotMatching(".*\\.(Loggers|Training)")
+          .should()
+          .dependOnClassesThat()
+          .haveFullyQualifiedName("org.slf4j.LoggerFactory");
+
   @ArchTest
   static final ArchRule only_net_imports_netty =
       noClasses()
@@ -255,10 +272,11 @@ class ArrowsTest {
           Map.entry("naming", Set.of("identity")),
           Map.entry("process", API),
           Map.entry("internal.collection", Set.of("identity", "time")),
-          Map.entry("internal.jdk", Set.of()),
-          Map.entry("internal.carrier", Set.of("time", "internal.jdk")),
+          Map.entry("internal.log", Set.of()),
+          Map.entry("internal.jdk", Set.of("internal.log")),
+          Map.entry("internal.carrier", Set.of("time", "internal.jdk", "internal.log")),
           Map.entry("internal.pace", Set.of("time")),
-          Map.entry("internal.budget", apiAnd("internal.pace")),
+          Map.entry("internal.budget", apiAnd("internal.log", "internal.pace")),
           Map.entry("internal.hook", apiAnd("internal.budget")),
           Map.entry(
               "internal.scheduler",
@@ -268,10 +286,11 @@ class ArrowsTest {
               apiAnd(
                   "internal.budget",
                   "internal.collection",
+                  "internal.log",
                   "internal.hook",
                   "internal.carrier",
                   "internal.scheduler")),
-          Map.entry("internal.supervisor", apiAnd("internal.process")),
+          Map.entry("internal.supervisor", apiAnd("internal.log", "internal.process")),
           Map.entry("internal.named", apiAnd("internal.process", "internal.scheduler")),
           Map.entry("server", apiAnd("internal.hook", "internal.named", "internal.process")),
           Map.entry(

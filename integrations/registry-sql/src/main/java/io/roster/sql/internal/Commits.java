@@ -1,5 +1,6 @@
 package io.roster.sql.internal;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.sql.internal.backend.Backend;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends one batch of changes in parts of a bounded size, and isolates the rows that are refused.
@@ -20,7 +20,7 @@ final class Commits {
   static final int STATE_BYTES_MAX = 256 << 20;
 
   private static final int PART_BYTES_MAX = 4 << 20;
-  private static final Logger LOG = LoggerFactory.getLogger(Commits.class);
+  private static final Logger LOG = Loggers.of(Commits.class);
 
   private final Backend backend;
   private final WriteMarks marks;

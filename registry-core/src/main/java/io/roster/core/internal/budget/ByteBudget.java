@@ -1,5 +1,6 @@
 package io.roster.core.internal.budget;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.process.ProcessSystem;
 import java.util.Comparator;
@@ -12,7 +13,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The memory for all that waits on one node. Each queue draws from it through a {@link Backlog}.
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * until twice the limit is used.
  */
 public final class ByteBudget {
-  private static final Logger LOG = LoggerFactory.getLogger(ByteBudget.class);
+  private static final Logger LOG = Loggers.of(ByteBudget.class);
 
   /** A backlog of this size is never refused. It is about what a worker or connection costs. */
   public static final int SMALL_BYTES = 4 << 10;

@@ -1,6 +1,7 @@
 package io.roster.core.internal.carrier;
 
 import io.roster.core.internal.jdk.Jdk;
+import io.roster.core.internal.log.Loggers;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -10,7 +11,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * A scheduler for virtual threads that runs a woken thread on the waker's core. Thread-safe.
@@ -81,7 +81,7 @@ public final class Carriers implements Executor {
     }
     if (!VirtualThreads.canBeScheduled()) {
       Module module = Carriers.class.getModule();
-      LoggerFactory.getLogger(Carriers.class)
+      Loggers.of(Carriers.class)
           .info(
               "using the JDK's scheduler for processes; for faster messaging, start the JVM with"
                   + " --add-opens java.base/java.lang={}",

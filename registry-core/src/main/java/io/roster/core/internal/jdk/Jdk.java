@@ -1,7 +1,7 @@
 package io.roster.core.internal.jdk;
 
+import io.roster.core.internal.log.Loggers;
 import java.util.Optional;
-import org.slf4j.LoggerFactory;
 
 /**
  * What Roster uses of Java 25, with substitutes for older versions. Thread-safe.
@@ -52,8 +52,7 @@ public interface Jdk {
             .newInstance();
       } catch (ReflectiveOperationException e) {
         // A tool that minimizes jars sees no use of the class.
-        LoggerFactory.getLogger(Jdk.class)
-            .warn("using the slower code for Java 21: {}", e.toString());
+        Loggers.of(Jdk.class).warn("using the slower code for Java 21: {}", e.toString());
       }
     }
     return new Jdk21();

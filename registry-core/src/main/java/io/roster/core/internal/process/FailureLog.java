@@ -1,5 +1,6 @@
 package io.roster.core.internal.process;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Report;
 import io.roster.core.time.Ticker;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.slf4j.helpers.MessageFormatter;
 
@@ -31,7 +31,7 @@ public final class FailureLog {
   /** The stack is logged again after this time, because logs are rotated. */
   static final Duration STACK_INTERVAL = Duration.ofHours(1);
 
-  private static final Logger REPORTS = LoggerFactory.getLogger("io.roster.reports");
+  private static final Logger REPORTS = Loggers.of("io.roster.reports");
   private static final int CAUSES_MAX = 10;
   private static final int TEXT_MAX = 500;
 

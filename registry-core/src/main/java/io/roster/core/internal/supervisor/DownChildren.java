@@ -1,6 +1,7 @@
 package io.roster.core.internal.supervisor;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.process.FailureLog;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.StartName;
@@ -10,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The supervised children of a node that have lost their names and are not restarted, for
@@ -26,7 +26,7 @@ public final class DownChildren {
   /** Nobody can delete a dynamic child that is down, and its name may never be needed again. */
   private static final long DYNAMIC_NANOS = Duration.ofDays(1).toNanos();
 
-  private static final Logger LOG = LoggerFactory.getLogger("io.roster.reports");
+  private static final Logger LOG = Loggers.of("io.roster.reports");
 
   /** Identifies a child across its starts. */
   public record Key(Pid supervisor, boolean isDynamic, String id, StartName name) {

@@ -1,6 +1,7 @@
 package io.roster.net.internal.input;
 
 import com.google.common.base.Splitter;
+import io.roster.core.internal.log.Loggers;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -13,12 +14,11 @@ import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The keys of the options, and the ones that a user may have meant by another name. */
 public final class OptionNames {
 
-  private static final Logger LOG = LoggerFactory.getLogger(OptionNames.class);
+  private static final Logger LOG = Loggers.of(OptionNames.class);
   private static final int SUGGESTIONS_MAX = 3;
   private static final int LISTED_MAX = 10;
   private static final int FAR = Integer.MAX_VALUE;

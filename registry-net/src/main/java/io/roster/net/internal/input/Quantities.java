@@ -3,6 +3,7 @@ package io.roster.net.internal.input;
 import static io.roster.net.internal.input.UserValues.refusal;
 
 import com.google.common.collect.Comparators;
+import io.roster.core.internal.log.Loggers;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -10,7 +11,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Parses whole numbers, durations and sizes. Every form of HOCON has its meaning in HOCON. Other
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Quantities {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Quantities.class);
+  private static final Logger LOG = Loggers.of(Quantities.class);
 
   private static final String NUMBER =
       "(?:\\d{1,30}(?:\\.\\d{0,30})?|\\.\\d{1,30})(?:e[+-]?\\d\\d?)?";

@@ -3,12 +3,12 @@ package io.roster.net.internal.input;
 import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.roster.core.internal.log.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads secrets, tokens, passwords and keys. No message quotes them.
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Secrets {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Secrets.class);
+  private static final Logger LOG = Loggers.of(Secrets.class);
   private static final int FILE_BYTES_MAX = 1 << 20;
 
   private Secrets() {}

@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
+import io.roster.core.internal.log.Loggers;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Parses texts, booleans, lists and paths from any source of options. Other input causes an {@link
@@ -22,7 +22,7 @@ public final class UserValues {
   /** White space, and the invisible characters that come with copied text. */
   static final CharMatcher BLANK = CharMatcher.whitespace().or(CharMatcher.anyOf("\uFEFF\u200B"));
 
-  private static final Logger LOG = LoggerFactory.getLogger(UserValues.class);
+  private static final Logger LOG = Loggers.of(UserValues.class);
   private static final CharMatcher AROUND_ITEM = BLANK.or(CharMatcher.anyOf("\"'‘’“”"));
   private static final Pattern QUOTED = Pattern.compile("(?s)\".*\"|'.*'|‘.*’|“.*”");
   private static final Pattern IPV6 = Pattern.compile("\\[\\p{XDigit}*(:\\p{XDigit}*){2,}]");

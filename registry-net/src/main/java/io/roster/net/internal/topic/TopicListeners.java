@@ -7,6 +7,7 @@ import com.google.common.collect.Maps;
 import com.google.common.primitives.Primitives;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.codec.MessageTypes;
@@ -18,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The subscribers of one node or client that are not processes, by topic. Thread-safe and
@@ -29,7 +29,7 @@ public final class TopicListeners implements AutoCloseable {
   /** The number of topics that one client can subscribe to. */
   public static final int CLIENT_TOPICS_MAX = 10_000;
 
-  private static final Logger LOG = LoggerFactory.getLogger(TopicListeners.class);
+  private static final Logger LOG = Loggers.of(TopicListeners.class);
 
   /** Runs on the publisher's thread or an I/O thread, and must not block. */
   public interface Listener {

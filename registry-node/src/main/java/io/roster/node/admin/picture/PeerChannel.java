@@ -3,6 +3,7 @@ package io.roster.node.admin.picture;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.TypeCodec;
 import io.roster.net.internal.PendingRequests;
@@ -25,7 +26,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges {@link AdminFrame}s over the links. Thread-safe.
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerChannel {
 
-  private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
+  private static final Logger LOG = Loggers.of(PeerChannel.class);
 
   private final Transport transport;
   private final PendingRequests<NodeName, Optional<Reply>> waiting = new PendingRequests<>();

@@ -6,6 +6,7 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.partition.PartitionLostEvent;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
@@ -25,7 +26,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports failures that gossip detects to Hazelcast, to shorten its timeouts. {@link #silent},
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Failover {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
+  private static final Logger LOG = Loggers.of(Failover.class);
 
   /** How long Hazelcast may take to replace a member that has failed. */
   private static final long FAILOVER_MILLIS = 2_000;

@@ -1,6 +1,7 @@
 package io.roster.node.hazelcast.internal;
 
 import com.hazelcast.instance.BuildInfoProvider;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.NodeMetadata;
 import io.roster.node.hazelcast.port.MemberPort;
@@ -11,7 +12,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The major and minor version of a node's Hazelcast. Only members with equal ones form a cluster.
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 public record HazelcastVersion(String minor) {
 
-  private static final Logger LOG = LoggerFactory.getLogger(HazelcastVersion.class);
+  private static final Logger LOG = Loggers.of(HazelcastVersion.class);
 
   static final String TESTED = "5.7.0";
 

@@ -2,6 +2,7 @@ package io.roster.node.hazelcast.internal;
 
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -15,12 +16,11 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Submits operations to the entries of one Hazelcast map. Thread-safe. */
 public class MapBatches<V, O, A> extends PartitionBatches<O, A> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(MapBatches.class);
+  private static final Logger LOG = Loggers.of(MapBatches.class);
 
   private final MapSchema<V, O, A> schema;
   private final String name;

@@ -1,14 +1,14 @@
 package io.roster.node.hazelcast.internal;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.Member;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs the nodes' versions of Hazelcast whenever they differ in a new way. Not thread-safe. */
 public final class MixedVersions {
 
-  private static final Logger LOG = LoggerFactory.getLogger(MixedVersions.class);
+  private static final Logger LOG = Loggers.of(MixedVersions.class);
 
   private String logged = "";
 

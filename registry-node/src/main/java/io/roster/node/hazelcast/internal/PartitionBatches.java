@@ -2,6 +2,7 @@ package io.roster.node.hazelcast.internal;
 
 import com.google.common.collect.Lists;
 import com.hazelcast.core.HazelcastInstance;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,7 +20,6 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Submits operations to Hazelcast's partitions with group commit. Thread-safe.
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public abstract class PartitionBatches<O, A> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(PartitionBatches.class);
+  private static final Logger LOG = Loggers.of(PartitionBatches.class);
   private static final long BATCH_BYTES_MAX = 4 << 20;
 
   /** How long an operation may wait for its partition. */

@@ -1,6 +1,7 @@
 package io.roster.node.hazelcast.port;
 
 import com.hazelcast.internal.server.tcp.TcpServer;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.transport.PendingHandshakes;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
@@ -9,7 +10,6 @@ import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Accepts connections, authenticates each on a virtual thread and passes it to Hazelcast.
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberAcceptor {
 
-  private static final Logger LOG = LoggerFactory.getLogger(MemberAcceptor.class);
+  private static final Logger LOG = Loggers.of(MemberAcceptor.class);
   private static final int PENDING_MAX = 256;
 
   /** Several nodes may share an address and connect at once. */

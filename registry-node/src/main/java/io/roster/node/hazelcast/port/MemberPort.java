@@ -4,6 +4,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.SocketInterceptorConfig;
 import com.hazelcast.core.HazelcastInstance;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
 import io.roster.net.transport.RefusalLog;
 import java.io.IOException;
@@ -16,7 +17,6 @@ import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts Hazelcast members that accept only authenticated peers. Thread-safe.
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberPort {
 
-  private static final Logger LOG = LoggerFactory.getLogger(MemberPort.class);
+  private static final Logger LOG = Loggers.of(MemberPort.class);
 
   private final NodeName self;
   private final MemberHandshake handshake;

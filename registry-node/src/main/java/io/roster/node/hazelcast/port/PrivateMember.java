@@ -12,6 +12,7 @@ import com.hazelcast.instance.impl.OutOfMemoryErrorDispatcher;
 import com.hazelcast.internal.cluster.impl.ClusterJoinManager;
 import com.hazelcast.internal.util.Clock;
 import com.hazelcast.logging.Logger;
+import com.hazelcast.logging.LoggerFactory;
 import com.hazelcast.spi.properties.ClusterProperty;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -62,6 +63,14 @@ final class PrivateMember {
     // Off by default: Hazelcast logs dozens of harmless warnings whenever a node leaves.
     String logging = ClusterProperty.LOGGING_TYPE.getName();
     config.setProperty(logging, System.getProperty(logging, NO_LOGGING));
+    if ("slf4j".equals(config.getProperty(logging))
+        && System.getProperty("hazelcast.logging.class") == null) {
+      // Like the system property, this applies to all members in the JVM.
+      synchronized (Objects.requireNonNull(LOG_LOCK.get(null))) {
+        LOG_FACTORY.set(null, (LoggerFactory) MemberLogger::new);
+        LOG_TYPE.set(null, "slf4j");
+      }
+    }
     PropertyDefaults.addTo(config);
     // The factory warns about missing JVM options when it is loaded. That would be at shutdown.
     var _ = HazelcastInstanceFactory.getHazelcastInstance(config.getInstanceName());

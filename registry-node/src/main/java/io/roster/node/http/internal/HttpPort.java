@@ -15,6 +15,7 @@ import io.javalin.router.Endpoint;
 import io.javalin.router.EndpointNotFound;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Tracing;
 import io.roster.core.time.Ticker;
@@ -46,12 +47,11 @@ import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The HTTP port: admits a request, reads its body and runs its route. Thread-safe. */
 public final class HttpPort implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
+  private static final Logger LOG = Loggers.of(HttpPort.class);
 
   /** The time that services get to return after an outage: an announcement's usual time to live. */
   public static final Duration GRACE = Duration.ofSeconds(15);

@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import com.google.common.primitives.Bytes;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.input.UserText;
@@ -24,12 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The tokens file, which has one JSON object on each line and may change. Thread-safe. */
 public final class HttpTokens {
 
-  private static final Logger LOG = LoggerFactory.getLogger(HttpTokens.class);
+  private static final Logger LOG = Loggers.of(HttpTokens.class);
   private static final int BYTES_MAX = 1 << 20;
   private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 

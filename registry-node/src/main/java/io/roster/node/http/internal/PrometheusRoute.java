@@ -3,6 +3,7 @@ package io.roster.node.http.internal;
 import com.google.common.collect.Comparators;
 import io.javalin.http.HandlerType;
 import io.roster.core.internal.budget.Backlog;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.net.wire.RegistryReply;
 import io.roster.node.http.internal.HttpFailure.Code;
@@ -18,7 +19,6 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves the names with an address to the {@code http_sd_config} of Prometheus. That keeps its
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class PrometheusRoute {
-  private static final Logger LOG = LoggerFactory.getLogger(PrometheusRoute.class);
+  private static final Logger LOG = Loggers.of(PrometheusRoute.class);
 
   static final int BYTES_MAX = 8 << 20;
   private static final int PAGE = 1_000;

@@ -1,5 +1,6 @@
 package io.roster.node.http.internal;
 
+import io.roster.core.internal.log.Loggers;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
@@ -8,12 +9,11 @@ import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Request;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Refuses the requests that Javalin would give to the wrong route, or fail to route. */
 final class RoutingCheck implements HttpConfiguration.Customizer {
 
-  private static final Logger LOG = LoggerFactory.getLogger(RoutingCheck.class);
+  private static final Logger LOG = Loggers.of(RoutingCheck.class);
 
   private static final String OVERRIDE = "X-HTTP-Method-Override";
   private static final Pattern BAD_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");

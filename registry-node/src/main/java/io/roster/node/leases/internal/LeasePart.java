@@ -8,6 +8,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.machine.Host;
 import io.roster.core.machine.Part;
@@ -59,11 +60,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs {@link ClientLeases}, and connects it to processes, links, gossip, names and the quorum. */
 final class LeasePart {
-  private static final Logger LOG = LoggerFactory.getLogger(LeasePart.class);
+  private static final Logger LOG = Loggers.of(LeasePart.class);
   private static final Failed STOPPING = new Failed(Problem.UNKNOWN, "the node is stopping");
 
   final LeaseDirectory directory;

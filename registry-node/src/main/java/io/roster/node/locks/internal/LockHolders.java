@@ -2,6 +2,7 @@ package io.roster.node.locks.internal;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessInfo;
 import io.roster.core.process.ProcessSystem;
@@ -18,12 +19,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The locks that are held on one node, and their end when it stops. Thread-safe. */
 public final class LockHolders implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LockHolders.class);
+  private static final Logger LOG = Loggers.of(LockHolders.class);
   private static final Duration POLL = Duration.ofMillis(10);
 
   /** {@code owner} is a {@link Pid} or a {@link Thread}. */

@@ -2,6 +2,7 @@ package io.roster.node.quorum.internal;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Host;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
@@ -23,14 +24,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link LeaseMachine}. It has its own thread, so that a busy names thread delays neither
  * the renewal of the lease nor the end of the owners.
  */
 public final class QuorumPart {
-  private static final Logger LOG = LoggerFactory.getLogger(QuorumPart.class);
+  private static final Logger LOG = Loggers.of(QuorumPart.class);
 
   private final ProcessSystem system;
   private final Transport transport;

@@ -1,13 +1,13 @@
 package io.roster.sql.internal.postgres;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs why a database fails, unless it had that reason within the last minute. Thread-safe. */
 public final class ReasonLog {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReasonLog.class);
+  private static final Logger LOG = Loggers.of(ReasonLog.class);
 
   private final String location;
   private final LogLimit recent = LogLimit.everySeconds(60);

@@ -1,5 +1,6 @@
 package io.roster.sql.internal.postgres;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.sql.internal.backend.Backend;
 import io.roster.sql.internal.backend.TimeLimits;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds and frees the locks of nodes that vanished during a request. Thread-safe.
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StuckLocks {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StuckLocks.class);
+  private static final Logger LOG = Loggers.of(StuckLocks.class);
 
   /** The server hides when the transaction of another user began. */
   private static final String LOCKED_SHARDS =

@@ -2,6 +2,7 @@ package io.roster.net.codec.internal.type;
 
 import com.google.common.reflect.TypeToken;
 import com.google.protobuf.MessageLite;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.internal.codec.Conversion;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the reply types of the registered messages, such as {@code Total} for a {@code
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplyTypes {
 
-  private static final Logger LOG = LoggerFactory.getLogger(MessageTypes.class);
+  private static final Logger LOG = Loggers.of(MessageTypes.class);
 
   /**
    * A class in a reply that needs an alias.

@@ -1,5 +1,6 @@
 package io.roster.net.membership.internal.crypto;
 
+import io.roster.core.internal.log.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,11 +10,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Keeps rotated keys across restarts, in a file that only its owner can read. */
 public record KeyringFile(Path file) {
-  private static final Logger LOG = LoggerFactory.getLogger(KeyringFile.class);
+  private static final Logger LOG = Loggers.of(KeyringFile.class);
 
   /** Throws if the file is damaged: without these keys the other members would reject the node. */
   public Optional<Keyring> read() {

@@ -1,13 +1,13 @@
 package io.roster.net.membership.internal.crypto;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.wire.KeyOrder;
 import io.roster.net.membership.wire.KeyReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This node's current keyring. A change is saved before it takes effect, so that the node can
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LocalKeys {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LocalKeys.class);
+  private static final Logger LOG = Loggers.of(LocalKeys.class);
 
   private final NodeId self;
   private final Optional<KeyringFile> file;

@@ -1,6 +1,7 @@
 package io.roster.net.membership.internal.discovery;
 
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.dns.HostLookups;
 import io.roster.net.membership.internal.udp.SeedDiscovery;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Resolves seed names in parallel. If a lookup fails, the name keeps its previous addresses: a
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DnsSeeds implements SeedDiscovery, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DnsSeeds.class);
+  private static final Logger LOG = Loggers.of(DnsSeeds.class);
   private static final Duration SLOW = Duration.ofSeconds(2);
 
   private final List<SeedName> names;

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.internal.crypto.Decryptor;
 import io.roster.net.membership.internal.crypto.Encryptor;
 import io.roster.net.membership.internal.crypto.Rejection;
@@ -14,12 +15,11 @@ import io.roster.net.membership.wire.PacketCodec;
 import java.net.InetSocketAddress;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Sends and receives encrypted datagrams. Confined to the gossip thread. */
 final class DatagramPort extends SimpleChannelInboundHandler<DatagramPacket> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DatagramPort.class);
+  private static final Logger LOG = Loggers.of(DatagramPort.class);
 
   private final Encryptor encryptor;
   private final Decryptor decryptor;

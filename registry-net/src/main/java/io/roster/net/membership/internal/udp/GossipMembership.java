@@ -6,6 +6,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.carrier.ContextLoader;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Host;
 import io.roster.core.machine.Scheduler;
 import io.roster.net.internal.EventLoopScheduler;
@@ -45,7 +46,6 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Membership by gossip. Call {@link #leave} before {@link #close} to leave gracefully. Thread-safe.
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * ack makes other nodes suspect this one. Listeners, DNS and disk access run on other threads.
  */
 public final class GossipMembership implements Membership, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(GossipMembership.class);
+  private static final Logger LOG = Loggers.of(GossipMembership.class);
   private static final Duration LISTENER_IDLE_MAX = Duration.ofMinutes(1);
 
   private final ContextLoader loader = ContextLoader.current();

@@ -2,6 +2,7 @@ package io.roster.net.membership.internal.udp;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.internal.crypto.Ciphers;
 import io.roster.net.membership.internal.crypto.Keyring;
 import io.roster.net.membership.internal.crypto.StreamClient;
@@ -21,7 +22,6 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Chooses a node's incarnation: the start time, or one more than the last incarnation known to its
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Incarnations {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Incarnations.class);
+  private static final Logger LOG = Loggers.of(Incarnations.class);
   private static final int SEEDS_MAX = 8;
 
   private final String cluster;

@@ -1,6 +1,7 @@
 package io.roster.net.membership.internal.udp;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
@@ -8,13 +9,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** Logs membership changes and local pauses. Confined to the gossip thread. */
 final class MembershipLog {
 
-  private static final Logger LOG = LoggerFactory.getLogger(GossipMembership.class);
+  private static final Logger LOG = Loggers.of(GossipMembership.class);
 
   /** Shorter pauses and suspicions are logged at DEBUG. */
   private static final Duration NOTABLE = Duration.ofSeconds(1);

@@ -3,6 +3,7 @@ package io.roster.net.membership.internal.udp;
 import com.google.common.net.InetAddresses;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.internal.crypto.Keyring;
 import io.roster.net.membership.internal.crypto.KeyringFile;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The gossip state in a node's data directory: last incarnation, member addresses and keys. Errors
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeMemory {
 
-  private static final Logger LOG = LoggerFactory.getLogger(NodeMemory.class);
+  private static final Logger LOG = Loggers.of(NodeMemory.class);
   private static final String INCARNATION = "incarnation ";
   private static final String MEMBER = "member ";
 

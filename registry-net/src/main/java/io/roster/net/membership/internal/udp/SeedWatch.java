@@ -1,5 +1,6 @@
 package io.roster.net.membership.internal.udp;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Scheduler;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Looks up seeds periodically. Runs on a scheduler that may block. */
 record SeedWatch(
@@ -16,7 +16,7 @@ record SeedWatch(
     BooleanSupplier alone,
     Consumer<List<InetSocketAddress>> found)
     implements Runnable {
-  private static final Logger LOG = LoggerFactory.getLogger(SeedWatch.class);
+  private static final Logger LOG = Loggers.of(SeedWatch.class);
 
   /** A node without peers and seeds retries sooner, so that a new cluster forms quickly. */
   static Duration pause(boolean noSeeds, boolean alone) {

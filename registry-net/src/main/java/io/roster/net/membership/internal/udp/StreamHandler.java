@@ -11,6 +11,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.detour.Detour;
 import io.roster.net.membership.internal.crypto.Ciphers;
 import io.roster.net.membership.internal.crypto.Decryptor;
@@ -26,7 +27,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One gossip stream of length-prefixed frames. The accepting side first sends a plaintext
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StreamHandler.class);
+  private static final Logger LOG = Loggers.of(StreamHandler.class);
   private static final int UNAUTHENTICATED_FRAME_MAX = 4_096;
   private static final int FRAME_MAX = 16 << 20;
   private static final String FRAMES = "frames";

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.detour.Detour;
 import io.roster.net.membership.internal.crypto.Ciphers;
 import io.roster.net.membership.internal.swim.GossipInput;
@@ -22,14 +23,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The TCP streams by ID: positive if outgoing, negative if accepted. Confined to the gossip thread.
  */
 final class StreamPort {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StreamPort.class);
+  private static final Logger LOG = Loggers.of(StreamPort.class);
   private static final int ACCEPTED_MAX = 128;
   private static final int UNANSWERED_MAX = 1_024;
   private static final int UNANSWERED_SUSPICIOUS = 5;

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.tls.TlsFailure;
 import io.roster.net.transport.RefusalLog;
@@ -22,12 +23,11 @@ import java.util.function.BiConsumer;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The accepting side of a handshake. */
 final class AcceptHandshake extends Handshake {
 
-  private static final Logger LOG = LoggerFactory.getLogger(AcceptHandshake.class);
+  private static final Logger LOG = Loggers.of(AcceptHandshake.class);
   private static final int LANES_MAX = 16;
 
   private final NodeId self;

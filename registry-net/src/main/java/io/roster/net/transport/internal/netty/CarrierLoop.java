@@ -18,6 +18,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import io.netty.util.concurrent.Promise;
 import io.roster.core.internal.carrier.CarrierIo;
 import io.roster.core.internal.carrier.Carriers;
+import io.roster.core.internal.log.Loggers;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +26,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An event loop without a thread: any idle carrier runs it. There is one per JVM, and it never
@@ -49,7 +49,7 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
    * Frame listeners share their thread with processes and must not block.
    */
 
-  private static final Logger LOG = LoggerFactory.getLogger(CarrierLoop.class);
+  private static final Logger LOG = Loggers.of(CarrierLoop.class);
 
   /** Tasks between two polls of the sockets. A steady sender adds them as fast as they run. */
   private static final int TASKS_MAX = 16;

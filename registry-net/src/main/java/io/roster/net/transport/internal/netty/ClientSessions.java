@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.netty.util.NetUtil;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.options.LinkTimes;
 import io.roster.net.transport.ClientPort.ClientListener;
 import io.roster.net.transport.ClientPort.ClientSession;
@@ -17,12 +18,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The clients that are connected to this node. Thread-safe. */
 final class ClientSessions {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ClientSessions.class);
+  private static final Logger LOG = Loggers.of(ClientSessions.class);
 
   /** Nodes do not count, so clients cannot lock them out. */
   private static final int CLIENTS_MAX = 4096;

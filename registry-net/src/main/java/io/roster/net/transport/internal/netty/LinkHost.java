@@ -4,6 +4,7 @@ import io.netty.util.concurrent.DefaultEventExecutor;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Host;
 import io.roster.net.internal.EventLoopScheduler;
 import io.roster.net.options.LinkOptions;
@@ -28,7 +29,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link LinkMachine} on its own thread and performs its effects. Only that thread writes
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LinkHost {
 
-  private static final Logger LOG = LoggerFactory.getLogger(LinkHost.class);
+  private static final Logger LOG = Loggers.of(LinkHost.class);
   private static final long CLOSE_SECONDS = 5;
 
   final Map<NodeName, OpenLink> open = new ConcurrentHashMap<>();

@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.carrier.ContextLoader;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.ClientPort;
 import io.roster.net.transport.Feature;
@@ -32,7 +33,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Links over TCP, and the port for nodes and clients. It dials the peers passed to {@link #connect}
@@ -43,7 +43,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   public static final int PROTOCOL_OLDEST = Handshake.PROTOCOL_MIN;
   public static final int PROTOCOL_NEWEST = Handshake.PROTOCOL_MAX;
 
-  private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+  private static final Logger LOG = Loggers.of(NettyTransport.class);
   private static final int IO_THREADS = Math.min(4, Runtime.getRuntime().availableProcessors());
 
   private static final int HANDSHAKES_MAX = 1024;

@@ -1,6 +1,7 @@
 package io.roster.node.admin.internal.health;
 
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Timers;
 import io.roster.net.tls.Certificates;
 import io.roster.node.admin.NodeView.Check;
@@ -8,12 +9,11 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Checks whether the node's certificate expires soon. */
 public final class CertificateExpiry {
 
-  private static final Logger LOG = LoggerFactory.getLogger(CertificateExpiry.class);
+  private static final Logger LOG = Loggers.of(CertificateExpiry.class);
   private static final Duration WARNING_MAX = Duration.ofDays(30);
 
   /** A quarter of the lifetime. Renewal tools act earlier, when a third is left. */

@@ -12,6 +12,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.process.SystemStats;
 import io.roster.node.admin.AdminRoutes;
 import io.roster.node.admin.NodeView;
@@ -93,6 +94,10 @@ public final class NodeMetrics implements AutoCloseable {
         "Local health score of gossip; 0 is healthy",
         () -> view.members().localHealth());
     gauge("roster.conflicts.kept", "Recent name conflicts", () -> view.conflicts().size());
+    counter(
+        "roster.log.dropped.lines",
+        "Lines that this JVM has dropped because its log was blocked or too slow",
+        Loggers::droppedLines);
     routes.get("/metrics", _ -> new AdminRoutes.Text(CONTENT_TYPE, prometheus.scrape()));
   }
 

@@ -3,6 +3,7 @@ package io.roster.node.admin.internal.registry;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Iterators;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.node.admin.AdminRoutes;
@@ -17,11 +18,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** HTTP routes that list and end the leases of clients. */
 public record LeaseAdminRoutes(RegistryService registry) {
-  private static final Logger LOG = LoggerFactory.getLogger(LeaseAdminRoutes.class);
+  private static final Logger LOG = Loggers.of(LeaseAdminRoutes.class);
 
   /** The thread of the leases copies the names of so many at a time, between its renewals. */
   private static final int BATCH = 128;

@@ -162,10 +162,11 @@ public final class NodeCommand implements RosterCommand {
     if (failed.isDone()) {
       throw CommandFailure.failed("the supervisor of the node's parts exited: " + failed.join());
     }
-    if (!json) {
-      println("node " + node.id().name() + " is leaving (Ctrl-C again to stop it at once)");
-    }
+    // A blocked output must not keep the node from leaving.
+    var notice = Thread.ofPlatform().daemon().start(() -> printLeaving(node));
+    var _ = notice.join(Duration.ofMillis(100));
     var report = node.leave();
+    notice.join();
     if (json) {
       var line = new LinkedHashMap<String, Object>();
       line.put("event", "left");
@@ -207,6 +208,12 @@ public final class NodeCommand implements RosterCommand {
       }
     }
     return true;
+  }
+
+  private void printLeaving(RosterNode node) {
+    if (!json) {
+      println("node " + node.id().name() + " is leaving (Ctrl-C again to stop it at once)");
+    }
   }
 
   private void printWait(RosterNode node) {

@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.server.CallFailure.NotSent;
 import io.roster.core.server.Follow;
 import io.roster.core.server.Init;
@@ -29,14 +30,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts the server of an activation from its row, and holds the worker's name while it runs.
  * Confined to the process, except for the methods that release something or report its end.
  */
 final class Starter<S> {
-  private static final Logger LOG = LoggerFactory.getLogger(Starter.class);
+  private static final Logger LOG = Loggers.of(Starter.class);
 
   /** What there has been of the worker. */
   private enum Past {

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.codec;
 
+import io.roster.core.internal.log.Loggers;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -7,7 +8,6 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warnings about worker types that work, but probably not as their author expects. A node logs each
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TypeWarnings {
 
-  private static final Logger LOG = LoggerFactory.getLogger(TypeWarnings.class);
+  private static final Logger LOG = Loggers.of(TypeWarnings.class);
 
   private record Key(String type, String topic) {}
 

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.export;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Sets;
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.fleet.internal.export.wire.ExportReader;
 import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.query.StoreCall;
@@ -19,12 +20,11 @@ import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Imports one part of a file on a node. A part is a small export of its own. */
 public record Importer(ExportAccess access) {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Importer.class);
+  private static final Logger LOG = Loggers.of(Importer.class);
 
   private static final int PART_BYTES = 4 << 20;
 

@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
@@ -25,12 +26,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Sends the frames of shards, and knows which nodes share the store. Thread-safe. */
 public final class ShardLinks {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ShardLinks.class);
+  private static final Logger LOG = Loggers.of(ShardLinks.class);
   private static final int NOTICES_MAX = 1_000;
   private static final int DUE_IDS_PROTOCOL = 4;
 

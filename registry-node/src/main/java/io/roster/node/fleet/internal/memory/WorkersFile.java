@@ -6,6 +6,7 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.proto.fleet.DesiredEntry;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What a node with the memory store keeps in its data directory, for a start after all nodes were
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class WorkersFile {
 
-  private static final Logger LOG = LoggerFactory.getLogger(WorkersFile.class);
+  private static final Logger LOG = Loggers.of(WorkersFile.class);
 
   /** The first word of the file of counts. */
   private static final String FORMAT = "1";

@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal.query;
 
 import com.google.common.collect.Iterables;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.codec.CodecException;
 import io.roster.node.common.internal.json.JsonView;
 import io.roster.node.fleet.internal.codec.StateSnapshot;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the types whose stored views differ from what this node's code derives. It starts no
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 final class OutdatedViews {
 
-  private static final Logger LOG = LoggerFactory.getLogger(OutdatedViews.class);
+  private static final Logger LOG = Loggers.of(OutdatedViews.class);
 
   private static final int PAGE = 128;
   private static final int ROW_BYTES_MAX = 1 << 20;

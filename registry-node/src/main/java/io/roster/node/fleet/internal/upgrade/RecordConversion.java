@@ -8,6 +8,7 @@ import com.google.common.collect.Maps;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.HybridClock;
 import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.store.Imported;
@@ -29,14 +30,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Copies the workers of the old nodes into the store. An insert never overwrites, so another node
  * can begin again after a crash, and a step that throws can be repeated. Not thread-safe.
  */
 public final class RecordConversion {
-  private static final Logger LOG = LoggerFactory.getLogger(RecordConversion.class);
+  private static final Logger LOG = Loggers.of(RecordConversion.class);
 
   /** A batch doubles until it has about this size. */
   private static final int BATCH_BYTES = 4 << 20;

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Part;
 import io.roster.core.server.CallFailure;
 import io.roster.net.membership.Member;
@@ -33,7 +34,6 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides when a node with the memory store may run shards, and stands in for them until then.
@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Upgrade implements StandIn {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
+  private static final Logger LOG = Loggers.of(Upgrade.class);
   private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration TICK = Duration.ofMillis(100);
 

@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.hazelcast.internal.MapBatches;
 import io.roster.node.hazelcast.internal.MapSchema;
 import io.roster.node.hazelcast.internal.TypeIds;
@@ -31,7 +32,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decides between claims to a name, on the member that owns the name's entry in a map. */
 public final class HazelcastNameStore implements NameStore {
@@ -52,7 +52,7 @@ public final class HazelcastNameStore implements NameStore {
           StoreAnswer.Unavailable::new,
           StoreAnswer.Indeterminate::new);
 
-  private static final Logger LOG = LoggerFactory.getLogger(HazelcastNameStore.class);
+  private static final Logger LOG = Loggers.of(HazelcastNameStore.class);
   private static final int SCAN_BATCH = 1_000;
 
   /** How long each batch of a scan waits for a join, a failover or a heal. */

@@ -11,6 +11,7 @@ import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.ServiceConfig;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.memory.Census;
@@ -44,7 +45,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The partitions of the memory store on Hazelcast. Thread-safe. */
 public final class HazelcastPartitions implements MemoryPartitions {
@@ -52,7 +52,7 @@ public final class HazelcastPartitions implements MemoryPartitions {
   /** The rest of the heap is for running workers, moving copies, and the application. */
   public static final long BYTES_MAX = (long) (Runtime.getRuntime().maxMemory() * 0.45);
 
-  private static final Logger LOG = LoggerFactory.getLogger(HazelcastPartitions.class);
+  private static final Logger LOG = Loggers.of(HazelcastPartitions.class);
 
   private static final long CALL_NANOS = Duration.ofSeconds(10).toNanos();
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);

@@ -4,6 +4,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.map.IMap;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
 import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.upgrade.format.RecordAnswer;
@@ -29,7 +30,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** This member's share of the records of old nodes, and the marker of the upgrade from them. */
 public final class HazelcastRecordStore implements RecordStore {
@@ -50,7 +50,7 @@ public final class HazelcastRecordStore implements RecordStore {
           RecordAnswer.Unavailable::new,
           RecordAnswer.Indeterminate::new);
 
-  private static final Logger LOG = LoggerFactory.getLogger(HazelcastRecordStore.class);
+  private static final Logger LOG = Loggers.of(HazelcastRecordStore.class);
 
   private static final String MARKER_MAP = "roster.upgrade";
   private static final String MARKER = "shards";

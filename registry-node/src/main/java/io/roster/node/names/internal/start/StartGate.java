@@ -2,6 +2,7 @@ package io.roster.node.names.internal.start;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the registrations that begin while a node's modules start, until the node can decide them.
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StartGate {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StartGate.class);
+  private static final Logger LOG = Loggers.of(StartGate.class);
 
   /** For all registrations together. It leaves half of the default time to become ready. */
   public static final Duration WAIT_MAX = Duration.ofSeconds(30);

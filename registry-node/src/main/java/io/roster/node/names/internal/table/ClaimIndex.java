@@ -3,6 +3,7 @@ package io.roster.node.names.internal.table;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
@@ -19,7 +20,6 @@ import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Indexes the claims of all nodes by name and picks the winner. A name has several claims only
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClaimIndex {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ClaimIndex.class);
+  private static final Logger LOG = Loggers.of(ClaimIndex.class);
 
   /** For locks: a fenced resource would refuse the holder of a lower epoch. */
   private static final Comparator<Claim> HIGHER_TOKEN_FIRST =

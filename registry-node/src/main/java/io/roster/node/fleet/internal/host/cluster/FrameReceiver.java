@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal.host.cluster;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.transport.Frame;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.host.report.WorkerFailures;
@@ -13,7 +14,6 @@ import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.fleet.internal.wire.FleetWire;
 import io.roster.node.fleet.internal.wire.ShardWire;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decodes the frames of other fleets, on the threads of the links. */
 public record FrameReceiver(
@@ -25,7 +25,7 @@ public record FrameReceiver(
     Fallback fallback,
     Runnable onInvalid) {
 
-  private static final Logger LOG = LoggerFactory.getLogger(FrameReceiver.class);
+  private static final Logger LOG = Loggers.of(FrameReceiver.class);
 
   /** Takes the frames of other formats. */
   @FunctionalInterface

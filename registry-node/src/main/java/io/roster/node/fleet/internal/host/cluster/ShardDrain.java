@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.cluster;
 
 import com.google.common.collect.Comparators;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.DrainReport;
 import io.roster.node.fleet.internal.activation.Ending;
@@ -17,7 +18,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Waits until the jobs of a leaving node have ended, and its shards have moved or stopped.
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ShardDrain {
 
-  private static final Logger LOG = LoggerFactory.getLogger(ShardDrain.class);
+  private static final Logger LOG = Loggers.of(ShardDrain.class);
 
   /** A node that stops ends its drain itself, if it has less time. */
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(30);

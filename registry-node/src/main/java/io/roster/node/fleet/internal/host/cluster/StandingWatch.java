@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.cluster;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
@@ -13,7 +14,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs whether this node runs workers, and sends its clients away while it is cut off. Confined to
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StandingWatch {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StandingWatch.class);
+  private static final Logger LOG = Loggers.of(StandingWatch.class);
 
   /** A client that reaches only this node reconnects so often, and is refused in between. */
   private static final long SEND_AWAY_NANOS = Duration.ofMillis(500).toNanos();

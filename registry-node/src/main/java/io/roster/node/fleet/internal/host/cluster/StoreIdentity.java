@@ -1,16 +1,16 @@
 package io.roster.node.fleet.internal.host.cluster;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.fleet.internal.store.Database;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Keeps nodes with different stores from forming a cluster. Thread-safe. */
 public record StoreIdentity(NodeId self, Optional<Database> database, Consumer<String> stopNode) {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StoreIdentity.class);
+  private static final Logger LOG = Loggers.of(StoreIdentity.class);
 
   private static final String MEMORY = "memory";
 

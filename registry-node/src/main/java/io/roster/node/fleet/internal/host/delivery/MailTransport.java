@@ -5,6 +5,7 @@ import com.google.common.cache.CacheBuilder;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.internal.process.Request;
 import io.roster.core.process.ProcessSystem;
@@ -32,7 +33,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries {@link MailMessage}s to workers, and has what the mail of all workers shares.
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MailTransport implements ActivationPorts.Carrier {
 
-  private static final Logger LOG = LoggerFactory.getLogger(MailTransport.class);
+  private static final Logger LOG = Loggers.of(MailTransport.class);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -3,6 +3,7 @@ package io.roster.node.fleet.internal.host.delivery;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.net.internal.mail.MailMessage;
 import io.roster.net.internal.mail.Packed;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes this node's publications to the workers whose rows have the topic, running or not. All
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoredTopics {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StoredTopics.class);
+  private static final Logger LOG = Loggers.of(StoredTopics.class);
 
   private static final int WAITING_MAX = 10_000;
   private static final long WAITING_BYTES_MAX = 64 << 20;

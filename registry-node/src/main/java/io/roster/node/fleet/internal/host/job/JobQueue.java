@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.job;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.JobMessage;
@@ -19,7 +20,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gives the jobs of one type their places on this node. Confined to the part.
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JobQueue {
 
-  private static final Logger LOG = LoggerFactory.getLogger(JobQueue.class);
+  private static final Logger LOG = Loggers.of(JobQueue.class);
 
   /** For waiting jobs, and again for unreadable ones. They take about 2% of the heap. */
   private static final int KEYS_MAX =

@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal.host.job;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.scheduler.ThreadContext;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
@@ -19,7 +20,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One attempt, from the write of its start to the write of its outcome. Confined to the part. */
 final class JobRun {
@@ -34,7 +34,7 @@ final class JobRun {
     ENDED
   }
 
-  private static final Logger LOG = LoggerFactory.getLogger(JobRun.class);
+  private static final Logger LOG = Loggers.of(JobRun.class);
 
   /** A full store refuses a failure. The job then stays ready, and may yet succeed. */
   private static final int TRIES_MAX = 30;

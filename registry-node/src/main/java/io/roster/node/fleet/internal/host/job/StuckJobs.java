@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.host.job;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import java.time.Duration;
@@ -8,12 +9,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs the job types whose jobs cannot proceed. Confined to the part. */
 public final class StuckJobs {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StuckJobs.class);
+  private static final Logger LOG = Loggers.of(StuckJobs.class);
 
   /** A deploy or an interrupt takes a moment. */
   private static final long PATIENCE_NANOS = Duration.ofSeconds(5).toNanos();

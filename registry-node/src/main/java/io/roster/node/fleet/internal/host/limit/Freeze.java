@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.limit;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.activation.Activation;
@@ -17,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Whether the cluster refuses all changes of state. Thread-safe.
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Freeze {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Freeze.class);
+  private static final Logger LOG = Loggers.of(Freeze.class);
 
   private static final Optional<String> REFUSAL =
       Optional.of("the cluster is frozen for an export; 'roster unfreeze' ends that");

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.limit;
 
 import io.roster.core.internal.budget.HeapGauge;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.fleet.internal.activation.Activation;
@@ -9,7 +10,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passivates workers when the heap is tight. An estimate from the sizes of their states reacts at
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class HeapWatch {
 
-  private static final Logger LOG = LoggerFactory.getLogger(HeapWatch.class);
+  private static final Logger LOG = Loggers.of(HeapWatch.class);
 
   /** Of the capacity: the most that may be alive, and the goal. */
   private static final double LIVE_MAX = 0.70;

@@ -1,14 +1,14 @@
 package io.roster.node.fleet.internal.host.process;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.fleet.internal.activation.Handlers;
 import java.time.Duration;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Tracks when a worker's own code runs, and acts if a run takes long. Thread-safe. */
 final class UserCodeRuns {
 
-  private static final Logger LOG = LoggerFactory.getLogger(UserCodeRuns.class);
+  private static final Logger LOG = Loggers.of(UserCodeRuns.class);
 
   private final WorkerProcess process;
   private final Handlers<?> handlers;

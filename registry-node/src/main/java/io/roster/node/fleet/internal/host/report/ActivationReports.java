@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.report;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.process.FailureLog;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.activation.Activation;
@@ -12,13 +13,12 @@ import io.roster.node.names.internal.table.WorkerNames;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Passes what happens to the activations of this node on to names, counters and other nodes. */
 public record ActivationReports(
     NameReports names, RunningWorkers running, Consumer<ShardTraffic> toAllNodes, FailureLog log)
     implements ActivationPorts.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(ActivationReports.class);
+  private static final Logger LOG = Loggers.of(ActivationReports.class);
 
   @Override
   public void onNamed(Activation worker, Pid process, long term, long startMicros) {

@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.process.FailureLog;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.signal.ExitReason;
@@ -24,7 +25,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries the probes of {@link CallCycle} to the waiting workers, and fails calls on other nodes.
@@ -38,7 +38,7 @@ public final class CallProbes {
   /** Most calls return sooner, and cost nothing. */
   public static final Duration FIRST_PROBE = Duration.ofMillis(20);
 
-  private static final Logger LOG = LoggerFactory.getLogger(CallProbes.class);
+  private static final Logger LOG = Loggers.of(CallProbes.class);
 
   /** The last worker to wait finds a cycle with its first probe. Repeats replace lost probes. */
   private static final long REPEAT_NANOS = Duration.ofMillis(500).toNanos();

@@ -13,6 +13,7 @@ import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.budget.Charge;
 import io.roster.core.internal.budget.Weight;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.internal.process.Request;
 import io.roster.core.internal.process.Request.Outcome;
@@ -50,12 +51,11 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Carries messages between the {@link Router}, other nodes and the workers' mailboxes. */
 public final class Envelopes {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Envelopes.class);
+  private static final Logger LOG = Loggers.of(Envelopes.class);
 
   /** A call fails this long before its deadline, so that the reason reaches its caller. */
   private static final long DUE_NANOS = Duration.ofMillis(120).toNanos();

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.host.storage;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.net.internal.Waits;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.side.WorkingSide;
@@ -14,12 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Connects a database to a node: reads its status, and checks whether it has lost writes. */
 public final class DatabaseHost implements StoreHost {
 
-  private static final Logger LOG = LoggerFactory.getLogger(DatabaseHost.class);
+  private static final Logger LOG = Loggers.of(DatabaseHost.class);
 
   private static final Duration LEAVE_TIMEOUT = Duration.ofMillis(500);
   private static final int KEPT_MAX = 10_000;

@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.host.storage;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.host.ShardLoop;
@@ -25,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Connects the memory store to a node. Surveys keep the node's picture of the store current.
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemoryHost implements StoreHost {
 
-  private static final Logger LOG = LoggerFactory.getLogger(MemoryHost.class);
+  private static final Logger LOG = Loggers.of(MemoryHost.class);
 
   /** How often the store is surveyed: at least, at most, and until a survey succeeds. */
   private static final long SURVEY_NANOS = Duration.ofSeconds(2).toNanos();

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.host.storage;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.server.CallFailure;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.shard.LocalShards;
@@ -7,12 +8,11 @@ import io.roster.node.fleet.internal.side.WorkingSide;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds out whether the store replies. Thread-safe, except for {@link #tick}. */
 public final class OutageWatch {
 
-  private static final Logger LOG = LoggerFactory.getLogger(OutageWatch.class);
+  private static final Logger LOG = Loggers.of(OutageWatch.class);
 
   private final StoreHost store;
   private final WorkingSide side;

@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.host.storage;
 
+import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Part;
 import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.internal.store.Change;
@@ -30,7 +31,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls the store in batches, on a few threads. Thread-safe.
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoreLanes implements StoreClient {
 
-  private static final Logger LOG = LoggerFactory.getLogger(StoreLanes.class);
+  private static final Logger LOG = Loggers.of(StoreLanes.class);
 
   /** After a batch of this size, a statement has taken a millisecond anyway. */
   private static final int BUSY_BATCH = 64;

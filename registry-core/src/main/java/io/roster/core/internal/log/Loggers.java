@@ -1,0 +1,39 @@
+package io.roster.core.internal.log;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The source of all loggers in nodes and clients. They share one {@link LogQueue}. */
+public final class Loggers {
+  static final int BYTES_MAX = 4 << 20;
+
+  private static final LogQueue QUEUE = new LogQueue(BYTES_MAX, Loggers::reportDropped);
+
+  /** Roster's own tests bypass the queue: they read a line at once, even on a stalled machine. */
+  static final AtomicBoolean IS_DIRECT = new AtomicBoolean(Boolean.getBoolean("roster.patient"));
+
+  private Loggers() {}
+
+  public static Logger of(Class<?> source) {
+    return of(source.getName());
+  }
+
+  public static Logger of(String name) {
+    return new QueuedLogger(LoggerFactory.getLogger(name), QUEUE, IS_DIRECT::get);
+  }
+
+  /** Waits for the lines so far, unless the log is blocked. */
+  public static void flush() {
+    QUEUE.flush();
+  }
+
+  public static long droppedLines() {
+    return QUEUE.dropped();
+  }
+
+  private static void reportDropped(long lines) {
+    LoggerFactory.getLogger(Loggers.class)
+        .warn("dropped {} lines because the log was blocked or too slow", lines);
+  }
+}
