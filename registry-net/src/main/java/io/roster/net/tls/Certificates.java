@@ -1,5 +1,6 @@
 package io.roster.net.tls;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.internal.log.Loggers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,8 +14,17 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -59,8 +69,21 @@ public final class Certificates {
   /** The JDK issues no session tickets if the timeout exceeds seven days. */
   private static final int NO_TICKETS_SECONDS = 8 * 24 * 3600;
 
+  /** Roster's own tests expect a change to apply at once, even on a stalled machine. */
+  private static final Duration RELOAD_WAIT =
+      Duration.ofMillis(Boolean.getBoolean("roster.patient") ? 60_000 : 500);
+
   private final Path folder;
-  private Loaded loaded;
+  private final ExecutorService reloads =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          200,
+          TimeUnit.MILLISECONDS,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().daemon().name("roster-certificates").factory());
+  private volatile Future<?> lateReload = CompletableFuture.completedFuture(true);
+  private volatile Loaded loaded;
 
   /** Invalid files, which are not read again until they change. */
   private List<PemFiles.Version> unusable = List.of();
@@ -145,7 +168,7 @@ public final class Certificates {
             .formatted(folder.resolve(CERTIFICATE), found));
   }
 
-  public synchronized boolean isNode() {
+  public boolean isNode() {
     return loaded.isNode;
   }
 
@@ -170,9 +193,24 @@ public final class Certificates {
   }
 
   private SSLEngine engine() {
-    var engine = context().createSSLEngine();
+    var engine = contextWithin(RELOAD_WAIT).createSSLEngine();
     engine.setEnabledProtocols(new String[] {"TLSv1.3"});
     return engine;
+  }
+
+  /** Handshakes run on the threads of the links, which a blocked disk must not stall. */
+  SSLContext contextWithin(Duration wait) {
+    if (lateReload.isDone()) {
+      Future<SSLContext> reload = reloads.submit(this::context);
+      try {
+        return Uninterruptibles.getUninterruptibly(reload, wait);
+      } catch (TimeoutException e) {
+        lateReload = reload;
+      } catch (ExecutionException e) {
+        throw new IllegalStateException("cannot load the certificates in " + folder, e);
+      }
+    }
+    return loaded.context;
   }
 
   /** The current TLS context. Do not cache it: this call reloads changed files. */

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
@@ -25,6 +26,18 @@ class CertificatesTest {
   @BeforeEach
   void createAuthority() throws IOException {
     authority = CertificateAuthority.in(folder.resolve("authority"));
+  }
+
+  @Test
+  void handshakes_go_on_while_a_reload_is_blocked() throws Exception {
+    var server = issued("a", Role.NODE);
+    var before = server.context();
+
+    synchronized (server) { // as a thread does while it reads the files
+      assertThat(server.contextWithin(Duration.ofMillis(1))).isSameAs(before);
+      assertThat(server.contextWithin(Duration.ofDays(1))).isSameAs(before);
+      shakeHands(issued("b", Role.NODE).clientEngine(), server.serverEngine());
+    }
   }
 
   @Test
