@@ -3,8 +3,10 @@ package io.roster.net.membership.internal.swim;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.wire.Packet;
+import io.roster.net.membership.wire.StreamMessage;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -14,18 +16,26 @@ import java.util.Set;
 /**
  * Pings dead members until they are forgotten, and seeds forever, so that any split heals. The ping
  * carries the accusation, so the ack carries the refutation.
+ *
+ * <p>A member without UDP returns over streams: one sync brings it the accusation, and the next
+ * fetches the refutation. A probe precedes each, so that dead hosts do not use up the few syncs.
  */
 final class Reconnect {
 
   private static final int PER_TICK_MAX = 8;
   private static final int SEEDS_PER_TICK = 4;
+  private static final int STREAMS_PER_DEAD_MEMBER = 3;
 
   private final Context context;
+  private final Streams streams;
+  private final Sync sync;
   private Set<InetSocketAddress> seeds = Set.of();
   private final Map<InetSocketAddress, NodeName> seedOwners = new HashMap<>();
 
-  Reconnect(Context context) {
+  Reconnect(Context context, Streams streams, Sync sync) {
     this.context = context;
+    this.streams = streams;
+    this.sync = sync;
   }
 
   /** Replaces the seeds. Returns the new ones that belong to no known member. */
@@ -55,10 +65,39 @@ final class Reconnect {
     context.afterAbout(context.options.reconnectInterval(), this::tick);
     var dead = context.table.dead;
     int share = (dead.size() + context.table.upCount() - 1) / context.table.upCount();
-    for (NodeName name : dead.draw(Math.min(PER_TICK_MAX, share), context.random)) {
+    var drawn = dead.draw(Math.min(PER_TICK_MAX, share), context.random);
+    for (NodeName name : drawn) {
       context.table.get(name).ifPresent(this::ping);
     }
+    // The member that died last is the most likely to return.
+    drawn.stream()
+        .max(
+            Comparator.comparing(
+                name -> context.table.downSinceNanos().getOrDefault(name, Long.MIN_VALUE)))
+        .flatMap(context.table::get)
+        .ifPresent(this::maybeProbe);
     trySeeds();
+  }
+
+  /** A dead member gets a few streams in each interval, however large the cluster is. */
+  private void maybeProbe(Member target) {
+    int wanted = STREAMS_PER_DEAD_MEMBER * context.table.dead.size();
+    if (context.random.nextInt(context.table.upCount()) < wanted) {
+      var probe = new StreamMessage.Probe(context.self, target.id().name());
+      streams.open(new Streams.ForReconnect(), target.gossipAddress(), probe);
+    }
+  }
+
+  /** If datagrams pass, the ack has already revived the member. */
+  void streamAnswered(long stream, NodeName who) {
+    if (streams.isForReconnect(stream)) {
+      context
+          .table
+          .get(who)
+          .filter(member -> !member.isUp())
+          .map(Member::gossipAddress)
+          .ifPresent(sync::with);
+    }
   }
 
   private void ping(Member target) {

@@ -15,6 +15,8 @@ final class Streams {
 
   record ForSync(InetSocketAddress peer) implements Purpose {}
 
+  record ForReconnect() implements Purpose {}
+
   private final Context context;
   private final Map<Long, Purpose> open = new HashMap<>();
   private long last;
@@ -35,6 +37,10 @@ final class Streams {
     return open.get(stream) instanceof ForProbe(long sequence)
         ? Optional.of(sequence)
         : Optional.empty();
+  }
+
+  boolean isForReconnect(long stream) {
+    return open.get(stream) instanceof ForReconnect;
   }
 
   boolean isOpen(long stream) {

@@ -61,7 +61,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     this.prober = new Prober(context, view, streams, suspicions, selfPing);
     this.sync = new Sync(context, view, streams);
     this.replies = new Replies(context, local, sync);
-    this.reconnect = new Reconnect(context);
+    this.reconnect = new Reconnect(context, streams, sync);
   }
 
   /** A view of live members that many simulated machines share. */
@@ -291,6 +291,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
       case StreamMessage.Alive(NodeId who) -> {
         context.contacts.received(who.name(), context.nowNanos);
         streams.probe(stream).ifPresent(sequence -> prober.streamAnswered(sequence, who));
+        reconnect.streamAnswered(stream, who.name());
         streams.close(stream);
       }
       case StreamMessage.Compare compare -> sync.compare(stream, compare);
