@@ -37,7 +37,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Properties;
 import java.util.ServiceLoader;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -76,20 +75,12 @@ public final class Main implements Runnable {
     properties.putIfAbsent("hazelcast.logging.type", "slf4j");
   }
 
-  /** Hazelcast has one clock for the whole JVM, so an embedded node does not choose it. */
-  static void configureClock(Properties properties) {
-    if (!properties.containsKey("com.hazelcast.clock.offset")) {
-      properties.putIfAbsent("com.hazelcast.clock.impl", "io.roster.node.hazelcast.SteadyClock");
-    }
-  }
-
   public static void main(String[] args) {
     if (ChildCommand.isWrapper(args)) {
       StopSignals.dieOfCtrlC();
       StopSignals.dropOthers();
     }
     configureLogging();
-    configureClock(System.getProperties());
     var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     var err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     System.exit(StopSignals.beforeExit(run(out, err, args)));
