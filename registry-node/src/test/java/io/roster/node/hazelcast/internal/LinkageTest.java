@@ -44,9 +44,8 @@ class LinkageTest {
 
   @Test
   void a_method_that_is_only_overridden_is_found() {
-    assertThat(missing("DefaultNodeExtension|NodeExtension", without("createChannelInitializerFn")))
-        .containsExactly(
-            "the method that MemberContext$Extension.createChannelInitializerFn overrides");
+    assertThat(missing("DefaultNodeExtension|NodeExtension", without("getSocketInterceptor")))
+        .containsExactly("the method that MemberContext$Extension.getSocketInterceptor overrides");
   }
 
   @Test
