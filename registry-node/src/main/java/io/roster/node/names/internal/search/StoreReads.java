@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 final class StoreReads {
 
   /** Registrations queue behind these in the store. A read counts even if nobody waits for it. */
-  static final int RUNNING_MAX = 64;
+  static final int RUNNING_MAX = 4;
 
   private final BiConsumer<StoreOperation, Consumer<StoreAnswer>> store;
   private final Executor executor;
