@@ -23,6 +23,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Loads Roster with an application's own class loader, as a servlet container does. */
 @Tag("slow")
@@ -30,8 +32,17 @@ class RedeployIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+  /** In its own JVM: when Netty is unloaded, the class path's copy loses its native methods. */
   @Test
-  void closed_nodes_and_clients_leave_no_class_loader_behind() throws Exception {
+  @Timeout(360)
+  void closed_nodes_and_clients_leave_no_class_loader_behind(@TempDir Path folder)
+      throws Exception {
+    try (var jvm = NodeJvm.start(folder, RedeployIT.class)) {
+      assertThat(jvm.exitCode(Duration.ofMinutes(5))).as(jvm::err).isZero();
+    }
+  }
+
+  public static void main(String[] args) throws Exception {
     var loader = deploy();
 
     // A thread that runs Roster's code would keep the loader too.
