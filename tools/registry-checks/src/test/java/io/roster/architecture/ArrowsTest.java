@@ -216,6 +216,7 @@ class ArrowsTest {
   private static final List<String> TOPICS =
       List.of(
           "common",
+          "health",
           "quorum",
           "names",
           "config",

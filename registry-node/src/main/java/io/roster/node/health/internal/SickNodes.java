@@ -1,0 +1,62 @@
+package io.roster.node.health.internal;
+
+import io.roster.core.identity.NodeName;
+import io.roster.core.process.ProcessSystem;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes that are set aside, as this node knows them. Thread-safe.
+ *
+ * <p>A verdict is advice about whom not to wait for, and no safety may rest on it: nodes learn of
+ * it at different times, and the sick node perhaps never. It concerns a name, so it outlasts a
+ * restart, and it may concern a node that gossip has declared dead.
+ */
+public final class SickNodes {
+
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private volatile Set<NodeName> aside = Set.of();
+  private volatile Function<NodeName, @Nullable CompletionStage<?>> storeProbe = _ -> null;
+
+  public static SickNodes of(ProcessSystem system) {
+    return system.extension(SickNodes.class, SickNodes::new);
+  }
+
+  /** May include this node. */
+  public Set<NodeName> aside() {
+    return aside;
+  }
+
+  public boolean isAside(NodeName node) {
+    return aside.contains(node);
+  }
+
+  /** Runs {@code listener} after each change of {@link #aside}. It must not block. */
+  public void onChange(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  /**
+   * Sets how to make a round trip to a peer's Hazelcast port. The function must not block, and
+   * returns null if no reply can be expected. A stage that fails counts like a late one.
+   */
+  public void probeStoreWith(Function<NodeName, @Nullable CompletionStage<?>> probe) {
+    storeProbe = probe;
+  }
+
+  @Nullable CompletionStage<?> probeStore(NodeName peer) {
+    return storeProbe.apply(peer);
+  }
+
+  /** Publishes a verdict. Call it from one thread. */
+  public void setAside(Set<NodeName> nodes) {
+    if (!nodes.equals(aside)) {
+      aside = Set.copyOf(nodes);
+      listeners.forEach(Runnable::run);
+    }
+  }
+}
