@@ -48,7 +48,7 @@ final class ClaimSweep {
     if (isIdle()) {
       return;
     }
-    for (int i = 0; i < STEP_ROWS && rows.hasNext(); i++) {
+    for (int i = 0; i < state.limits.of(STEP_ROWS, 1) && rows.hasNext(); i++) {
       for (Claim claim : state.index.removeDeparted(rows.next())) {
         state.countBulk(1); // the store has its own failover to do first
         if (share.test(claim.name())) {

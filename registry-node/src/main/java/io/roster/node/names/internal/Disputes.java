@@ -95,7 +95,7 @@ final class Disputes {
     if (contested.containsKey(name)) {
       return;
     }
-    if (contested.size() >= CONTESTED_MAX) {
+    if (contested.size() >= state.limits.of(CONTESTED_MAX, 1)) {
       waiting.add(name);
       return;
     }
@@ -108,7 +108,7 @@ final class Disputes {
 
   /** Contests the claims that have waited for room. */
   void proceed() {
-    while (!waiting.isEmpty() && contested.size() < CONTESTED_MAX) {
+    while (!waiting.isEmpty() && contested.size() < state.limits.of(CONTESTED_MAX, 1)) {
       review(waiting.removeFirst(), true);
     }
   }
@@ -253,7 +253,7 @@ final class Disputes {
     noteProgress(lost.name());
     contested.remove(lost.name());
     losses.put(lost.id(), lost);
-    if (losses.size() > LOSSES_MAX) {
+    if (losses.size() > state.limits.of(LOSSES_MAX, 2)) {
       losses.pollFirstEntry();
     }
     state.lose(lost, winner);

@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Machine;
+import io.roster.node.common.internal.Limits;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NamesMessage.Registered;
@@ -53,7 +54,11 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   private int batchInputs;
 
   public NameTable(NodeId self, Resolver resolver, long nowNanos) {
-    state = new TableState(self, resolver);
+    this(self, resolver, nowNanos, Limits.USUAL);
+  }
+
+  public NameTable(NodeId self, Resolver resolver, long nowNanos, Limits limits) {
+    state = new TableState(self, resolver, limits);
     state.nowNanos = nowNanos;
     store = new StoreSync(state);
     sweep = new ClaimSweep(state, store);
@@ -71,7 +76,9 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     // A snapshot must be sent before any later change.
     boolean isWant = input instanceof NamesInput.Received(_, NamesMessage.Want _);
     return effects(
-        isWant || input instanceof NamesInput.Flush || ++batchInputs >= BATCH_INPUTS_MAX);
+        isWant
+            || input instanceof NamesInput.Flush
+            || ++batchInputs >= state.limits.of(BATCH_INPUTS_MAX, 1));
   }
 
   @Override

@@ -30,6 +30,7 @@ public final class OwnStream {
 
   private final NodeId self;
   private final ClaimTable table;
+  private final int batchMax;
 
   /** Most processes have one name, which takes a small immutable set. */
   private final Map<Pid, Set<String>> namesByOwner = new HashMap<>();
@@ -44,6 +45,7 @@ public final class OwnStream {
   OwnStream(NodeId self, ClaimTable table) {
     this.self = self;
     this.table = table;
+    batchMax = table.limits.of(BATCH_MAX, 1);
   }
 
   Optional<Claim> claim(ProcessName name) {
@@ -119,11 +121,11 @@ public final class OwnStream {
     Iterator<ClaimRow> rows = table.frozenRows();
     long at = sequence;
     int claims = count;
-    int parts = Math.max(1, Math.ceilDiv(claims, BATCH_MAX));
+    int parts = Math.max(1, Math.ceilDiv(claims, batchMax));
     return IntStream.range(0, parts)
         .<NamesMessage>mapToObj(
             part -> {
-              var batch = nextClaims(rows, Math.min(BATCH_MAX, claims - part * BATCH_MAX));
+              var batch = nextClaims(rows, Math.min(batchMax, claims - part * batchMax));
               return new NamesMessage.Snapshot(at, part, parts, batch, inColumns);
             })
         .iterator();
@@ -137,10 +139,10 @@ public final class OwnStream {
     return claims;
   }
 
-  private static List<NamesMessage> deltas(long after, List<Change> changes) {
+  private List<NamesMessage> deltas(long after, List<Change> changes) {
     var messages = new ArrayList<NamesMessage>();
-    for (int i = 0; i < changes.size(); i += BATCH_MAX) {
-      var batch = List.copyOf(changes.subList(i, Math.min(changes.size(), i + BATCH_MAX)));
+    for (int i = 0; i < changes.size(); i += batchMax) {
+      var batch = List.copyOf(changes.subList(i, Math.min(changes.size(), i + batchMax)));
       messages.add(new NamesMessage.Delta(after + i, batch));
     }
     return messages;
@@ -166,7 +168,7 @@ public final class OwnStream {
   private void append(Change change) {
     sequence++;
     log.addLast(change);
-    if (log.size() > LOG_MAX) {
+    if (log.size() > table.limits.of(LOG_MAX, 1)) {
       log.removeFirst();
     }
     unsent.add(change);

@@ -93,7 +93,7 @@ final class PeerStream {
       }
       unsentParts = state.own.snapshot(inColumns);
     }
-    for (int i = 0; i < WINDOW && unsentParts.hasNext(); i++) {
+    for (int i = 0; i < state.limits.of(WINDOW, 1) && unsentParts.hasNext(); i++) {
       state.outbox.send(peer, unsentParts.next());
       state.countBulk(unsentParts.hasNext() ? OwnStream.BATCH_MAX : 0);
     }
@@ -151,7 +151,7 @@ final class PeerStream {
       begin(part.sequence());
     }
     int next = part.part() + 1;
-    if (next % WINDOW == 0 && next < part.parts()) {
+    if (next % state.limits.of(WINDOW, 1) == 0 && next < part.parts()) {
       // An older sender has sent all parts already. A lower sequence would make it repeat them.
       want(Math.max(applied, part.sequence()));
     }

@@ -2,6 +2,7 @@ package io.roster.node.names.internal;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.common.internal.Limits;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -16,12 +17,14 @@ final class Peers {
   private static final int GONE_MAX = 4_096;
 
   private final NodeId self;
+  private final int goneMax;
   private final TreeMap<NodeId, PeerStream> up = new TreeMap<>();
   private final TreeSet<NodeId> linked = new TreeSet<>();
   private final SequencedSet<NodeId> gone = new LinkedHashSet<>();
 
-  Peers(NodeId self) {
+  Peers(NodeId self, Limits limits) {
     this.self = self;
+    goneMax = limits.of(GONE_MAX, 2);
   }
 
   enum Status {
@@ -59,7 +62,7 @@ final class Peers {
 
   Optional<PeerStream> down(NodeId node) {
     gone.add(node);
-    if (gone.size() > GONE_MAX) {
+    if (gone.size() > goneMax) {
       gone.removeFirst();
     }
     return Optional.ofNullable(up.remove(node));

@@ -43,6 +43,7 @@ final class StoreSync {
   private static final int RELEASE_ATTEMPTS_MAX = 60;
 
   private final TableState state;
+  private final int inFlightMax;
   private final Map<Long, Consumer<StoreAnswer>> callbacks = new HashMap<>();
 
   /** Local registrations that the store may have granted already. They count as valid. */
@@ -64,6 +65,7 @@ final class StoreSync {
   StoreSync(TableState state) {
     lastScanNanos = state.nowNanos;
     this.state = state;
+    inFlightMax = state.limits.of(IN_FLIGHT_MAX, 8);
   }
 
   boolean isIdle() {
@@ -103,7 +105,7 @@ final class StoreSync {
       repairs.clear();
     }
     repairs.addAll(filters);
-    if (repairs.size() > REPAIRS_MAX) {
+    if (repairs.size() > state.limits.of(REPAIRS_MAX, 1)) {
       repairs.clear();
       repairs.add(_ -> true);
     }
@@ -112,12 +114,15 @@ final class StoreSync {
 
   /** Whether {@link #stepRepair} would make progress. */
   boolean canRepair() {
-    return repairRows.hasNext() && toWrite.size() < IN_FLIGHT_MAX && !state.isBusy();
+    return repairRows.hasNext() && toWrite.size() < inFlightMax && !state.isBusy();
   }
 
   void stepRepair() {
     if (canRepair()) {
-      writeBack(repairRows, REPAIR_ROWS, name -> repairs.stream().anyMatch(it -> it.test(name)));
+      writeBack(
+          repairRows,
+          state.limits.of(REPAIR_ROWS, 1),
+          name -> repairs.stream().anyMatch(it -> it.test(name)));
     }
   }
 
@@ -126,7 +131,8 @@ final class StoreSync {
    * every minute, but a large table takes longer, so that the load does not grow with it.
    */
   void stepRoutine() {
-    boolean isDue = !routineRows.hasNext() || releasesSinceScan >= SCAN_RELEASES;
+    boolean isDue =
+        !routineRows.hasNext() || releasesSinceScan >= state.limits.of(SCAN_RELEASES, 8);
     if (isDue && state.nowNanos - lastScanNanos >= ROUTINE_NANOS && !state.isBusy()) {
       lastScanNanos = state.nowNanos;
       releasesSinceScan = 0;
@@ -135,7 +141,7 @@ final class StoreSync {
         routineRows = state.index.table.rows().iterator();
       }
     }
-    writeBack(routineRows, ROUTINE_ROWS, _ -> true);
+    writeBack(routineRows, state.limits.of(ROUTINE_ROWS, 1), _ -> true);
   }
 
   private void writeBack(Iterator<ClaimRow> rows, int count, Predicate<ProcessName> filter) {
@@ -199,7 +205,7 @@ final class StoreSync {
 
   private void verifyIfUnknown(Claim claim, Registered registered) {
     boolean known = state.index.of(claim.name()).stream().anyMatch(c -> c.id().equals(claim.id()));
-    if (!known && verifying.size() < VERIFYING_MAX) {
+    if (!known && verifying.size() < state.limits.of(VERIFYING_MAX, 2)) {
       verifying.add(registered);
       state.outbox.verify(claim.owner().node(), registered);
     }
@@ -218,17 +224,17 @@ final class StoreSync {
   void proceed() {
     // Refilling only when half have returned makes the store's batches larger.
     if ((toWrite.isEmpty() && toRelease.isEmpty())
-        || writing > IN_FLIGHT_MAX / 2
+        || writing > inFlightMax / 2
         || state.isBusy()
         || (paused && state.nowNanos - pausedUntilNanos < 0)) {
       return;
     }
     paused = false;
-    while (writing < IN_FLIGHT_MAX && !toWrite.isEmpty()) {
+    while (writing < inFlightMax && !toWrite.isEmpty()) {
       var next = toWrite.pollFirstEntry();
       state.own.claim(next.getKey()).ifPresent(claim -> write(claim, next.getValue()));
     }
-    while (writing < IN_FLIGHT_MAX && !toRelease.isEmpty()) {
+    while (writing < inFlightMax && !toRelease.isEmpty()) {
       var next = toRelease.pollFirstEntry();
       writing++;
       release(next.getKey(), next.getValue() + 1, () -> writing--);

@@ -2,6 +2,7 @@ package io.roster.node.names.internal;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.common.internal.Limits;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
@@ -23,6 +24,7 @@ final class TableState {
   private static final int BULK_MIN = 4_000;
 
   final NodeId self;
+  final Limits limits;
   final OwnStream own;
   final Peers peers;
   final ClaimIndex index;
@@ -40,10 +42,12 @@ final class TableState {
   /** The time of the current input or tick. */
   long nowNanos;
 
-  TableState(NodeId self, Resolver resolver) {
+  TableState(NodeId self, Resolver resolver, Limits limits) {
     this.self = self;
-    this.peers = new Peers(self);
-    this.index = new ClaimIndex(new ClaimTable(self.incarnation()), resolver, this::rowChanged);
+    this.limits = limits;
+    this.peers = new Peers(self, limits);
+    this.index =
+        new ClaimIndex(new ClaimTable(self.incarnation(), limits), resolver, this::rowChanged);
     this.own = new OwnStream(self, index.table);
   }
 
@@ -106,7 +110,7 @@ final class TableState {
       bulkNanos = nowNanos;
     }
     bulk += claims;
-    if (bulk >= BULK_MIN) {
+    if (bulk >= limits.of(BULK_MIN, 8)) {
       bulk = 0;
       bulkNanos = nowNanos;
       wasBusy = true;

@@ -13,6 +13,7 @@ import io.roster.net.wire.RegistryRequest.Adopt;
 import io.roster.net.wire.RegistryRequest.Locate;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryWire;
+import io.roster.node.common.internal.Limits;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
@@ -81,7 +82,12 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
 
   /** {@code voters} is empty without a quorum. */
   public ClientLeases(NodeId self, Set<NodeName> voters, LeaseResources resources, long nowNanos) {
-    agenda = new LeaseAgenda(nowNanos);
+    this(self, voters, resources, nowNanos, Limits.USUAL);
+  }
+
+  public ClientLeases(
+      NodeId self, Set<NodeName> voters, LeaseResources resources, long nowNanos, Limits limits) {
+    agenda = new LeaseAgenda(nowNanos, limits);
     pulseNanos = nowNanos;
     peers = new LeasePeers(self, voters, agenda);
     records = new LeaseRecords(peers, agenda, effects::add);

@@ -125,7 +125,7 @@ final class HostedLeases {
     return startProcess(OptionalLong.of(bytes), onRefusal)
         .map(
             process -> {
-              var record = new LeaseRecord(key, ttlNanos, new LeaseTerm(0, process));
+              var record = new LeaseRecord(key, ttlNanos, new LeaseTerm(0, process), agenda.limits);
               record.origin = origin;
               HostedLease lease = host(record, record.term());
               lease.id = id;

@@ -1,11 +1,13 @@
 package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.machine.Machine;
+import io.roster.node.common.internal.Limits;
 import java.util.Comparator;
 import java.util.TreeSet;
 
-/** The time and the timers of a {@link ClientLeases} machine. */
+/** The time, the timers and the limits of a {@link ClientLeases} machine. */
 final class LeaseAgenda {
+  final Limits limits;
   private final TreeSet<Timer> timers =
       new TreeSet<>(
           Comparator.<Timer>comparingLong(it -> it.atNanos).thenComparingLong(it -> it.number));
@@ -27,7 +29,8 @@ final class LeaseAgenda {
     }
   }
 
-  LeaseAgenda(long nowNanos) {
+  LeaseAgenda(long nowNanos, Limits limits) {
+    this.limits = limits;
     this.nowNanos = nowNanos;
   }
 

@@ -3,6 +3,7 @@ package io.roster.node.leases.internal.protocol;
 import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Machine;
 import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.node.common.internal.Limits;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseMessage.Call;
@@ -27,7 +28,7 @@ final class LeaseChannel {
   private static final int WINDOW_BYTES = 1 << 20;
 
   /** What may wait beyond the records of a new session. */
-  private static final long QUEUE_BYTES_MAX = 64 << 20;
+  private static final int QUEUE_BYTES_MAX = 64 << 20;
 
   private static final long PROBE_NANOS = 500_000_000L;
   private static final long GAP = -1;
@@ -50,6 +51,9 @@ final class LeaseChannel {
   boolean isSynced;
 
   private final ArrayDeque<LeaseMessage> unsent = new ArrayDeque<>();
+  private final int batchBytes;
+  private final int windowBytes;
+  private final int queueBytesMax;
   private long unsentBytes;
   private long unsentBytesMax;
   private long session;
@@ -68,8 +72,11 @@ final class LeaseChannel {
     GAP
   }
 
-  LeaseChannel(NodeId peer) {
+  LeaseChannel(NodeId peer, Limits limits) {
     this.peer = peer;
+    batchBytes = limits.of(BATCH_BYTES, 256);
+    windowBytes = limits.of(WINDOW_BYTES, 2_048);
+    queueBytesMax = limits.of(QUEUE_BYTES_MAX, 16_384);
   }
 
   /** {@code opening} must add the first messages. */
@@ -81,7 +88,7 @@ final class LeaseChannel {
     unsent.clear();
     unsentBytes = 0;
     opening.run();
-    unsentBytesMax = unsentBytes + QUEUE_BYTES_MAX;
+    unsentBytesMax = unsentBytes + queueBytesMax;
   }
 
   boolean needsRestart() {
@@ -117,13 +124,13 @@ final class LeaseChannel {
     while (maySend()) {
       var messages = new ArrayList<LeaseMessage>();
       long from = sent;
-      while (!unsent.isEmpty() && sent - from < BATCH_BYTES) {
+      while (!unsent.isEmpty() && sent - from < batchBytes) {
         sent += bytes(unsent.getFirst());
         messages.add(unsent.removeFirst());
       }
       unsentBytes -= sent - from;
       probeNanos = nowNanos + PROBE_NANOS;
-      send.accept(batch(from, sent - acknowledged >= WINDOW_BYTES / 2, messages));
+      send.accept(batch(from, sent - acknowledged >= windowBytes / 2, messages));
     }
     // A lost frame shows only as a gap before the next one.
     boolean isProbe = sent > acknowledged && nowNanos >= probeNanos;
@@ -141,7 +148,7 @@ final class LeaseChannel {
   }
 
   private boolean maySend() {
-    return !unsent.isEmpty() && sent - acknowledged < WINDOW_BYTES;
+    return !unsent.isEmpty() && sent - acknowledged < windowBytes;
   }
 
   private LeaseBatch batch(long from, boolean wantsAck, List<LeaseMessage> messages) {

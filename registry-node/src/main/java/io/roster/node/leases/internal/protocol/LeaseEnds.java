@@ -1,6 +1,7 @@
 package io.roster.node.leases.internal.protocol;
 
 import com.google.common.collect.Iterables;
+import io.roster.node.common.internal.Limits;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import java.util.LinkedHashMap;
@@ -19,7 +20,12 @@ final class LeaseEnds {
   /** The ends that a node may have missed when it lost its link. */
   private final SequencedMap<LeaseKey, End> missed = new LinkedHashMap<>();
 
+  private final int recentMax;
   private int missedMax;
+
+  LeaseEnds(Limits limits) {
+    recentMax = limits.of(RECENT_MAX, 2);
+  }
 
   Optional<End> find(LeaseKey key) {
     return Optional.ofNullable(recent.getOrDefault(key, missed.get(key)));
@@ -34,7 +40,7 @@ final class LeaseEnds {
     if (isMissed || missed.containsKey(end.key())) {
       put(missed, end, missedMax);
     } else {
-      put(recent, end, RECENT_MAX);
+      put(recent, end, recentMax);
     }
   }
 
@@ -45,7 +51,7 @@ final class LeaseEnds {
 
   /** Makes room for the ends of the {@code live} leases. The recent ones may not have arrived. */
   void linkLost(int live) {
-    missedMax = Math.max(missedMax, 2 * RECENT_MAX + live);
+    missedMax = Math.max(missedMax, 2 * recentMax + live);
     recent.values().forEach(end -> put(missed, end, missedMax));
     recent.clear();
   }

@@ -65,7 +65,7 @@ final class LeaseMoves {
   }
 
   private void proceed() {
-    while (!waiting.isEmpty() && moving < WINDOW) {
+    while (!waiting.isEmpty() && moving < agenda.limits.of(WINDOW, 1)) {
       var move = new Move(waiting.removeFirst());
       moving += move.weight;
       var _ = agenda.after(0, move::drain);

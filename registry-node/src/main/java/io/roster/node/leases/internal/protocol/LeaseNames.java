@@ -302,11 +302,11 @@ final class LeaseNames {
       awaitingRestore.clear();
       tasks.forEach(Runnable::run);
     }
-    if (missing.isEmpty() || restoring > RESTORING_MAX / 2) {
+    if (missing.isEmpty() || restoring > agenda.limits.of(RESTORING_MAX, 2) / 2) {
       return;
     }
     for (var entry : missing.entrySet()) {
-      if (restoring == RESTORING_MAX) {
+      if (restoring == agenda.limits.of(RESTORING_MAX, 2)) {
         break;
       }
       ProcessName name = entry.getKey();

@@ -61,7 +61,7 @@ final class LeasePeers {
       return Optional.empty();
     }
     old.remove(peer);
-    var channel = new LeaseChannel(peer);
+    var channel = new LeaseChannel(peer, agenda.limits);
     channels.put(peer, channel);
     return Optional.of(channel);
   }

@@ -2,6 +2,7 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.common.internal.Limits;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseOrigin;
@@ -54,14 +55,18 @@ final class LeaseRecord {
   /** The latest releases, which cancel the waits that began before them. */
   private final SequencedMap<ProcessName, Long> releases = new LinkedHashMap<>();
 
-  LeaseRecord(LeaseKey key, long ttlNanos, LeaseTerm term) {
+  private final Limits limits;
+
+  LeaseRecord(LeaseKey key, long ttlNanos, LeaseTerm term, Limits limits) {
+    this.limits = limits;
     this.key = key;
     this.ttlNanos = ttlNanos;
     promised = term;
     advance(new LeaseVersion(term, 0));
   }
 
-  LeaseRecord(Copy copy, List<LeasedName> copied, long nowNanos) {
+  LeaseRecord(Copy copy, List<LeasedName> copied, long nowNanos, Limits limits) {
+    this.limits = limits;
     key = copy.key();
     ttlNanos = copy.ttlNanos();
     promised = copy.promised();
@@ -98,7 +103,7 @@ final class LeaseRecord {
 
   void advance(LeaseVersion version) {
     history.merge(version.term(), version.number(), Math::max);
-    if (history.size() > TERMS_MAX) {
+    if (history.size() > limits.of(TERMS_MAX, 2)) {
       history.pollFirstEntry();
     }
   }
@@ -127,7 +132,7 @@ final class LeaseRecord {
   boolean includes(LeaseVersion version) {
     Long number = history.get(version.term());
     return number == null
-        ? history.size() == TERMS_MAX && history.firstKey().isAfter(version.term())
+        ? history.size() == limits.of(TERMS_MAX, 2) && history.firstKey().isAfter(version.term())
         : number >= version.number();
   }
 
@@ -153,7 +158,7 @@ final class LeaseRecord {
 
   void released(ProcessName name, long version) {
     releases.putLast(name, version);
-    if (releases.size() > RELEASES_MAX) {
+    if (releases.size() > limits.of(RELEASES_MAX, 1)) {
       releases.pollFirstEntry();
     }
   }

@@ -5,6 +5,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseMessage.Drop;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
@@ -32,7 +33,7 @@ final class LeaseRecords {
   private final LeaseAgenda agenda;
   private final Consumer<ClientLeaseEffect> effects;
   private final Map<LeaseKey, LeaseRecord> live = new LinkedHashMap<>();
-  private final LeaseEnds ends = new LeaseEnds();
+  private final LeaseEnds ends;
   private Listener listener = new Listener() {};
 
   /** Called after a change. */
@@ -51,6 +52,12 @@ final class LeaseRecords {
     this.peers = peers;
     this.agenda = agenda;
     this.effects = effects;
+    ends = new LeaseEnds(agenda.limits);
+  }
+
+  /** The record that another node has sent. It is not added. */
+  LeaseRecord read(Copy copy, List<LeasedName> names, long nowNanos) {
+    return new LeaseRecord(copy, names, nowNanos, agenda.limits);
   }
 
   void listen(Listener only) {
@@ -177,7 +184,7 @@ final class LeaseRecords {
   }
 
   void send(LeaseRecord record, boolean isHosted, Consumer<LeaseMessage> to) {
-    Iterables.partition(record.names.values(), PART_NAMES)
+    Iterables.partition(record.names.values(), agenda.limits.of(PART_NAMES, 1))
         .forEach(part -> to.accept(new Names(part)));
     to.accept(record.header(isHosted, agenda.now()));
   }

@@ -94,7 +94,7 @@ final class LeaseReplication {
   }
 
   void copied(NodeId from, Copy copy, List<LeasedName> names, long nowNanos) {
-    var theirs = new LeaseRecord(copy, names, nowNanos);
+    var theirs = records.read(copy, names, nowNanos);
     Optional<LeaseRecord> mine = records.live(copy.key());
     Optional<End> end = records.ended(copy.key());
     if (mine.isPresent()) {

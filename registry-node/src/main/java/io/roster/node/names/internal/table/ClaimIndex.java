@@ -48,7 +48,7 @@ public final class ClaimIndex {
   }
 
   public final ClaimTable table;
-  public final FormerOwners former = new FormerOwners();
+  public final FormerOwners former;
 
   /** Nodes that are gone, but still have claims in the table. */
   private final Set<NodeId> departed = new HashSet<>();
@@ -70,6 +70,7 @@ public final class ClaimIndex {
 
   public ClaimIndex(ClaimTable table, Resolver resolver, Listener listener) {
     this.table = table;
+    former = new FormerOwners(table.limits);
     this.listener = listener;
     this.resolver = resolver;
   }

@@ -5,6 +5,7 @@ import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
+import io.roster.node.common.internal.Limits;
 import io.roster.node.names.claim.Claim;
 import java.util.Iterator;
 import java.util.List;
@@ -43,9 +44,12 @@ public final class ClaimTable {
   /** The members whose claims have all arrived since they came up. */
   public final Set<NodeId> complete = ConcurrentHashMap.newKeySet();
 
-  public final Reservations reservations = new Reservations();
+  public final Reservations reservations;
+  public final Limits limits;
 
-  public ClaimTable(long seed) {
+  public ClaimTable(long seed, Limits limits) {
+    this.limits = limits;
+    reservations = new Reservations(limits);
     rows = new RowMap(seed);
   }
 

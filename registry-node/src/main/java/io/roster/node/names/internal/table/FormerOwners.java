@@ -1,6 +1,7 @@
 package io.roster.node.names.internal.table;
 
 import io.roster.core.identity.ProcessName;
+import io.roster.node.common.internal.Limits;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import java.util.LinkedHashMap;
@@ -23,11 +24,16 @@ public final class FormerOwners {
   private final SequencedMap<ProcessName, Long> last = new LinkedHashMap<>();
 
   private final Map<RegistrationId, Claim> doubted = new LinkedHashMap<>();
+  private final Limits limits;
+
+  FormerOwners(Limits limits) {
+    this.limits = limits;
+  }
 
   /** Call it when lookups stop showing {@code claim}. */
   void ended(Claim claim) {
     last.putLast(claim.name(), claim.epoch());
-    if (last.size() > REMEMBERED_MAX) {
+    if (last.size() > limits.of(REMEMBERED_MAX, 4)) {
       last.pollFirstEntry();
     }
   }
@@ -44,7 +50,7 @@ public final class FormerOwners {
 
   /** Returns false at the limit. So many at once are the conflicts of a heal, which are current. */
   public boolean doubt(Claim claim) {
-    if (doubted.size() >= DOUBTED_MAX) {
+    if (doubted.size() >= limits.of(DOUBTED_MAX, 4)) {
       return false;
     }
     doubted.put(claim.id(), claim);

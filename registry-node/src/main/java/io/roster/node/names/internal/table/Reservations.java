@@ -2,6 +2,7 @@ package io.roster.node.names.internal.table;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
+import io.roster.node.common.internal.Limits;
 import io.roster.node.names.claim.Claim;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -31,6 +32,11 @@ public final class Reservations {
   private final SequencedSet<Pid> retired = new LinkedHashSet<>();
 
   private final Set<NodeId> merged = new HashSet<>();
+  private final int retiredMax;
+
+  Reservations(Limits limits) {
+    retiredMax = limits.of(RETIRED_MAX, 2);
+  }
 
   public Optional<Claim> of(String name) {
     List<Claim> all = byName.isEmpty() ? null : byName.get(name);
@@ -69,7 +75,7 @@ public final class Reservations {
 
   public void setRetired(Pid process, boolean isRetired) {
     retired.remove(process);
-    if (isRetired && retired.add(process) && retired.size() > RETIRED_MAX) {
+    if (isRetired && retired.add(process) && retired.size() > retiredMax) {
       retired.removeFirst();
     }
   }
