@@ -5,7 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Machine;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NamesMessage.Registered;
@@ -54,10 +54,10 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   private int batchInputs;
 
   public NameTable(NodeId self, Resolver resolver, long nowNanos) {
-    this(self, resolver, nowNanos, Limits.USUAL);
+    this(self, resolver, nowNanos, ProtocolLimits.USUAL);
   }
 
-  public NameTable(NodeId self, Resolver resolver, long nowNanos, Limits limits) {
+  public NameTable(NodeId self, Resolver resolver, long nowNanos, ProtocolLimits limits) {
     state = new TableState(self, resolver, limits);
     state.nowNanos = nowNanos;
     store = new StoreSync(state);

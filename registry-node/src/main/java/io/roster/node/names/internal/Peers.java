@@ -2,7 +2,7 @@ package io.roster.node.names.internal;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ final class Peers {
   private final TreeSet<NodeId> linked = new TreeSet<>();
   private final SequencedSet<NodeId> gone = new LinkedHashSet<>();
 
-  Peers(NodeId self, Limits limits) {
+  Peers(NodeId self, ProtocolLimits limits) {
     this.self = self;
     goneMax = limits.of(GONE_MAX, 2);
   }

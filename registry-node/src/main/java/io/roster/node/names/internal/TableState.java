@@ -2,7 +2,7 @@ package io.roster.node.names.internal;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
@@ -24,7 +24,7 @@ final class TableState {
   private static final int BULK_MIN = 4_000;
 
   final NodeId self;
-  final Limits limits;
+  final ProtocolLimits limits;
   final OwnStream own;
   final Peers peers;
   final ClaimIndex index;
@@ -42,7 +42,7 @@ final class TableState {
   /** The time of the current input or tick. */
   long nowNanos;
 
-  TableState(NodeId self, Resolver resolver, Limits limits) {
+  TableState(NodeId self, Resolver resolver, ProtocolLimits limits) {
     this.self = self;
     this.limits = limits;
     this.peers = new Peers(self, limits);

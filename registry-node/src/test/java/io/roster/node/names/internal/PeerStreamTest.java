@@ -6,7 +6,7 @@ import com.google.common.collect.ImmutableList;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
@@ -26,9 +26,9 @@ class PeerStreamTest {
   private static final NodeId PEER = SampleClaims.node("b");
   private static final int NAMES = 20_000;
 
-  private final TableState state = new TableState(SELF, Resolver.KEEP_OLDER, Limits.USUAL);
+  private final TableState state = new TableState(SELF, Resolver.KEEP_OLDER, ProtocolLimits.USUAL);
   private final PeerStream stream = new PeerStream(PEER, state, (_, _) -> {});
-  private final TableState remote = new TableState(PEER, Resolver.KEEP_OLDER, Limits.USUAL);
+  private final TableState remote = new TableState(PEER, Resolver.KEEP_OLDER, ProtocolLimits.USUAL);
 
   @Test
   void a_new_epoch_replaces_the_claim_in_one_step() {

@@ -13,7 +13,7 @@ import io.roster.net.wire.RegistryRequest.Adopt;
 import io.roster.net.wire.RegistryRequest.Locate;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryWire;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
@@ -82,11 +82,15 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
 
   /** {@code voters} is empty without a quorum. */
   public ClientLeases(NodeId self, Set<NodeName> voters, LeaseResources resources, long nowNanos) {
-    this(self, voters, resources, nowNanos, Limits.USUAL);
+    this(self, voters, resources, nowNanos, ProtocolLimits.USUAL);
   }
 
   public ClientLeases(
-      NodeId self, Set<NodeName> voters, LeaseResources resources, long nowNanos, Limits limits) {
+      NodeId self,
+      Set<NodeName> voters,
+      LeaseResources resources,
+      long nowNanos,
+      ProtocolLimits limits) {
     agenda = new LeaseAgenda(nowNanos, limits);
     pulseNanos = nowNanos;
     peers = new LeasePeers(self, voters, agenda);

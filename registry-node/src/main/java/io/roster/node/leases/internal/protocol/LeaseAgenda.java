@@ -1,13 +1,13 @@
 package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.machine.Machine;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import java.util.Comparator;
 import java.util.TreeSet;
 
 /** The time, the timers and the limits of a {@link ClientLeases} machine. */
 final class LeaseAgenda {
-  final Limits limits;
+  final ProtocolLimits limits;
   private final TreeSet<Timer> timers =
       new TreeSet<>(
           Comparator.<Timer>comparingLong(it -> it.atNanos).thenComparingLong(it -> it.number));
@@ -29,7 +29,7 @@ final class LeaseAgenda {
     }
   }
 
-  LeaseAgenda(long nowNanos, Limits limits) {
+  LeaseAgenda(long nowNanos, ProtocolLimits limits) {
     this.limits = limits;
     this.nowNanos = nowNanos;
   }

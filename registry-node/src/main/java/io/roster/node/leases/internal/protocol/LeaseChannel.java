@@ -3,7 +3,7 @@ package io.roster.node.leases.internal.protocol;
 import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Machine;
 import io.roster.net.wire.RegistryRequest.Acquire;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseMessage.Call;
@@ -72,7 +72,7 @@ final class LeaseChannel {
     GAP
   }
 
-  LeaseChannel(NodeId peer, Limits limits) {
+  LeaseChannel(NodeId peer, ProtocolLimits limits) {
     this.peer = peer;
     batchBytes = limits.of(BATCH_BYTES, 256);
     windowBytes = limits.of(WINDOW_BYTES, 2_048);

@@ -1,7 +1,7 @@
 package io.roster.node.leases.internal.protocol;
 
 import com.google.common.collect.Iterables;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import java.util.LinkedHashMap;
@@ -23,7 +23,7 @@ final class LeaseEnds {
   private final int recentMax;
   private int missedMax;
 
-  LeaseEnds(Limits limits) {
+  LeaseEnds(ProtocolLimits limits) {
     recentMax = limits.of(RECENT_MAX, 2);
   }
 

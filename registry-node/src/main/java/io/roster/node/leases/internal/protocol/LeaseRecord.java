@@ -2,7 +2,7 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseOrigin;
@@ -55,9 +55,9 @@ final class LeaseRecord {
   /** The latest releases, which cancel the waits that began before them. */
   private final SequencedMap<ProcessName, Long> releases = new LinkedHashMap<>();
 
-  private final Limits limits;
+  private final ProtocolLimits limits;
 
-  LeaseRecord(LeaseKey key, long ttlNanos, LeaseTerm term, Limits limits) {
+  LeaseRecord(LeaseKey key, long ttlNanos, LeaseTerm term, ProtocolLimits limits) {
     this.limits = limits;
     this.key = key;
     this.ttlNanos = ttlNanos;
@@ -65,7 +65,7 @@ final class LeaseRecord {
     advance(new LeaseVersion(term, 0));
   }
 
-  LeaseRecord(Copy copy, List<LeasedName> copied, long nowNanos, Limits limits) {
+  LeaseRecord(Copy copy, List<LeasedName> copied, long nowNanos, ProtocolLimits limits) {
     this.limits = limits;
     key = copy.key();
     ttlNanos = copy.ttlNanos();

@@ -5,7 +5,7 @@ import com.google.common.collect.Iterators;
 import com.google.common.collect.Streams;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
 import java.util.Iterator;
 import java.util.List;
@@ -45,9 +45,9 @@ public final class ClaimTable {
   public final Set<NodeId> complete = ConcurrentHashMap.newKeySet();
 
   public final Reservations reservations;
-  public final Limits limits;
+  public final ProtocolLimits limits;
 
-  public ClaimTable(long seed, Limits limits) {
+  public ClaimTable(long seed, ProtocolLimits limits) {
     this.limits = limits;
     reservations = new Reservations(limits);
     rows = new RowMap(seed);

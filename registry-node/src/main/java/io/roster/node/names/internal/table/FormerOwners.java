@@ -1,7 +1,7 @@
 package io.roster.node.names.internal.table;
 
 import io.roster.core.identity.ProcessName;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import java.util.LinkedHashMap;
@@ -24,9 +24,9 @@ public final class FormerOwners {
   private final SequencedMap<ProcessName, Long> last = new LinkedHashMap<>();
 
   private final Map<RegistrationId, Claim> doubted = new LinkedHashMap<>();
-  private final Limits limits;
+  private final ProtocolLimits limits;
 
-  FormerOwners(Limits limits) {
+  FormerOwners(ProtocolLimits limits) {
     this.limits = limits;
   }
 

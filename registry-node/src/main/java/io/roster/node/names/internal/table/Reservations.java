@@ -2,7 +2,7 @@ package io.roster.node.names.internal.table;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -34,7 +34,7 @@ public final class Reservations {
   private final Set<NodeId> merged = new HashSet<>();
   private final int retiredMax;
 
-  Reservations(Limits limits) {
+  Reservations(ProtocolLimits limits) {
     retiredMax = limits.of(RETIRED_MAX, 2);
   }
 

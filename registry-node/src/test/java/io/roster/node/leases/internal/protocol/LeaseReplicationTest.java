@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseTerm;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class LeaseReplicationTest {
   private static final NodeId HOST = new NodeId(new NodeName("b"), 1);
 
-  private final LeaseAgenda agenda = new LeaseAgenda(0, Limits.USUAL);
+  private final LeaseAgenda agenda = new LeaseAgenda(0, ProtocolLimits.USUAL);
   private final LeasePeers peers =
       new LeasePeers(new NodeId(new NodeName("a"), 1), Set.of(), agenda);
   private final LeaseRecords records = new LeaseRecords(peers, agenda, _ -> {});
@@ -27,7 +27,10 @@ class LeaseReplicationTest {
   void a_host_undoes_an_expiry_only_if_it_has_all_changes() {
     var hosted =
         new LeaseRecord(
-            LeaseKey.of("id"), 60_000_000_000L, new LeaseTerm(0, new Pid(HOST, 1)), Limits.USUAL);
+            LeaseKey.of("id"),
+            60_000_000_000L,
+            new LeaseTerm(0, new Pid(HOST, 1)),
+            ProtocolLimits.USUAL);
     LeaseVersion change = hosted.nextVersion();
     records.apply(new LeaseMessage.End(hosted.key, "it has expired", false, List.of(change)));
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.roster.node.LogLines;
-import io.roster.node.common.internal.Limits;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.SampleClaims;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -14,7 +14,7 @@ class ClaimIndexTest {
   void a_fault_is_logged_once_with_the_rule_that_applies_instead() {
     var index =
         new ClaimIndex(
-            new ClaimTable(1, Limits.USUAL),
+            new ClaimTable(1, ProtocolLimits.USUAL),
             _ -> Optional.of(SampleClaims.claim("z", 1, 1)),
             (_, _, _, _) -> {});
     index.add(SampleClaims.claim("a", 1, 10), 0);

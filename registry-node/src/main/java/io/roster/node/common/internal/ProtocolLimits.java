@@ -5,8 +5,8 @@ package io.roster.node.common.internal;
  * simulator shrinks them, so that a short run crosses them.
  */
 @FunctionalInterface
-public interface Limits {
-  Limits USUAL = (usual, _) -> usual;
+public interface ProtocolLimits {
+  ProtocolLimits USUAL = (usual, _) -> usual;
 
   /**
    * A size from {@code least} to {@code usual}. Equal arguments give the same size on all nodes.
