@@ -3,6 +3,7 @@ package io.roster.testkit.quorum;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.StoreAnswer;
@@ -19,9 +20,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Nodes named a, b, c and so on, of which the first ones vote. Links and gossip follow each fault
@@ -32,6 +35,7 @@ final class QuorumSim {
 
   final Simulation simulation;
   final RandomGenerator random;
+  final ProtocolLimits limits;
   final Owners owners = new Owners();
 
   /** The latest incarnation of each node, including crashed ones. */
@@ -56,10 +60,9 @@ final class QuorumSim {
   private final Map<Integer, Map<ProcessName, StoredName>> stores = new HashMap<>();
 
   /** One direction between two nodes. */
-  private static final class Route {
+  private final class Route {
+    final SimWire wire = new SimWire(simulation, random);
     int cuts;
-    int delayMillis;
-    long arrivalNanos;
     boolean wasOpen;
     final Set<NodeId> linked = new LinkedHashSet<>();
     final Set<NodeId> members = new LinkedHashSet<>();
@@ -67,6 +70,11 @@ final class QuorumSim {
 
   /** {@code voters} gives the number of voters that each node is configured with. */
   QuorumSim(Simulation simulation, int size, IntUnaryOperator voters) {
+    this(simulation, size, voters, ProtocolLimits.USUAL);
+  }
+
+  QuorumSim(Simulation simulation, int size, IntUnaryOperator voters, ProtocolLimits limits) {
+    this.limits = limits;
     this.simulation = simulation;
     random = simulation.fork();
     routes = new Route[size][size];
@@ -165,19 +173,35 @@ final class QuorumSim {
   }
 
   Runnable delay(int from, int to, int millis) {
-    routes[from][to].delayMillis += millis;
-    return () -> routes[from][to].delayMillis -= millis;
+    routes[from][to].wire.delayMillis += millis;
+    return () -> routes[from][to].wire.delayMillis -= millis;
   }
 
-  void send(SimQuorumNode sender, NodeId to, Consumer<SimQuorumNode> deliver) {
+  /** Limits each direction of each link. */
+  void setBandwidth(long bitsPerSecond) {
+    wires().forEach(it -> it.bitsPerSecond = bitsPerSecond);
+  }
+
+  /** What all links have carried while they had a bandwidth. */
+  long sentBytes() {
+    return wires().mapToLong(it -> it.sentBytes).sum();
+  }
+
+  SimWire wire(int from, int to) {
+    return routes[from][to].wire;
+  }
+
+  private Stream<SimWire> wires() {
+    return Stream.of(routes).flatMap(Stream::of).map(it -> it.wire);
+  }
+
+  void send(SimQuorumNode sender, NodeId to, IntSupplier bytes, Consumer<SimQuorumNode> deliver) {
     var receiver = nodes.get(index(to));
     var route = routes[index(sender.id)][index(to)];
     if (route.cuts > 0 || !receiver.id.equals(to) || !route.linked.contains(to)) {
       return;
     }
-    long delay = route.delayMillis * MILLI + random.nextLong(MILLI, 5 * MILLI);
-    route.arrivalNanos = Math.max(route.arrivalNanos + 1, simulation.nowNanos() + delay);
-    simulation.at(route.arrivalNanos, () -> deliver.accept(receiver));
+    route.wire.send(bytes, () -> deliver.accept(receiver));
   }
 
   /** A node uses the store of the first node that it reaches. Stores never merge. */

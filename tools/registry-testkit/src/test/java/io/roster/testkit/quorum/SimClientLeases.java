@@ -12,6 +12,7 @@ import io.roster.node.leases.internal.protocol.ClientLeaseEffect;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.node.leases.internal.protocol.ClientLeases;
 import io.roster.node.leases.internal.protocol.LeaseResources;
+import io.roster.node.leases.wire.LeaseCodec;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.table.ClaimTable;
@@ -43,7 +44,8 @@ final class SimClientLeases implements LeaseResources {
     this.cluster = cluster;
     this.node = node;
     thread = scheduler.thread();
-    var machine = new ClientLeases(node.id, node.voters, this, scheduler.nowNanos());
+    var machine =
+        new ClientLeases(node.id, node.voters, this, scheduler.nowNanos(), cluster.limits);
     host = new Host<>(machine, scheduler, this::perform);
     // A node's first input starts its timers.
     send(new ClientLeaseInput.Cancel(0));
@@ -100,7 +102,8 @@ final class SimClientLeases implements LeaseResources {
                         || it instanceof LeaseMessage.Answer))
             .forEach(it -> cluster.simulation.note(() -> node.id + " to " + to + ": " + it));
         var input = new ClientLeaseInput.Received(node.id, batch);
-        cluster.send(node, to, peer -> peer.clients.send(input));
+        cluster.send(
+            node, to, () -> LeaseCodec.encode(batch).size(), peer -> peer.clients.send(input));
       }
       case ClientLeaseEffect.SendToOld _ -> throw new AssertionError("no node is old");
       case ClientLeaseEffect.ToNames(NamesInput input) -> node.sendToNames(input);

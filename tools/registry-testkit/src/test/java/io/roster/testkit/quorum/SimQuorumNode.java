@@ -16,6 +16,7 @@ import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.gate.NameGate;
+import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.internal.protocol.GateEffect;
 import io.roster.node.quorum.internal.protocol.GateInput;
 import io.roster.node.quorum.internal.protocol.LeaseEffect;
@@ -23,8 +24,10 @@ import io.roster.node.quorum.internal.protocol.LeaseInput;
 import io.roster.node.quorum.internal.protocol.LeaseMachine;
 import io.roster.node.quorum.internal.protocol.LeaseStatus;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
+import io.roster.node.quorum.wire.QuorumCodec;
 import io.roster.testkit.quorum.Owners.Candidate;
 import io.roster.testkit.sim.SimScheduler;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -32,6 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * One incarnation of a node: the real quorum, gate, name table and leases of clients, on three
@@ -47,6 +52,9 @@ final class SimQuorumNode {
   final List<Candidate> overdue = new ArrayList<>();
 
   LeaseStatus status = LeaseStatus.alone(false);
+
+  /** How long each input and each timer occupies its thread. */
+  Duration taskTime = Duration.ZERO;
 
   private final QuorumSim cluster;
   private final DriftingScheduler quorumThread;
@@ -69,17 +77,17 @@ final class SimQuorumNode {
     this.voters = voters;
     double rate = 1 + 0.05 * cluster.random.nextInt(-1, 2);
     long origin = cluster.random.nextLong(-1L << 50, 1L << 50);
-    quorumThread = new DriftingScheduler(new SimScheduler(cluster.simulation), rate, origin);
-    namesThread = new DriftingScheduler(new SimScheduler(cluster.simulation), rate, origin);
+    Supplier<DriftingScheduler> threads =
+        () ->
+            new DriftingScheduler(
+                new SimScheduler(cluster.simulation), rate, origin, () -> taskTime);
+    quorumThread = threads.get();
+    namesThread = threads.get();
     long now = namesThread.nowNanos();
-    table = new NameTable(id, Resolver.KEEP_OLDER, now);
+    table = new NameTable(id, Resolver.KEEP_OLDER, now, cluster.limits);
     var machine = voters.isEmpty() ? table : new NameGate(id, voters, table, now);
     names = new Host<>(machine, namesThread, this::performForNames);
-    clients =
-        new SimClientLeases(
-            cluster,
-            this,
-            new DriftingScheduler(new SimScheduler(cluster.simulation), rate, origin));
+    clients = new SimClientLeases(cluster, this, threads.get());
     leases = new Host<>(new LeaseMachine(id, voters, now), quorumThread, this::performForLeases);
     if (!voters.isEmpty()) {
       leases.send(new LeaseInput.Start());
@@ -173,7 +181,7 @@ final class SimQuorumNode {
   }
 
   void deliver(NamesInput input) {
-    namesThread.thread().deliver(() -> names.handle(input));
+    namesThread.deliver(() -> names.handle(input));
   }
 
   Candidate register(ProcessName name, NamesInput.Mode mode) {
@@ -215,7 +223,10 @@ final class SimQuorumNode {
   private void send(NodeId to, QuorumMessage message) {
     var input = new LeaseInput.Received(id, message);
     cluster.send(
-        this, to, peer -> peer.quorumThread.thread().deliver(() -> peer.leases.handle(input)));
+        this,
+        to,
+        () -> QuorumCodec.encode(new QuorumCodec.Addressed(to.incarnation(), message)).size(),
+        peer -> peer.quorumThread.deliver(() -> peer.leases.handle(input)));
   }
 
   private void performForLeases(LeaseEffect effect) {
@@ -248,7 +259,8 @@ final class SimQuorumNode {
     switch (effect) {
       case NamesEffect.Send(var peers, var message) -> {
         var input = new NamesInput.Received(id, message);
-        peers.forEach(to -> cluster.send(this, to, peer -> peer.deliver(input)));
+        IntSupplier bytes = () -> NamesCodec.encode(message).size();
+        peers.forEach(to -> cluster.send(this, to, bytes, peer -> peer.deliver(input)));
       }
       case NamesEffect.OfGate(var ofGate) -> {
         switch (ofGate) {
