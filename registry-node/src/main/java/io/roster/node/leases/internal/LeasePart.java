@@ -34,6 +34,7 @@ import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
 import io.roster.node.common.internal.Inline;
+import io.roster.node.health.internal.SickNodes;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
@@ -114,6 +115,8 @@ final class LeasePart {
             peer -> host.send(new ClientLeaseInput.LinkUp(peer, transport.protocol(peer.name()))),
             peer -> host.send(new ClientLeaseInput.LinkDown(peer))));
     membership.subscribe(this::memberEvent);
+    SickNodes sick = SickNodes.of(system);
+    sick.onChange(() -> host.send(new ClientLeaseInput.Aside(sick.aside())));
     quorum.onRenewal(untilNanos -> host.send(new ClientLeaseInput.Quorum(untilNanos)));
     table.onDisplaced(
         claim -> {

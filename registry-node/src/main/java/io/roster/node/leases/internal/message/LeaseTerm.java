@@ -24,6 +24,11 @@ public record LeaseTerm(long number, Pid process) implements Comparable<LeaseTer
     return new LeaseTerm((number | 1) + 1, successor);
   }
 
+  /** How many bids have led from the {@code earlier} term to this one. */
+  public int bidsSince(LeaseTerm earlier) {
+    return Math.clamp((number - earlier.number) / 2, 0, Integer.MAX_VALUE);
+  }
+
   public boolean isAfter(LeaseTerm other) {
     return compareTo(other) > 0;
   }

@@ -1,6 +1,7 @@
 package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
@@ -39,6 +40,9 @@ public sealed interface ClientLeaseInput {
   record LinkDown(NodeId peer) implements ClientLeaseInput {}
 
   record Member(NodeId peer, boolean isUp) implements ClientLeaseInput {}
+
+  /** The nodes that a majority has found sick, which may include this one. */
+  record Aside(Set<NodeName> nodes) implements ClientLeaseInput {}
 
   /** The end of this node's quorum lease, or {@link Long#MIN_VALUE} when it is lost. */
   record Quorum(long untilNanos) implements ClientLeaseInput {}

@@ -102,7 +102,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
             peers, records, key -> hosted.find(key).filter(HostedLease::isRunning).isPresent());
     calls = new LeaseCalls(peers, effects::add);
     router = new LeaseRouter(peers, agenda, records, replication, rounds, hosted, calls);
-    orphans = new LeaseOrphans(peers, agenda, records, hosted);
+    orphans = new LeaseOrphans(peers, agenda, records, hosted, rounds);
     waits = new NameWaits(agenda, records, router, effects::add);
     moves = new LeaseMoves(peers, agenda, hosted, calls, effects::add);
     records.listen(new RecordListener());
@@ -193,6 +193,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
         peers.member(peer, isUp);
         orphans.reviewAll();
       }
+      case ClientLeaseInput.Aside(Set<NodeName> nodes) -> peers.setAside(nodes);
       case ClientLeaseInput.Quorum(long untilNanos) -> {
         peers.holdsQuorumUntil(untilNanos);
         if (untilNanos == Long.MIN_VALUE) {

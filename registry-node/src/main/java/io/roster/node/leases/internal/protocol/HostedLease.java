@@ -173,6 +173,9 @@ final class HostedLease {
   /** After a pause or a split, what looks like the lease's end can be its adoption elsewhere. */
   private void ifStillHost(LeaseRounds.Outcome needed, Runnable decision) {
     checks++;
+    if (needed == LeaseRounds.Outcome.CONCLUSIVE) {
+      writer.askAll();
+    }
     writer.confirm(
         outcome -> {
           if (outcome.compareTo(needed) >= 0) {

@@ -47,6 +47,12 @@ final class LeaseChannel {
   /** Whether a round has gone on without the peer, which has not caught up since. */
   boolean isLagging;
 
+  /** Until then, rounds do not wait for the peer unless they need it. */
+  long excusedUntilNanos = Long.MIN_VALUE;
+
+  /** How often in a row the peer was late again soon after its excuse. */
+  int relapses;
+
   /** Whether all records of the peer have arrived. */
   boolean isSynced;
 

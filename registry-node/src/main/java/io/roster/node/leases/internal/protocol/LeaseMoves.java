@@ -80,7 +80,10 @@ final class LeaseMoves {
     var nodes = new ArrayList<>(peers.channels().stream().map(channel -> channel.peer).toList());
     nodes.addAll(peers.oldHosts());
     Collections.rotate(nodes, turn++);
-    nodes.sort(Comparator.comparing(peers::isOld).thenComparing(unfit::contains));
+    nodes.sort(
+        Comparator.comparing(peers::isOld)
+            .thenComparing(peers::isAside)
+            .thenComparing(unfit::contains));
     return nodes.iterator();
   }
 

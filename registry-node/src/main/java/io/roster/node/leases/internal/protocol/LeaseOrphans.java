@@ -26,14 +26,24 @@ final class LeaseOrphans {
   private final LeaseAgenda agenda;
   private final LeaseRecords records;
   private final HostedLeases hosted;
+  private final LeaseRounds rounds;
   private final Map<LeaseKey, Orphan> orphans = new LinkedHashMap<>();
   private boolean isScanning;
 
-  LeaseOrphans(LeasePeers peers, LeaseAgenda agenda, LeaseRecords records, HostedLeases hosted) {
+  /** When this node last had reason to think that the fault is its own. No wait starts earlier. */
+  private long unfitNanos = Long.MIN_VALUE;
+
+  LeaseOrphans(
+      LeasePeers peers,
+      LeaseAgenda agenda,
+      LeaseRecords records,
+      HostedLeases hosted,
+      LeaseRounds rounds) {
     this.peers = peers;
     this.agenda = agenda;
     this.records = records;
     this.hosted = hosted;
+    this.rounds = rounds;
   }
 
   /** Call it when a node has come or gone. */
@@ -58,8 +68,11 @@ final class LeaseOrphans {
   }
 
   private void scan() {
+    if (peers.isSick() || !peers.holdsQuorum()) {
+      unfitNanos = agenda.now();
+    }
     for (var entry : List.copyOf(orphans.entrySet())) {
-      long nanos = agenda.now() - entry.getValue().sinceNanos;
+      long nanos = agenda.now() - Math.max(unfitNanos, entry.getValue().sinceNanos);
       records
           .live(entry.getKey())
           .ifPresentOrElse(record -> handle(record, nanos), () -> orphans.remove(entry.getKey()));
@@ -72,7 +85,8 @@ final class LeaseOrphans {
 
   private void handle(LeaseRecord record, long nanos) {
     if (peers.isStrict()) {
-      if (nanos >= TURN_NANOS * (1 + Math.min(peers.rank(record.key), TURNS_MAX))) {
+      if (nanos >= TURN_NANOS * (1 + Math.min(peers.rank(record.key), TURNS_MAX))
+          && rounds.isInTouch()) {
         hosted.adopt(record);
       }
     } else if (peers.isMixed() || nanos >= record.ttlNanos) {

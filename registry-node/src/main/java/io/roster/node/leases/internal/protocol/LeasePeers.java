@@ -40,6 +40,7 @@ final class LeasePeers {
   private final Map<NodeId, Integer> old = new TreeMap<>();
 
   private final Set<NodeId> linkedOld = new HashSet<>();
+  private Set<NodeName> aside = Set.of();
   private long heldUntilNanos = Long.MIN_VALUE;
   private long unlinkedNanos;
   private boolean hasMet;
@@ -90,6 +91,19 @@ final class LeasePeers {
 
   void holdsQuorumUntil(long nanos) {
     heldUntilNanos = nanos;
+  }
+
+  void setAside(Set<NodeName> nodes) {
+    aside = nodes;
+  }
+
+  boolean isAside(NodeId node) {
+    return aside.contains(node.name());
+  }
+
+  /** Whether this node is set aside, and can leave the leases of failed hosts to another. */
+  boolean isSick() {
+    return isAside(self) && !channels.isEmpty();
   }
 
   boolean hasVoters() {
@@ -143,9 +157,15 @@ final class LeasePeers {
     return members.stream().filter(node -> !isOld(node));
   }
 
-  /** Whether a member has just joined or lost its link, so that its link or its death is near. */
-  boolean awaitsLink() {
-    return agenda.now() - unlinkedNanos < UNLINKED_NANOS && !replicas().allMatch(this::isLinked);
+  /**
+   * Whether a member has just joined or lost its link, so that its link or its death is near. Only
+   * a node that lacks the {@code replies} of a majority waits for that, because it may be the one
+   * that was away.
+   */
+  boolean awaitsLink(int replies) {
+    return agenda.now() - unlinkedNanos < UNLINKED_NANOS
+        && 2L * (replies + 1) <= replicas().count() + 1
+        && !replicas().allMatch(this::isLinked);
   }
 
   boolean mayBeJoining() {

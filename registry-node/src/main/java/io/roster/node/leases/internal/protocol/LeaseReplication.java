@@ -169,7 +169,8 @@ final class LeaseReplication {
       if (!record.get().includesChanges(end.history())) {
         records.end(end.key(), "it has expired on the other side of a split", true);
       }
-    } else if (isHost(from, record.get(), end) || isBidding(record.get())) {
+    } else if (isHost(from, record.get(), end)
+        || (isBidding(record.get()) && !peers.isAside(from))) {
       records.apply(end);
     }
   }

@@ -1,5 +1,6 @@
 package io.roster.node.leases.internal.protocol;
 
+import io.roster.core.internal.pace.Doubling;
 import io.roster.core.machine.Machine;
 import io.roster.node.leases.internal.message.LeaseMessage.Mark;
 import io.roster.node.leases.internal.message.LeaseMessage.Seen;
@@ -17,30 +18,42 @@ import java.util.function.Consumer;
  *
  * <p>With a quorum, a round needs a majority of the voters, and this node's quorum lease. Otherwise
  * it needs one peer, if there is one. It also waits briefly for all others, so that no healthy node
- * lacks a change that was confirmed.
+ * lacks a change that was confirmed. That is only a courtesy, so it skips a peer that is set aside
+ * or keeps being late.
  */
 final class LeaseRounds {
   private static final long PATIENCE_NANOS = 200_000_000L;
   private static final long TIMEOUT_NANOS = 4_000_000_000L;
   private static final long REVIEW_NANOS = 100_000_000L;
+  private static final long EXCUSE_NANOS = 5 * PATIENCE_NANOS;
+  private static final long EXCUSE_NANOS_MAX = 32 * EXCUSE_NANOS;
+
+  /** For so long after a confirmed round, this node counts as in touch with the others. */
+  private static final long IN_TOUCH_NANOS = 500_000_000L;
 
   enum Outcome {
     FAILED,
     CONFIRMED,
-    /** A majority of the voters has replied, or without a quorum every member. */
+    /**
+     * A majority of the voters has replied, or without a quorum every member that is not set aside.
+     */
     CONCLUSIVE
   }
 
-  private record Round(long number, long startNanos, List<Consumer<Outcome>> waiters) {}
+  private record Round(
+      long number, long startNanos, boolean wantsAll, List<Consumer<Outcome>> waiters) {}
 
   private final LeasePeers peers;
   private final LeaseAgenda agenda;
   private final Consumer<ClientLeaseEffect> effects;
   private final ArrayDeque<Round> open = new ArrayDeque<>();
   private List<Consumer<Outcome>> next = new ArrayList<>();
+  private boolean nextWantsAll;
   private long last;
   private long lastClosed;
   private long reviewNanos;
+  private long inTouchUntilNanos = Long.MIN_VALUE;
+  private long lastDurationNanos;
 
   /** False until a voter has the records that its earlier run may have acknowledged. */
   private boolean isLoaded;
@@ -55,6 +68,29 @@ final class LeaseRounds {
 
   void confirm(Consumer<Outcome> then) {
     next.add(then);
+  }
+
+  /** Gives the next round its chance to be conclusive, for which it may need an excused peer. */
+  void askAll() {
+    nextWantsAll = !peers.isStrict();
+  }
+
+  /**
+   * Whether a round has just been confirmed; otherwise it starts one. A node asks before it blames
+   * a host, because a bid deposes the host even if it fails.
+   */
+  boolean isInTouch() {
+    boolean isInTouch = agenda.now() < inTouchUntilNanos;
+    if (!isInTouch && open.isEmpty() && next.isEmpty()) {
+      confirm(_ -> {});
+    }
+    return isInTouch;
+  }
+
+  /** How much longer than among healthy nodes a round takes now. */
+  long delayNanos() {
+    long oldest = open.isEmpty() ? 0 : agenda.now() - open.getFirst().startNanos;
+    return Math.max(0, Math.max(oldest, lastDurationNanos) - PATIENCE_NANOS - REVIEW_NANOS);
   }
 
   /** Repeats what a new session of the channel may have lost. */
@@ -79,7 +115,8 @@ final class LeaseRounds {
   void flush() {
     review();
     if (!next.isEmpty()) {
-      open.add(new Round(++last, agenda.now(), next));
+      open.add(new Round(++last, agenda.now(), nextWantsAll, next));
+      nextWantsAll = false;
       next = new ArrayList<>();
       peers.broadcast(new Mark(last));
       review();
@@ -122,8 +159,32 @@ final class LeaseRounds {
   private void close(Outcome outcome) {
     Round round = open.removeFirst();
     lastClosed = round.number;
-    peers.channels().forEach(channel -> channel.isLagging |= channel.seen < round.number);
+    if (outcome != Outcome.FAILED) {
+      inTouchUntilNanos = agenda.now() + IN_TOUCH_NANOS;
+      lastDurationNanos = agenda.now() - round.startNanos;
+    }
+    for (LeaseChannel channel : peers.channels()) {
+      if (channel.seen < round.number && isAwaited(channel, round)) {
+        excuse(channel);
+      }
+    }
     round.waiters.forEach(waiter -> waiter.accept(outcome));
+  }
+
+  /** A peer that is late once is awaited again as soon as it has caught up. */
+  private void excuse(LeaseChannel late) {
+    late.isLagging = true;
+    boolean isRelapse = agenda.now() - TIMEOUT_NANOS < late.excusedUntilNanos;
+    late.relapses = isRelapse ? late.relapses + 1 : 0;
+    late.excusedUntilNanos =
+        agenda.now()
+            + (isRelapse ? Doubling.delay(EXCUSE_NANOS, EXCUSE_NANOS_MAX, late.relapses - 1) : 0);
+  }
+
+  private boolean isAwaited(LeaseChannel channel, Round round) {
+    return !channel.isLagging
+        && !peers.isAside(channel.peer)
+        && (round.wantsAll || agenda.now() >= channel.excusedUntilNanos);
   }
 
   private boolean isConfirmed(Round round) {
@@ -133,19 +194,20 @@ final class LeaseRounds {
       if (channel.seen >= round.number) {
         replies++;
         votes += peers.isVoter(channel.peer) ? 1 : 0;
-      } else if (!channel.isLagging && agenda.now() - round.startNanos < PATIENCE_NANOS) {
+      } else if (isAwaited(channel, round) && agenda.now() - round.startNanos < PATIENCE_NANOS) {
         return false;
       }
     }
-    boolean hasCopy = (replies > 0 || peers.channels().isEmpty()) && !peers.awaitsLink();
+    boolean hasCopy = (replies > 0 || peers.channels().isEmpty()) && !peers.awaitsLink(replies);
     return peers.holdsQuorum() && (peers.isStrict() ? peers.isMajority(votes) : hasCopy);
   }
 
   private Outcome success(Round round) {
     boolean isConclusive =
         peers.isStrict()
-            || (peers.channels().stream().allMatch(channel -> channel.seen >= round.number)
-                && peers.replicas().allMatch(peers::isLinked));
+            || (peers.channels().stream()
+                    .allMatch(it -> it.seen >= round.number || peers.isAside(it.peer))
+                && peers.replicas().allMatch(it -> peers.isLinked(it) || peers.isAside(it)));
     return isConclusive ? Outcome.CONCLUSIVE : Outcome.CONFIRMED;
   }
 }

@@ -34,8 +34,10 @@ final class LeaseRouter {
 
   private static final long PATIENCE_NANOS = 1_500_000_000L;
 
-  /** A request fails after so long without a reply or a new host, and after the maximum anyway. */
-  private static final long STALL_NANOS = 3_000_000_000L;
+  private static final long PATIENCE_NANOS_MAX = 4 * PATIENCE_NANOS;
+
+  /** For a host without a link, which has probably crashed. */
+  private static final long UNLINKED_PATIENCE_NANOS = PATIENCE_NANOS / 6;
 
   private static final long TOTAL_NANOS_MAX = 30_000_000_000L;
   private static final long FIRST_RETRY_NANOS = 2_000_000L;
@@ -143,6 +145,26 @@ final class LeaseRouter {
                     : LeaseReplies.DONE));
   }
 
+  private boolean mayDecide() {
+    return peers.holdsQuorum() && !peers.isMixed();
+  }
+
+  private boolean isAbsent(LeaseRecord record) {
+    return record.promised.isVacant() || !peers.isAlive(record.promised.node());
+  }
+
+  /**
+   * How long a linked host may take. A forwarded renewal needs two round trips, so the host is not
+   * blamed for a delay that this node's own rounds have too. Bidders that depose each other back
+   * off.
+   */
+  private long patienceNanos(LeaseRecord record) {
+    boolean isPrompt =
+        peers.channel(record.promised.node()).filter(it -> !it.isLagging).isPresent();
+    int failedBids = isPrompt ? Math.max(0, record.promised.bidsSince(record.term()) - 1) : 0;
+    return Doubling.delay(PATIENCE_NANOS, PATIENCE_NANOS_MAX, failedBids) + 2 * rounds.delayNanos();
+  }
+
   private final class Route {
     private final OfLease request;
     private final LeaseKey key;
@@ -190,25 +212,46 @@ final class LeaseRouter {
         termNanos = agenda.now();
       }
       NodeId host = Objects.requireNonNullElse(record.movedTo, record.promised.node());
-      boolean isAbsent = record.promised.isVacant() || !peers.isAlive(host);
-      boolean mayDecide = peers.holdsQuorum() && !peers.isMixed();
-      if (request instanceof Revoke && mayDecide) {
+      if (request instanceof Revoke && mayDecide()) {
         end(key, EndCause.BY_HOLDER, reply);
       } else if (hosted.find(key).isPresent()) {
         mayHaveRun = true;
         serve(key, request, since, this::onReply);
-      } else if (mayDecide
-          && !hosted.isLeaving()
-          && (isAbsent || agenda.now() - termNanos >= PATIENCE_NANOS)) {
-        hosted.adopt(record);
+      } else if (isOverdue(record)) {
+        // Without a quorum, each side of a split serves its holders.
+        if ((isAbsent(record) && !peers.hasVoters()) || rounds.isInTouch()) {
+          hosted.adopt(record);
+        }
         retry();
-      } else if (!isAbsent && peers.isLinked(host)) {
+      } else if (!record.promised.isVacant() && peers.isLinked(host)) {
         call(host, this::onReply);
       } else if (peers.holdsQuorum()) {
         retry();
       } else {
         fail(LeaseReplies.NO_QUORUM);
       }
+    }
+
+    /** Whether this node should take the lease from its host. */
+    private boolean isOverdue(LeaseRecord record) {
+      NodeId host = record.promised.node();
+      long waited = agenda.now() - termNanos;
+      if (!mayDecide() || hosted.isLeaving()) {
+        return false;
+      } else if (peers.isSick()) {
+        return (isAbsent(record) || !peers.isLinked(host)) && waited >= PATIENCE_NANOS;
+      } else if (isAbsent(record) || peers.isAside(host)) {
+        return true;
+      } else if (!peers.isLinked(host)) {
+        return waited >= UNLINKED_PATIENCE_NANOS;
+      }
+      return waited >= PATIENCE_NANOS && rounds.isInTouch() && waited >= patienceNanos(record);
+    }
+
+    /** Whether it has had neither a reply nor a new host for too long. */
+    private boolean isStalled() {
+      long patience = records.live(key).map(LeaseRouter.this::patienceNanos).orElse(PATIENCE_NANOS);
+      return agenda.now() - termNanos >= patience + PATIENCE_NANOS;
     }
 
     private void call(NodeId node, Consumer<RegistryReply> then) {
@@ -223,28 +266,28 @@ final class LeaseRouter {
                 mayHaveRun = hadRun || !(peers.isOld(node) && result instanceof Elsewhere);
                 then.accept(result);
               });
-      watch(id, node);
+      watch(id, node, PATIENCE_NANOS);
     }
 
-    /** A change can take seconds on a healthy host, so only renewals find out that it is silent. */
-    private void watch(long id, NodeId node) {
+    private void watch(long id, NodeId node, long nanos) {
       timer =
           agenda.after(
-              PATIENCE_NANOS,
+              nanos,
               () -> {
                 boolean isCurrent =
-                    peers.isOld(node)
-                        || (request instanceof Change
-                            && records
-                                .live(key)
-                                .filter(it -> it.promised.equals(term))
-                                .isPresent());
+                    peers.isOld(node) || records.live(key).filter(this::awaitsReply).isPresent();
                 if (isCurrent && agenda.now() - startNanos < TOTAL_NANOS_MAX) {
-                  watch(id, node);
+                  watch(id, node, RETRY_NANOS_MAX);
                 } else {
                   calls.abandon(id);
                 }
               });
+    }
+
+    /** A change can take seconds on a healthy host, so only renewals find out that it is silent. */
+    private boolean awaitsReply(LeaseRecord record) {
+      return record.promised.equals(term)
+          && (request instanceof Change || !(isOverdue(record) || isStalled()));
     }
 
     private void onReply(RegistryReply result) {
@@ -259,8 +302,7 @@ final class LeaseRouter {
     private void retry() {
       boolean hasMoved =
           records.live(key).map(it -> !it.promised.equals(term)).orElse(term != null);
-      if (agenda.now() - startNanos >= TOTAL_NANOS_MAX
-          || (!hasMoved && agenda.now() - termNanos >= STALL_NANOS)) {
+      if (agenda.now() - startNanos >= TOTAL_NANOS_MAX || (!hasMoved && isStalled())) {
         fail(
             peers.holdsQuorum()
                 ? new Failed(Problem.UNAVAILABLE, "no node could serve the lease in time")
@@ -269,6 +311,7 @@ final class LeaseRouter {
       }
       if (hasMoved) {
         term = null;
+        retryNanos = FIRST_RETRY_NANOS;
         termNanos = agenda.now();
       }
       var _ = agenda.after(retryNanos, () -> due.add(this));
@@ -312,6 +355,7 @@ final class LeaseRouter {
         return;
       }
       Runnable endQuery = replication.query(key);
+      rounds.askAll();
       rounds.confirm(
           outcome -> {
             endQuery.run();

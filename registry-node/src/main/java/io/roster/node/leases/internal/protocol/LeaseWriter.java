@@ -154,6 +154,11 @@ final class LeaseWriter {
         });
   }
 
+  /** See {@link LeaseRounds#askAll}. */
+  void askAll() {
+    rounds.askAll();
+  }
+
   private void confirmed(long version) {
     confirmedVersion = Math.max(confirmedVersion, version);
     while (!tentative.isEmpty() && tentative.getFirst().granted.version().number() <= version) {
