@@ -331,7 +331,12 @@ public final class HazelcastArbiter implements AutoCloseable {
 
   /** The node ids of Hazelcast's members; empty until this member has joined. */
   public List<String> members() {
-    return List.copyOf(new TreeSet<>(running().map(HazelcastInternals::members).orElse(List.of())));
+    return List.copyOf(new TreeSet<>(membersByAge()));
+  }
+
+  /** Like {@link #members}, but the oldest comes first, which is the master. */
+  public List<String> membersByAge() {
+    return running().map(HazelcastInternals::members).orElse(List.of());
   }
 
   /** The addresses of Hazelcast members that are not Roster nodes. Normally empty. */

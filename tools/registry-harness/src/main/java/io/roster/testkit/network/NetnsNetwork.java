@@ -147,6 +147,11 @@ public final class NetnsNetwork implements AutoCloseable {
     drop(directions, List.of(""));
   }
 
+  /** Drops this share of the packets in these directions, at random. Replaces the previous cut. */
+  public void lose(Collection<Direction> directions, int percent) {
+    drop(directions, List.of("numgen random mod 100 < " + percent + " "));
+  }
+
   /** Drops TCP traffic of one port in these directions. Replaces the previous cut. */
   public void cutPort(Collection<Direction> directions, int port) {
     drop(

@@ -1,8 +1,13 @@
 package io.roster.testkit.agent;
 
+import io.roster.core.identity.NodeName;
 import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
+import io.roster.node.admin.internal.health.LiveView;
 import io.roster.worker.ModuleContext;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
+import java.util.stream.Stream;
 
 /**
  * Installs the drill agents and an {@link AgentEchoServer} if the system property {@value
@@ -44,11 +49,27 @@ public final class DrillModule implements NodeModule {
     AgentInput.listen(
         "drill@" + node.id().name(),
         line -> {
-          if (line.verb().equals("traffic")) {
-            traffic.on(line);
-          } else {
-            agent.on(line);
+          switch (line.verb()) {
+            case "traffic" -> traffic.on(line);
+            case "heap" -> AgentLine.print("reply", line.word(0), liveHeapBytes());
+            case "hazelcast" ->
+                System.out.println(
+                    AgentLine.of("reply", line.word(0)).plus(hazelcastMembers(node)));
+            default -> agent.on(line);
           }
         });
+  }
+
+  private static long liveHeapBytes() {
+    System.gc();
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getType() == MemoryType.HEAP)
+        .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+        .sum();
+  }
+
+  /** The master comes first. Empty while copies are missing. */
+  private static Stream<NodeName> hazelcastMembers(RosterNode node) {
+    return node.hasAllCopies() ? ((LiveView) node.view()).hazelcastMembers().stream() : Stream.of();
   }
 }

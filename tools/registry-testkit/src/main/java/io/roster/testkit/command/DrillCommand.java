@@ -14,6 +14,7 @@ import picocli.CommandLine.Spec;
     subcommands = {
       AppDrillCommand.class,
       PartitionDrillCommand.class,
+      FleetDrillCommand.class,
       GossipDrillCommand.class,
       IntruderDrillCommand.class,
       WorkerDrillCommand.class,
@@ -29,6 +30,7 @@ public final class DrillCommand implements RosterCommand {
   public Integer call() {
     throw new ParameterException(
         spec.commandLine(),
-        "expected a drill, such as workers, bank, overload, partition, gossip, intruder or app");
+        "expected a drill, such as workers, bank, overload, partition, fleet, gossip, intruder"
+            + " or app");
   }
 }

@@ -8,6 +8,8 @@ import io.roster.testkit.drill.NetnsHosts;
 import io.roster.testkit.drill.Split;
 import io.roster.testkit.drill.internal.LoopbackHosts;
 import io.roster.testkit.drill.internal.lease.LeaseDrill;
+import io.roster.testkit.drill.internal.sick.SickDrill;
+import io.roster.testkit.drill.internal.sick.SickFault;
 import io.roster.testkit.drill.partition.AgentDrillCluster;
 import io.roster.testkit.drill.partition.DrillTraffic;
 import io.roster.testkit.drill.partition.History;
@@ -41,6 +43,8 @@ import picocli.CommandLine.Option;
           + " two owners, and only a side with a majority of the voters may go on.",
       "With --fault, programs outside hold leases over HTTP and Java instead. None may be lost,"
           + " overlap as a leader, or be reported as gone.",
+      "With --fault loss, flap or slow, one node stays sick, and then Hazelcast's master. From ten"
+          + " seconds on, 99 of 100 requests to the others must succeed within a second.",
       "Cuts with Linux network namespaces and nftables. Without them, it relays the nodes' traffic"
           + " on loopback and cuts it there, which needs no root and no tools."
     })
@@ -106,8 +110,10 @@ public final class PartitionDrillCommand implements RosterCommand {
 
   @Option(
       names = "--fault",
-      paramLabel = "kill|pause|split",
-      description = "Check leases while the last node is killed or paused, or the network is cut.")
+      paramLabel = "FAULT",
+      description =
+          "kill or pause the last node, or split the network. Or make a node sick: loss of three"
+              + " packets in ten, which needs namespaces; flap every 3 s; slow by a factor of ten.")
   private @Nullable String fault;
 
   @Option(
@@ -124,29 +130,38 @@ public final class PartitionDrillCommand implements RosterCommand {
     ReportFile.check(report);
     var withQuorum = quorum == null ? null : new QuorumDrillOptions(options, quorum);
     if (ipv6.isOn()) {
-      if (noNamespaces) {
-        throw CommandFailure.usage("expected --ipv6 or --no-namespaces, got: both");
-      }
-      runner.requireNamespaces();
+      requireNamespaces("--ipv6");
     }
     if (fault != null) {
-      return run(
-          new LeaseDrill(leaseFault(fault), options.split(), quorum == null ? 0 : quorum, hold));
+      return runFault(fault, options.split());
     }
     return runner.run(
         (logs, out) -> withQuorum == null ? run(options, logs, out) : run(withQuorum, logs, out));
   }
 
-  private LeaseDrill.Fault leaseFault(String text) {
+  private int runFault(String text, Split sides) throws IOException, InterruptedException {
     if (report != null || flap.isPositive()) {
       throw CommandFailure.usage("expected --fault without --report and --flap, got: both");
     }
+    int voters = quorum == null ? 0 : quorum;
     return switch (text) {
-      case "kill" -> LeaseDrill.Fault.KILL;
-      case "pause" -> LeaseDrill.Fault.PAUSE;
-      case "split" -> LeaseDrill.Fault.SPLIT;
-      default -> throw CommandFailure.usage("expected kill, pause or split, got: " + text);
+      case "kill" -> run(new LeaseDrill(LeaseDrill.Fault.KILL, sides, voters, hold));
+      case "pause" -> run(new LeaseDrill(LeaseDrill.Fault.PAUSE, sides, voters, hold));
+      case "split" -> run(new LeaseDrill(LeaseDrill.Fault.SPLIT, sides, voters, hold));
+      case "loss" -> run(new SickDrill.Plan(SickFault.LOSS, nodes(), voters, hold));
+      case "flap" -> run(new SickDrill.Plan(SickFault.FLAP, nodes(), voters, hold));
+      case "slow" -> run(new SickDrill.Plan(SickFault.SLOW, nodes(), voters, hold));
+      default ->
+          throw CommandFailure.usage(
+              "expected kill, pause, split, loss, flap or slow, got: " + text);
     };
+  }
+
+  private void requireNamespaces(String flag) {
+    if (noNamespaces) {
+      throw CommandFailure.usage("expected " + flag + " or --no-namespaces, got: both");
+    }
+    runner.requireNamespaces();
   }
 
   private int nodes() {
@@ -200,6 +215,28 @@ public final class PartitionDrillCommand implements RosterCommand {
           var verdict = drill.run(logs, size -> hosts(size, logs), runner::progress);
           out.println(verdict.summary());
           return new DrillRunner.Result(verdict.isPass(), verdict.toJson());
+        });
+  }
+
+  private int run(SickDrill.Plan plan) throws IOException, InterruptedException {
+    if (split != null || cut != null || oneWay) {
+      throw CommandFailure.usage(
+          "expected --fault %s without --split, --cut and --one-way, got: both".formatted(fault));
+    }
+    boolean needsNamespaces = plan.fault() == SickFault.LOSS;
+    if (needsNamespaces) {
+      requireNamespaces("--fault loss");
+    }
+    return runner.run(
+        (logs, out) -> {
+          try (JvmHosts hosts =
+              needsNamespaces
+                  ? new NetnsHosts(plan.hosts(), logs, ipv6.isOn())
+                  : hosts(plan.hosts(), logs)) {
+            var verdict = new SickDrill(plan, hosts, runner::progress).run();
+            out.println(verdict.summary());
+            return new DrillRunner.Result(verdict.isPass(), verdict.toJson());
+          }
         });
   }
 

@@ -16,6 +16,7 @@ class DrillCommandTest {
     "workers,safe",
     "bank,wrongReplies",
     "overload,ratios",
+    "fleet,staleTokens",
     "app,lost"
   })
   void the_help_of_a_drill_explains_its_json_keys(String drill, String key) {

@@ -21,6 +21,7 @@ import io.roster.node.config.HostPort;
 import io.roster.node.fleet.KeptStates.KeptState;
 import io.roster.node.fleet.MoveView;
 import io.roster.node.fleet.WorkerView;
+import io.roster.node.hazelcast.internal.Views;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.names.Conflict;
 import io.roster.node.names.claim.Claim;
@@ -38,6 +39,11 @@ import java.util.stream.Stream;
 public record LiveView(
     NodeParts parts, NodeReadiness checks, CertificateExpiry expiry, ClusterPicture picture)
     implements NodeView {
+
+  /** The nodes in this node's Hazelcast cluster, with the master first. */
+  public List<NodeName> hazelcastMembers() {
+    return parts.arbiter().membersByAge().stream().map(Views::nameOf).toList();
+  }
 
   @Override
   public Readiness readiness() {
