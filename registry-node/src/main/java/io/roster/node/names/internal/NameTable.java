@@ -235,7 +235,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         reservations.remove(reservation);
         state.index.reservationChanged(reservation);
       }
-      case NamesInput.Retire(Pid pid, boolean isRetired) -> reservations.setRetired(pid, isRetired);
+      case NamesInput.Stands(Pid pid, var standing) -> reservations.set(pid, standing);
       case NamesInput.Merged(NodeId peer, boolean isMerged) ->
           reservations.setMerged(peer, isMerged);
       case NamesInput.ReservationsLoaded() -> {}

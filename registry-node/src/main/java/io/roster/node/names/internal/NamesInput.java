@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.table.Reservations;
 import io.roster.node.quorum.internal.protocol.GateInput;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +59,8 @@ public sealed interface NamesInput {
 
   record Unreserve(Claim reservation) implements FromLeases {}
 
-  /** Whether a remote process has stopped serving its lease. Precedes the lease's reservations. */
-  record Retire(Pid process, boolean isRetired) implements FromLeases {}
+  /** What a remote process is to its lease. A retirement precedes the lease's reservations. */
+  record Stands(Pid process, Reservations.Standing standing) implements FromLeases {}
 
   /** Whether this node and {@code peer} have exchanged their records since their link came up. */
   record Merged(NodeId peer, boolean isMerged) implements FromLeases {}

@@ -2,6 +2,7 @@ package io.roster.testkit.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.identity.Pid;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryReply.Failed;
@@ -18,6 +19,7 @@ import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -169,6 +171,34 @@ class LeaseFailoverTest {
         .isInstanceOfSatisfying(
             RegistryReply.Failed.class,
             it -> assertThat(it.problem()).isEqualTo(RegistryReply.Problem.UNAVAILABLE));
+  }
+
+  @ParameterizedTest(name = "{0} voters")
+  @ValueSource(ints = {0, 3})
+  void a_lease_keeps_its_name_and_few_former_processes_through_many_moves(int voters) {
+    start(voters);
+    openWithName(0, "old");
+    var former = new ArrayList<Pid>();
+    for (int move = 0; move < 24; move++) {
+      former.add(cluster.nodes.getFirst().table.table().claim(NAME).orElseThrow().owner());
+      int host = QuorumSim.index(former.getLast().node());
+      if (move % 3 != 0) {
+        cluster.nodes.get(host).clients.leave(() -> {});
+        simulation.runFor(Duration.ofSeconds(1));
+      }
+      restartNode(host);
+      assertThat(ask((host + 1) % 3, new Renew("old"))).isEqualTo(new Done());
+      simulation.runFor(Duration.ofSeconds(1));
+    }
+
+    assertThat(cluster.nodes).allMatch(LeaseFailoverTest::showsName);
+    cluster.nodes.forEach(
+        node -> assertThat(former).filteredOn(node.table::isRetired).hasSizeBetween(1, 2));
+  }
+
+  private void restartNode(int node) {
+    cluster.restart(node);
+    simulation.runFor(Duration.ofSeconds(12));
   }
 
   private void start(int voters) {

@@ -184,7 +184,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       }
       case ClientLeaseInput.LinkDown(NodeId peer) -> {
         peers.linkDown(peer);
-        records.linkLost();
+        records.linkLost(peer);
         setMerged(peer, false);
         calls.abandonAll(peer);
         orphans.reviewAll();
@@ -271,7 +271,10 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
         channel.isSynced = true;
         channel.add(new Merged());
       }
-      case Merged() -> setMerged(from, true);
+      case Merged() -> {
+        records.merged(from);
+        setMerged(from, true);
+      }
       case Mark(long round) -> rounds.marked(channel, round);
       case Seen(long round) -> rounds.seen(channel, round);
       case Call(long id, OfLease request, long since) ->

@@ -138,7 +138,9 @@ final class HostedLeases {
   void adopt(LeaseRecord record) {
     if (!byKey.containsKey(record.key)) {
       startProcess(OptionalLong.empty(), _ -> {})
-          .ifPresent(process -> bid(record, process, () -> remainingNanos(record), _ -> {}));
+          .ifPresent(
+              process ->
+                  bid(record, process, record.promised, () -> remainingNanos(record), _ -> {}));
     }
   }
 
@@ -156,7 +158,7 @@ final class HostedLeases {
     LongSupplier remaining =
         () -> record.term().equals(offer.term()) ? offer.remainingNanos() : remainingNanos(record);
     startProcess(OptionalLong.of(bytes), reply)
-        .ifPresent(process -> bid(record, process, remaining, reply));
+        .ifPresent(process -> bid(record, process, offer.term().vacated(), remaining, reply));
   }
 
   /** No node knows the last renewal, unless there has been none since an earlier adoption. */
@@ -184,14 +186,18 @@ final class HostedLeases {
 
   /** The first round collects the latest record, and the second stores it under the new term. */
   private void bid(
-      LeaseRecord record, Pid process, LongSupplier remainingNanos, Consumer<RegistryReply> reply) {
-    HostedLease lease = host(record, record.promised.next(process));
+      LeaseRecord record,
+      Pid process,
+      LeaseTerm after,
+      LongSupplier remainingNanos,
+      Consumer<RegistryReply> reply) {
+    HostedLease lease = host(record, after.next(process));
     Runnable serve =
         () -> {
           lease.activate();
           lease.names.whenRestored(() -> reply.accept(new Opened("", process)));
         };
-    lease.writer.bid();
+    lease.writer.bid(after);
     afterRound(
         lease,
         reply,

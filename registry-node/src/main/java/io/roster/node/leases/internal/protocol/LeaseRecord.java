@@ -1,8 +1,10 @@
 package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.common.internal.ProtocolLimits;
+import io.roster.node.leases.internal.message.LeaseHistory;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseOrigin;
@@ -15,13 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What every node knows of a live lease. */
 final class LeaseRecord {
-  private static final int TERMS_MAX = 16;
+
   private static final int RELEASES_MAX = 64;
   private static final long NOT_IDLE = Long.MAX_VALUE;
 
@@ -43,14 +44,16 @@ final class LeaseRecord {
   /** The older node that has taken the lease over from this one, which is leaving. */
   @Nullable NodeId movedTo;
 
-  /** Whether a node that has lost its link to this one may have the record. */
-  boolean hasStrayCopy;
+  /** See {@link LeaseEnds#add}. */
+  long lossesBefore;
+
+  /** Whether it has changed since this node last lost a link. */
+  boolean isChangedApart;
 
   /** With a quorum, the start of the first term that the holder has not been heard in since. */
   private long idleSinceNanos = NOT_IDLE;
 
-  /** For each recent term, the number of its last known change. */
-  private final TreeMap<LeaseTerm, Long> history = new TreeMap<>();
+  private LeaseHistory history;
 
   /** The latest releases, which cancel the waits that began before them. */
   private final SequencedMap<ProcessName, Long> releases = new LinkedHashMap<>();
@@ -62,7 +65,7 @@ final class LeaseRecord {
     this.key = key;
     this.ttlNanos = ttlNanos;
     promised = term;
-    advance(new LeaseVersion(term, 0));
+    history = new LeaseHistory(List.of(new LeaseVersion(term, 0)));
   }
 
   LeaseRecord(Copy copy, List<LeasedName> copied, long nowNanos, ProtocolLimits limits) {
@@ -74,44 +77,53 @@ final class LeaseRecord {
     lost = copy.lost();
     origin = copy.origin().orElse(LeaseOrigin.UNKNOWN);
     idleSinceNanos = copy.idleNanos() < 0 ? NOT_IDLE : nowNanos - copy.idleNanos();
-    copy.history().forEach(this::advance);
+    history = new LeaseHistory(copy.history());
     copied.forEach(this::put);
   }
 
   /** The term of the last host. */
   LeaseTerm term() {
-    return history.lastKey();
+    return history.term();
   }
 
   long version() {
-    long highest = 0;
-    for (long number : history.values()) {
-      highest = Math.max(highest, number);
-    }
-    return highest;
+    return history.version();
   }
 
   LeaseVersion nextVersion() {
-    return new LeaseVersion(term(), version() + 1);
+    return history.next();
   }
 
   List<LeaseVersion> history() {
-    return history.entrySet().stream()
-        .map(it -> new LeaseVersion(it.getKey(), it.getValue()))
-        .toList();
+    return history.versions();
+  }
+
+  /** See {@link LeaseHistory#processes}. */
+  List<Pid> processes() {
+    return history.processes();
   }
 
   void advance(LeaseVersion version) {
-    history.merge(version.term(), version.number(), Math::max);
-    if (history.size() > limits.of(TERMS_MAX, 2)) {
-      history.pollFirstEntry();
-    }
+    history.advance(version);
+  }
+
+  void prune(boolean isLinear) {
+    history.prune(
+        isLinear,
+        term -> names.values().stream().anyMatch(it -> it.version().term().equals(term)),
+        limits);
+  }
+
+  /** Whether {@link #join} would take changes of this side for ones that the other has undone. */
+  boolean isTooFarBehind(LeaseRecord other) {
+    return isChangedApart && other.history.hasForgotten(term());
   }
 
   /** Counts a change that the holder has caused. */
   void changed(LeaseVersion version, long ofGeneration) {
     advance(version);
     generation = Math.max(generation, ofGeneration);
+    isChangedApart = true;
     idleSinceNanos = NOT_IDLE;
   }
 
@@ -130,22 +142,11 @@ final class LeaseRecord {
   }
 
   boolean includes(LeaseVersion version) {
-    Long number = history.get(version.term());
-    return number == null
-        ? history.size() == limits.of(TERMS_MAX, 2) && history.firstKey().isAfter(version.term())
-        : number >= version.number();
+    return history.includes(version);
   }
 
-  /** Whether it has all changes of {@code other}, even if it lacks a term that made none. */
   boolean includesChanges(List<LeaseVersion> other) {
-    long inherited = 0;
-    for (LeaseVersion version : other) {
-      if (version.number() != inherited && !includes(version)) {
-        return false;
-      }
-      inherited = Math.max(inherited, version.number());
-    }
-    return true;
+    return history.includesChanges(other);
   }
 
   /** Names of one term share its objects. */
@@ -172,13 +173,12 @@ final class LeaseRecord {
     return isLinear
         ? other.term().isAfter(term())
             || (other.term().equals(term()) && other.version() > version())
-        : !other.history().stream().allMatch(this::includes);
+        : !includes(other.history().getLast()) || !includesChanges(other.history());
   }
 
   /** With a quorum, the latest record has every change that was confirmed, and no other counts. */
   void replaceWith(LeaseRecord newer) {
-    history.clear();
-    history.putAll(newer.history);
+    history = new LeaseHistory(newer.history());
     names.clear();
     names.putAll(newer.names);
     generation = newer.generation;
@@ -200,7 +200,7 @@ final class LeaseRecord {
             (one, two) -> two.version().term().isAfter(one.version().term()) ? two : one);
       }
     }
-    other.history().forEach(this::advance);
+    history.join(other.history);
     generation = Math.max(generation, other.generation);
     lost = lost.isEmpty() ? other.lost : lost;
   }
@@ -212,7 +212,7 @@ final class LeaseRecord {
 
   /** No longer counts the later changes of this term as known. */
   void rewind(LeaseVersion version) {
-    history.replace(version.term(), version.number());
+    history.rewind(version);
   }
 
   Copy header(boolean isHosted, long nowNanos) {
@@ -229,8 +229,7 @@ final class LeaseRecord {
   }
 
   LeaseSummary summary() {
-    var terms = Stream.concat(history.keySet().stream(), Stream.of(promised));
-    return new LeaseSummary(
-        key, origin, ttlNanos, term().node(), terms.map(LeaseTerm::process).distinct().toList());
+    var processes = Stream.concat(processes().stream(), Stream.of(promised.process()));
+    return new LeaseSummary(key, origin, ttlNanos, term().node(), processes.distinct().toList());
   }
 }

@@ -1,8 +1,10 @@
 package io.roster.node.leases.internal.protocol;
 
 import com.google.common.collect.Iterables;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.leases.internal.message.LeaseHistory;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
@@ -14,8 +16,10 @@ import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.table.Reservations.Standing;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,7 +56,7 @@ final class LeaseRecords {
     this.peers = peers;
     this.agenda = agenda;
     this.effects = effects;
-    ends = new LeaseEnds(agenda.limits);
+    ends = new LeaseEnds(agenda.limits, process -> tell(process, Standing.FORGOTTEN));
   }
 
   /** The record that another node has sent. It is not added. */
@@ -80,14 +84,22 @@ final class LeaseRecords {
     return ends.all();
   }
 
-  void linkLost() {
-    live.values().forEach(record -> record.hasStrayCopy = true);
-    ends.linkLost(live.size());
+  void linkLost(NodeId peer) {
+    live.values().forEach(record -> record.isChangedApart = false);
+    ends.linkLost(peer.name());
+  }
+
+  void merged(NodeId peer) {
+    ends.merged(peer.name());
   }
 
   void add(LeaseRecord record) {
     ends.remove(record.key);
+    record.lossesBefore = ends.losses();
     live.put(record.key, record);
+    record.prune(peers.hasVoters());
+    tell(record.term().process(), Standing.HOST);
+    retireFormer(record, record.processes());
     reserveAll(record);
     listener.changed(record);
   }
@@ -96,19 +108,22 @@ final class LeaseRecords {
   void update(LeaseRecord record, Runnable change) {
     var before = List.copyOf(record.names.values());
     Pid process = record.term().process();
+    List<Pid> earlier = record.processes();
     change.run();
+    record.prune(peers.hasVoters());
+    List<Pid> later = record.processes();
+    retireFormer(record, List.of(process));
+    retireFormer(record, later.stream().filter(it -> !earlier.contains(it)).toList());
     reserveAll(record);
     for (LeasedName name : before) {
       unreserveUnlessKept(name, record.names.get(name.name()), process);
     }
+    earlier.stream().filter(it -> !later.contains(it)).forEach(it -> tell(it, Standing.FORGOTTEN));
     listener.changed(record);
   }
 
   private void reserveAll(LeaseRecord record) {
     Pid process = record.term().process();
-    record
-        .history()
-        .forEach(it -> retire(it.term().process(), !it.term().process().equals(process)));
     record
         .names
         .values()
@@ -121,10 +136,16 @@ final class LeaseRecords {
     }
   }
 
+  private void retireFormer(LeaseRecord record, List<Pid> processes) {
+    processes.stream()
+        .filter(it -> !it.equals(record.term().process()))
+        .forEach(it -> tell(it, Standing.RETIRED));
+  }
+
   /** A local process needs no retirement, because it is stopped. */
-  private void retire(Pid process, boolean isRetired) {
+  private void tell(Pid process, Standing standing) {
     if (!process.node().equals(peers.self)) {
-      toNames(new NamesInput.Retire(process, isRetired));
+      toNames(new NamesInput.Stands(process, standing));
     }
   }
 
@@ -165,13 +186,16 @@ final class LeaseRecords {
 
   void apply(End end) {
     LeaseRecord record = live.remove(end.key());
-    ends.add(end, record != null && record.hasStrayCopy);
-    end.history().forEach(it -> retire(it.term().process(), true));
+    var retired = new LinkedHashSet<>(new LeaseHistory(end.history()).processes());
+    if (record != null) {
+      retired.addAll(record.processes());
+    }
+    retired.forEach(it -> tell(it, Standing.RETIRED));
     if (record != null) {
       Pid process = record.term().process();
-      retire(process, true);
       record.names.values().forEach(name -> unreserveUnlessKept(name, null, process));
     }
+    ends.add(end, List.copyOf(retired), record == null ? ends.losses() : record.lossesBefore);
     listener.ended(end);
   }
 

@@ -126,6 +126,11 @@ final class LeaseReplication {
 
   private void merge(NodeId from, LeaseRecord mine, LeaseRecord theirs, boolean isTheirsHosted) {
     boolean isLinear = peers.hasVoters();
+    if (!isLinear && mine.isTooFarBehind(theirs) && isHosted.test(mine.key)) {
+      // The holder must learn that it may have lost a name.
+      records.end(mine.key, "it was changed on both sides of a long split", true);
+      return;
+    }
     boolean isFromHost = from.equals(theirs.promised.node());
     // A deposed host sends its record again, without the grants that it could not confirm.
     boolean isDeposed = isTheirsHosted && mine.promised.isAfter(theirs.promised);

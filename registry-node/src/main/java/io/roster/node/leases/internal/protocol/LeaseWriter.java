@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Changes the record of a lease for one term, and has the changes confirmed. */
 final class LeaseWriter {
@@ -23,6 +24,7 @@ final class LeaseWriter {
   private final LeasePeers peers;
   private final LeaseRounds rounds;
   private final ArrayDeque<Tentative> tentative = new ArrayDeque<>();
+  private @Nullable LeaseTerm predecessor;
   private long confirmedVersion;
   private long confirmedGeneration;
   private int pauses;
@@ -55,14 +57,23 @@ final class LeaseWriter {
   }
 
   /** Asks the peers to promise this term, and to send what this node's record lacks. */
-  void bid() {
+  void bid(LeaseTerm after) {
+    predecessor = after;
     records.promise(record, term);
     records.send(record, false, peers::broadcast);
   }
 
   void begin() {
     confirmedVersion = record.version();
-    records.update(record, () -> record.advance(new LeaseVersion(term, confirmedVersion)));
+    records.update(
+        record,
+        () -> {
+          if (record.term().vacated().equals(predecessor)) {
+            // It says that the last host has resigned, which lets the history drop its term.
+            record.advance(new LeaseVersion(record.term().vacated(), confirmedVersion));
+          }
+          record.advance(new LeaseVersion(term, confirmedVersion));
+        });
     records.send(record, true, peers::broadcast);
   }
 

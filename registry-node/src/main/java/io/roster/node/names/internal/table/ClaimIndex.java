@@ -219,6 +219,7 @@ public final class ClaimIndex {
     boolean isClaimed =
         row != null
             && owner.equals(row.owner())
+            && row.claims().size() == 1
             && row.claimOf(owner.node()).equals(row.winner())
             && !table.reservations.isRetired(owner);
     if (!isClaimed) {
@@ -241,6 +242,7 @@ public final class ClaimIndex {
   }
 
   private void set(ProcessName name, @Nullable ClaimRow before, List<Claim> claims) {
+    table.reservations.claimsChanged(before, claims);
     Optional<Claim> shown = shown(before);
     Optional<Claim> winner = winner(former.withoutDoubted(claims));
     if (winner.isEmpty()) {

@@ -44,12 +44,12 @@ public final class ClaimTable {
   /** The members whose claims have all arrived since they came up. */
   public final Set<NodeId> complete = ConcurrentHashMap.newKeySet();
 
-  public final Reservations reservations;
+  public final Reservations reservations = new Reservations();
   public final ProtocolLimits limits;
 
   public ClaimTable(long seed, ProtocolLimits limits) {
     this.limits = limits;
-    reservations = new Reservations(limits);
+
     rows = new RowMap(seed);
   }
 

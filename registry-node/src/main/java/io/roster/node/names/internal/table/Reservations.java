@@ -1,19 +1,19 @@
 package io.roster.node.names.internal.table;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
-import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
 import java.util.Comparator;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the records of clients' leases say about names. A reservation keeps a name for its lease
@@ -23,20 +23,25 @@ import java.util.stream.Stream;
  * <p>One thread writes. Any thread may call {@link #of}.
  */
 public final class Reservations {
-  private static final int RETIRED_MAX = 16_384;
+  /** What a process is to its lease. */
+  public enum Standing {
+    HOST,
+    /** Its claims do not count. A paused or cut-off node may still announce them. */
+    RETIRED,
+    /** No record or end lists it any longer. It stays retired while it has a claim here. */
+    FORGOTTEN
+  }
 
   /** Highest token first. A name has several only if two sides of a split have granted it. */
   private final Map<String, List<Claim>> byName = new ConcurrentHashMap<>();
 
-  /** The former processes of leases. A paused or cut-off node may still announce their claims. */
-  private final SequencedSet<Pid> retired = new LinkedHashSet<>();
+  /** It needs no limit, because it has only the processes that records and ends list. */
+  private final Set<Pid> retired = new HashSet<>();
+
+  /** The names that retired processes still claim. */
+  private final SetMultimap<Pid, String> lingering = HashMultimap.create();
 
   private final Set<NodeId> merged = new HashSet<>();
-  private final int retiredMax;
-
-  Reservations(ProtocolLimits limits) {
-    retiredMax = limits.of(RETIRED_MAX, 2);
-  }
 
   public Optional<Claim> of(String name) {
     List<Claim> all = byName.isEmpty() ? null : byName.get(name);
@@ -73,15 +78,31 @@ public final class Reservations {
     return one.epoch() == other.epoch() && one.since() == other.since();
   }
 
-  public void setRetired(Pid process, boolean isRetired) {
-    retired.remove(process);
-    if (isRetired && retired.add(process) && retired.size() > retiredMax) {
-      retired.removeFirst();
+  public void set(Pid process, Standing standing) {
+    var _ = standing == Standing.RETIRED ? retired.add(process) : retired.remove(process);
+    if (standing == Standing.HOST) {
+      lingering.removeAll(process);
     }
   }
 
   public boolean isRetired(Pid process) {
-    return !retired.isEmpty() && retired.contains(process);
+    return retired.contains(process) || lingering.containsKey(process);
+  }
+
+  /** Call it whenever a row is written. */
+  void claimsChanged(@Nullable ClaimRow before, List<Claim> claims) {
+    for (Claim claim : claims) {
+      if (isRetired(claim.owner())) {
+        lingering.put(claim.owner(), claim.name().value());
+      }
+    }
+    if (before != null && !lingering.isEmpty()) {
+      for (Claim claim : before.claims()) {
+        if (claims.stream().noneMatch(it -> it.owner().equals(claim.owner()))) {
+          lingering.remove(claim.owner(), before.name());
+        }
+      }
+    }
   }
 
   public void setMerged(NodeId peer, boolean isMerged) {

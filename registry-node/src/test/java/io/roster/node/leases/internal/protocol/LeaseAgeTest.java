@@ -1,0 +1,182 @@
+package io.roster.node.leases.internal.protocol;
+
+import static io.roster.node.common.internal.ProtocolLimits.USUAL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.leases.internal.message.LeaseVersion;
+import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.claim.Resolver;
+import io.roster.node.names.internal.NameTable;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.NamesMessage;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the records of one node keep of moves and ends. */
+class LeaseAgeTest {
+  private static final NodeId SELF = node("a");
+  private static final ProcessName NAME = new ProcessName("leader");
+
+  private final LeaseAgenda agenda = new LeaseAgenda(0, USUAL);
+  private final NameTable table = new NameTable(SELF, Resolver.KEEP_OLDER, 0);
+  private LeaseRecords records = records(Set.of());
+  private int inputs;
+  private long serial;
+
+  @ParameterizedTest(name = "quorum: {0}, orderly: {1}")
+  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  void the_thousandth_move_costs_as_much_as_the_third(boolean hasQuorum, boolean isOrderly) {
+    records = records(hasQuorum ? Set.of(SELF.name()) : Set.of());
+    LeaseRecord record = open();
+    grant(record, NAME);
+
+    var costs =
+        IntStream.range(0, 1_000)
+            .mapToObj(
+                i -> {
+                  inputs = 0;
+                  move(
+                      record,
+                      isOrderly ? node("new" + i) : new NodeId(new NodeName("n" + i % 2), i + 1),
+                      isOrderly);
+                  return List.of(
+                      inputs, record.history().size(), record.summary().processes().size());
+                })
+            .toList();
+
+    assertThat(costs.getLast()).isEqualTo(costs.get(2));
+  }
+
+  @Test
+  void a_former_process_stays_retired_however_many_leases_move() {
+    Pid first = new Pid(node("b"), serial + 1);
+    for (int i = 0; i < 17_000; i++) {
+      move(open(), node("c"), false);
+    }
+
+    assertThat(table.isRetired(first)).isTrue();
+  }
+
+  @Test
+  void a_process_that_no_record_lists_is_retired_until_its_last_claim_is_gone() {
+    LeaseRecord record = open();
+    Pid first = record.term().process();
+    var claim = Claim.first(NAME, 1, first, new RegistrationId(first.node(), 1), Map.of());
+    table.handle(new NamesInput.MemberUp(first.node()), 0);
+    receive(0, new NamesMessage.Change.Hold(claim));
+    grant(record, NAME);
+
+    List.of("c", "b", "c").forEach(it -> move(record, node(it), false));
+    assertThat(table.isRetired(first)).isTrue();
+
+    receive(1, new NamesMessage.Change.Drop(NAME, claim.id()));
+    assertThat(table.isRetired(first)).isFalse();
+  }
+
+  @Test
+  void a_grant_on_one_side_of_a_split_outlasts_many_moves_on_the_other() {
+    LeaseRecord here = open();
+    LeaseRecord there = copy(here);
+    grant(there, NAME);
+    IntStream.range(0, 100).forEach(i -> move(here, node("n" + i % 2), false));
+
+    here.join(there);
+
+    assertThat(here.names.get(NAME)).isNotNull();
+  }
+
+  @Test
+  void a_lease_whose_sides_cannot_be_compared_ends_instead_of_losing_a_name_silently() {
+    LeaseRecord here = open();
+    LeaseRecord there = copy(here);
+    records.linkLost(node("c"));
+    grant(here, NAME);
+    for (int i = 0; i < 20; i++) {
+      move(there, node("c"), false);
+      grant(there, new ProcessName("other"));
+    }
+
+    new LeaseReplication(new LeasePeers(SELF, Set.of(), agenda), records, _ -> true)
+        .copied(node("c"), there.header(true, 0), List.of(), 0);
+
+    assertThat(records.ended(here.key)).isPresent();
+  }
+
+  @Test
+  void an_end_waits_for_an_absent_node_while_another_comes_and_goes() {
+    var forgotten = new HashSet<Pid>();
+    var ends = new LeaseEnds((_, least) -> least, forgotten::add);
+    ends.linkLost(new NodeName("absent"));
+    for (int i = 0; i < 2_000; i++) {
+      var end = new LeaseMessage.End(new LeaseKey(0, i), "closed", true, List.of());
+      ends.add(end, List.of(new Pid(SELF, i)), i < 100 ? 0 : ends.losses());
+      ends.linkLost(new NodeName("flapping"));
+      ends.merged(new NodeName("flapping"));
+    }
+
+    assertThat(IntStream.range(0, 100)).allMatch(i -> ends.find(new LeaseKey(0, i)).isPresent());
+    assertThat(ends.all()).hasSizeLessThan(40).hasSize(2_000 - forgotten.size());
+  }
+
+  private LeaseRecords records(Set<NodeName> voters) {
+    return new LeaseRecords(
+        new LeasePeers(SELF, voters, agenda),
+        agenda,
+        effect -> {
+          inputs++;
+          table.handle(((ClientLeaseEffect.ToNames) effect).input(), 0);
+        });
+  }
+
+  private void receive(long after, NamesMessage.Change change) {
+    table.handle(
+        new NamesInput.Received(node("b"), new NamesMessage.Delta(after, List.of(change))), 0);
+  }
+
+  private LeaseRecord open() {
+    var term = new LeaseTerm(0, new Pid(node("b"), ++serial));
+    var record = new LeaseRecord(new LeaseKey(0, serial), 1, term, USUAL);
+    records.add(record);
+    return record;
+  }
+
+  private LeaseRecord copy(LeaseRecord empty) {
+    return records.read(empty.header(true, 0), List.of(), 0);
+  }
+
+  private void grant(LeaseRecord record, ProcessName name) {
+    var granted = new LeasedName(name, 1, 1, Map.of(), record.nextVersion());
+    records.apply(record, new LeaseMessage.Grant(record.key, 0, granted));
+  }
+
+  private void move(LeaseRecord record, NodeId to, boolean isOrderly) {
+    records.update(
+        record,
+        () -> {
+          if (isOrderly) {
+            record.advance(new LeaseVersion(record.term().vacated(), record.version()));
+          }
+          record.advance(
+              new LeaseVersion(record.term().next(new Pid(to, ++serial)), record.version()));
+        });
+  }
+
+  private static NodeId node(String name) {
+    return new NodeId(new NodeName(name), 1);
+  }
+}
