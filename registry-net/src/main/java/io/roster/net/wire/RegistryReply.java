@@ -1,6 +1,7 @@
 package io.roster.net.wire;
 
 import io.roster.core.identity.Pid;
+import io.roster.net.codec.internal.collection.PackedMetadata;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +50,8 @@ public sealed interface RegistryReply {
 
   record Entry(String name, Pid owner, Map<String, String> metadata) {
     public Entry {
-      metadata = Map.copyOf(metadata); // once, and not for each watch that gets the entry
+      // Once, and not for each watch that gets the entry.
+      metadata = metadata instanceof PackedMetadata ? metadata : Map.copyOf(metadata);
     }
   }
 

@@ -3,6 +3,7 @@ package io.roster.node.names.claim;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.HybridClock;
+import io.roster.net.codec.internal.collection.PackedMetadata;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +60,9 @@ public record Claim(
     if (metadata.isEmpty()) {
       return Map.of();
     }
+    if (metadata instanceof PackedMetadata) {
+      return metadata; // only this method packs it
+    }
     int chars = 0;
     for (var entry : metadata.entrySet()) {
       chars += entry.getKey().length() + entry.getValue().length();
@@ -72,7 +76,7 @@ public record Claim(
               + ", got "
               + chars);
     }
-    return Map.copyOf(metadata); // after the check: copying many colliding keys is slow
+    return PackedMetadata.copyOf(metadata);
   }
 
   /** The first claim of a tenure. */

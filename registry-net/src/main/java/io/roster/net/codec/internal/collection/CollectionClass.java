@@ -97,6 +97,7 @@ public record CollectionClass(Role role, CollectionTraits traits) {
       return with(Role.PLAIN, exact.get(), Wrapper.NONE);
     }
     if (IMMUTABLE.matcher(name).matches()
+        || type == PackedMetadata.class
         || ImmutableCollection.class.isAssignableFrom(type)
         || ImmutableMap.class.isAssignableFrom(type)) {
       return with(Role.PLAIN, immutableKind(type), Wrapper.NONE);

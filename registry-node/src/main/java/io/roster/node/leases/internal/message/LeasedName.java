@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.codec.internal.collection.PackedMetadata;
 import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
@@ -28,9 +29,13 @@ public record LeasedName(
     return new ProcessName(change.isLock() ? Claim.LOCK_PREFIX + change.name() : change.name());
   }
 
-  /** Estimates the heap that a name needs. */
+  /** Estimates the heap that a name needs in a message. */
   public static int bytes(String name, Map<String, String> metadata) {
     int bytes = 256 + 3 * name.length();
+    if (metadata instanceof PackedMetadata packed) {
+      // Its texts include two lengths for each entry.
+      return bytes + 90 * packed.size() + 3 * packed.texts().length();
+    }
     for (var entry : metadata.entrySet()) {
       bytes += 96 + 3 * (entry.getKey().length() + entry.getValue().length());
     }

@@ -12,6 +12,7 @@ import io.roster.node.leases.internal.message.LeaseSummary;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeaseVersion;
 import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.leases.internal.message.RecordedNames;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,7 @@ final class LeaseRecord {
 
   final LeaseKey key;
   final long ttlNanos;
-  final Map<ProcessName, LeasedName> names = new LinkedHashMap<>();
+  final Map<ProcessName, LeasedName> names = new RecordedNames();
 
   /** The highest term that this node has heard of. It is above {@link #term} during a bid. */
   LeaseTerm promised;

@@ -251,9 +251,10 @@ public final class ClaimIndex {
     if (shown.isPresent() && winner.isEmpty() && !isDeparted(shown.get().owner().node())) {
       former.ended(shown.get());
     }
-    ClaimRow row = claims.isEmpty() && winner.isEmpty() ? null : ClaimRow.of(claims, winner);
+    ClaimRow row = ClaimRow.of(claims, winner, before == null ? List.of() : before.reservations());
     table.set(name.value(), before, row);
-    boolean hasRivals = before instanceof ClaimRow.Full || row instanceof ClaimRow.Full;
+    boolean hasRivals =
+        (before != null && before.mayHaveRivals()) || (row != null && row.mayHaveRivals());
     listener.changed(name, shown, winner, hasRivals);
   }
 

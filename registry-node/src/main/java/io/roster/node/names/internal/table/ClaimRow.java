@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The claims to one name, at most one for each node, and their winner. Immutable. */
+/**
+ * The claims to one name, at most one for each node, their winner and the reservations. Immutable.
+ */
 public sealed interface ClaimRow {
 
   String name();
@@ -26,51 +28,101 @@ public sealed interface ClaimRow {
 
   boolean hasClaimOf(NodeId node);
 
-  /** Without claims, the winner must be a reservation. */
-  static ClaimRow of(List<Claim> claims, Optional<Claim> winner) {
-    Claim first = claims.isEmpty() ? winner.orElseThrow() : claims.getFirst();
-    Pid owner = first.owner();
-    boolean isPlain =
-        claims.size() == 1
-            && winner.isPresent()
-            && winner.get().id().equals(first.id())
-            && first.replaces().isEmpty()
-            && first.metadata().isEmpty()
-            && first.id().node().equals(owner.node());
-    return isPlain
-        ? new Packed(
-            first.name().value(),
-            owner.node(),
-            owner.serial(),
-            first.epoch(),
-            first.since(),
-            first.id().number())
-        : new Full(List.copyOf(claims), winner);
+  /** Highest token first. A name has several only if two sides of a split have granted it. */
+  List<Claim> reservations();
+
+  /** False if the name has neither a conflict nor a claim that has replaced another. */
+  boolean mayHaveRivals();
+
+  /** Null if there is nothing to keep. Without claims, the winner is or was a reservation. */
+  static @Nullable ClaimRow of(
+      List<Claim> claims, Optional<Claim> winner, List<Claim> reservations) {
+    if (winner.isEmpty() && claims.isEmpty() && reservations.isEmpty()) {
+      return null;
+    }
+    if (winner.isPresent()) {
+      Claim shown = winner.get();
+      Claim reserved = reservations.isEmpty() ? null : reservations.getFirst();
+      // The metadata of a reservation is shared with the record of its lease.
+      var rest =
+          new Rest(
+              shown.owner().node(),
+              shown.replaces(),
+              (reserved == null ? shown : reserved).metadata());
+      var packed =
+          new Packed(
+              shown.name().value(),
+              rest,
+              shown.owner().serial(),
+              shown.epoch(),
+              shown.since(),
+              shown.id().number(),
+              reserved == null ? 0 : reserved.epoch());
+      if (packed.isExactly(shown, claims, reservations)) {
+        return packed;
+      }
+    }
+    return new Full(List.copyOf(claims), winner, reservations);
   }
 
-  /** The usual row: a single claim without optional fields. {@link RowMap} stores it as bytes. */
-  record Packed(String name, NodeId node, long serial, long epoch, long since, long number)
-      implements ClaimRow {
+  /** What a packed row has besides numbers. The plain rows of a node share one. */
+  record Rest(NodeId node, Optional<RegistrationId> replaces, Map<String, String> metadata) {
+    boolean isPlain() {
+      return replaces.isEmpty() && metadata.isEmpty();
+    }
+  }
 
-    private Claim claim() {
-      var id = new RegistrationId(node, number);
-      return new Claim(
-          new ProcessName(name), epoch, since, owner(), id, Optional.empty(), Map.of());
+  /**
+   * The usual row: one claim, one reservation, or both for the same owner. {@link RowMap} stores it
+   * as bytes.
+   *
+   * @param number of the registration; zero without a claim
+   * @param token of the reservation; zero without one
+   */
+  record Packed(
+      String name, Rest rest, long serial, long epoch, long since, long number, long token)
+      implements ClaimRow {
+    private boolean isExactly(Claim winner, List<Claim> claims, List<Claim> reservations) {
+      return (number == 0
+              ? claims.isEmpty()
+              : claims.size() == 1 && claims.getFirst().id().equals(winner.id()))
+          && winner.id().node().equals(node())
+          && winner.metadata().equals(rest.metadata)
+          && reservations.equals(reservations());
+    }
+
+    NodeId node() {
+      return rest.node;
+    }
+
+    private Claim claim(long ofEpoch, long ofNumber, Optional<RegistrationId> replaces) {
+      var id = new RegistrationId(node(), ofNumber);
+      return new Claim(new ProcessName(name), ofEpoch, since, owner(), id, replaces, rest.metadata);
     }
 
     @Override
     public List<Claim> claims() {
-      return List.of(claim());
+      return number == 0 ? List.of() : List.of(claim(epoch, number, rest.replaces));
     }
 
     @Override
     public Optional<Claim> winner() {
-      return Optional.of(claim());
+      return Optional.of(claim(epoch, number, rest.replaces));
+    }
+
+    @Override
+    public List<Claim> reservations() {
+      return token == 0 ? List.of() : List.of(claim(token, 0, Optional.empty()));
+    }
+
+    @Override
+    public boolean mayHaveRivals() {
+      return rest.replaces.isPresent();
     }
 
     @Override
     public Pid owner() {
-      return new Pid(node, serial);
+      return new Pid(node(), serial);
     }
 
     @Override
@@ -80,15 +132,20 @@ public sealed interface ClaimRow {
 
     @Override
     public boolean hasClaimOf(NodeId other) {
-      return node.equals(other);
+      return number != 0 && node().equals(other);
     }
   }
 
-  record Full(List<Claim> claims, Optional<Claim> winner) implements ClaimRow {
-
+  record Full(List<Claim> claims, Optional<Claim> winner, List<Claim> reservations)
+      implements ClaimRow {
     @Override
     public String name() {
-      return winner.orElseGet(claims::getFirst).name().value();
+      return winner.orElseGet((claims.isEmpty() ? reservations : claims)::getFirst).name().value();
+    }
+
+    @Override
+    public boolean mayHaveRivals() {
+      return true;
     }
 
     @Override

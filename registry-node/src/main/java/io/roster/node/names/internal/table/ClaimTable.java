@@ -44,13 +44,25 @@ public final class ClaimTable {
   /** The members whose claims have all arrived since they came up. */
   public final Set<NodeId> complete = ConcurrentHashMap.newKeySet();
 
-  public final Reservations reservations = new Reservations();
+  public final Reservations reservations = new Reservations(this);
   public final ProtocolLimits limits;
+
+  private Observer observer = (_, _, _) -> {};
+
+  /** Told of each change of a row, before lookups show it. */
+  public interface Observer {
+    void changing(String name, @Nullable ClaimRow before, @Nullable ClaimRow row);
+  }
 
   public ClaimTable(long seed, ProtocolLimits limits) {
     this.limits = limits;
 
     rows = new RowMap(seed);
+  }
+
+  /** Call it before the first change. */
+  public void observe(Observer only) {
+    observer = only;
   }
 
   public boolean isComplete(NodeId member) {
@@ -97,7 +109,7 @@ public final class ClaimTable {
     return reservations
         .of(hiddenRow.name())
         .filter(reserved -> reserved.since() == hiddenRow.winner().orElseThrow().since())
-        .map(reserved -> ClaimRow.of(List.of(), Optional.of(reserved)))
+        .map(reserved -> ClaimRow.of(List.of(), Optional.of(reserved), List.of(reserved)))
         .orElse(null);
   }
 
@@ -226,6 +238,7 @@ public final class ClaimTable {
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
   void set(String name, @Nullable ClaimRow before, @Nullable ClaimRow row) {
+    observer.changing(name, before, row);
     if (row == null) {
       rows.remove(name);
     } else {

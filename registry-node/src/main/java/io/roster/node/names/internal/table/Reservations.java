@@ -5,14 +5,12 @@ import com.google.common.collect.SetMultimap;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.node.names.claim.Claim;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +30,8 @@ public final class Reservations {
     FORGOTTEN
   }
 
-  /** Highest token first. A name has several only if two sides of a split have granted it. */
-  private final Map<String, List<Claim>> byName = new ConcurrentHashMap<>();
+  /** Its rows hold the reservations, which mostly repeat their claims. */
+  private final ClaimTable table;
 
   /** It needs no limit, because it has only the processes that records and ends list. */
   private final Set<Pid> retired = new HashSet<>();
@@ -43,35 +41,37 @@ public final class Reservations {
 
   private final Set<NodeId> merged = new HashSet<>();
 
+  Reservations(ClaimTable table) {
+    this.table = table;
+  }
+
   public Optional<Claim> of(String name) {
-    List<Claim> all = byName.isEmpty() ? null : byName.get(name);
-    return all == null ? Optional.empty() : Optional.of(all.getFirst());
+    ClaimRow row = table.row(name);
+    List<Claim> all = row == null ? List.of() : row.reservations();
+    return all.isEmpty() ? Optional.empty() : Optional.of(all.getFirst());
   }
 
   /** Replaces the reservation of the same grant. */
   public void add(Claim claim) {
-    byName.merge(
-        claim.name().value(),
-        List.of(claim),
-        (all, only) ->
-            all.size() == 1 && isSameGrant(all.getFirst(), claim)
-                ? only
-                : Stream.concat(without(all, claim).stream(), Stream.of(claim))
-                    .sorted(Comparator.comparingLong(Claim::epoch).reversed())
-                    .toList());
+    replace(claim, List.of(claim));
   }
 
   public void remove(Claim claim) {
-    byName.computeIfPresent(
-        claim.name().value(),
-        (_, all) -> {
-          List<Claim> rest = without(all, claim);
-          return rest.isEmpty() ? null : rest;
-        });
+    replace(claim, List.of());
   }
 
-  private static List<Claim> without(List<Claim> all, Claim grant) {
-    return all.stream().filter(other -> !isSameGrant(other, grant)).toList();
+  private void replace(Claim grant, List<Claim> added) {
+    String name = grant.name().value();
+    ClaimRow row = table.row(name);
+    if (row == null) {
+      table.set(name, null, ClaimRow.of(List.of(), Optional.empty(), added));
+      return;
+    }
+    var all = new ArrayList<>(row.reservations());
+    all.removeIf(other -> isSameGrant(other, grant));
+    all.addAll(added);
+    all.sort(Comparator.comparingLong(Claim::epoch).reversed());
+    table.set(name, row, ClaimRow.of(row.claims(), row.winner(), List.copyOf(all)));
   }
 
   private static boolean isSameGrant(Claim one, Claim other) {
@@ -111,6 +111,6 @@ public final class Reservations {
 
   /** Whether {@code peer} may know that this claim's lease has ended, moved or released it. */
   public boolean mayBeStale(Claim claim, NodeId peer) {
-    return byName.containsKey(claim.name().value()) && !merged.contains(peer);
+    return of(claim.name().value()).isPresent() && !merged.contains(peer);
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A hash table of a fixed size for a {@link RowMap}. One thread writes, and any thread reads.
  *
  * <p>A slot has a hash and the position of a record. A record has the fields of a packed row, the
- * name in Latin-1, and the number of an object: the row's node, or the whole row if it is not
+ * name in Latin-1, and the number of an object: the rest of the row, or the whole row if it is not
  * packed. Records are only appended, and complete before a slot refers to them. A full segment is
  * replaced by a {@linkplain #rebuilt copy}, and its readers can go on.
  */
@@ -36,10 +36,11 @@ final class RowSegment {
   private static final int EPOCH = 0;
   private static final int SINCE = 8;
   private static final int NUMBER = 16;
-  private static final int SERIAL = 24;
-  private static final int OBJECT = 32;
-  private static final int LENGTH = 36;
-  private static final int NAME = 37;
+  private static final int TOKEN = 24;
+  private static final int SERIAL = 32;
+  private static final int OBJECT = 40;
+  private static final int LENGTH = 44;
+  private static final int NAME = 45;
 
   // No record is at these positions.
   private static final long UNUSED = 0;
@@ -60,7 +61,7 @@ final class RowSegment {
   private int usedObjects;
   private int rows;
   private int rowBytes;
-  private int fullRows;
+  private int unsharedObjects;
 
   private RowSegment(long[] slots, byte[] records, @Nullable Object[] objects) {
     this.slots = slots;
@@ -134,8 +135,9 @@ final class RowSegment {
   /** A short cut for the owner of {@link #row}. */
   @Nullable Pid owner(int position) {
     int at = (int) (long) SLOT.getAcquire(slots, position);
-    if (at >= FIRST_RECORD && objects[(int) INT.get(records, at + OBJECT)] instanceof NodeId node) {
-      return new Pid(node, field(at, SERIAL));
+    if (at >= FIRST_RECORD
+        && objects[(int) INT.get(records, at + OBJECT)] instanceof ClaimRow.Rest rest) {
+      return new Pid(rest.node(), field(at, SERIAL));
     }
     ClaimRow row = row(position, null);
     return row == null ? null : row.owner();
@@ -149,14 +151,15 @@ final class RowSegment {
         return null;
       }
       Object object = OBJECT_AT.getAcquire(objects, (int) INT.get(records, at + OBJECT));
-      if (object instanceof NodeId node) {
+      if (object instanceof ClaimRow.Rest rest) {
         return new ClaimRow.Packed(
             name == null ? new String(records, at + NAME, length(at), ISO_8859_1) : name,
-            node,
+            rest,
             field(at, SERIAL),
             field(at, EPOCH),
             field(at, SINCE),
-            field(at, NUMBER));
+            field(at, NUMBER),
+            field(at, TOKEN));
       }
       if (object != null) { // otherwise the slot has just changed
         return (ClaimRow) object;
@@ -196,7 +199,8 @@ final class RowSegment {
       LONG.set(records, at + SINCE, packed.since());
       LONG.set(records, at + NUMBER, packed.number());
       LONG.set(records, at + SERIAL, packed.serial());
-      setObject(at, packed.node());
+      LONG.set(records, at + TOKEN, packed.token());
+      setObject(at, packed.rest());
     } else {
       setObject(at, row);
     }
@@ -216,10 +220,10 @@ final class RowSegment {
 
   private void setObject(int at, Object object) {
     int number = usedObjects;
-    if (object instanceof NodeId node) {
-      number = nodes.computeIfAbsent(node, _ -> usedObjects);
+    if (object instanceof ClaimRow.Rest rest && rest.isPlain()) {
+      number = nodes.computeIfAbsent(rest.node(), _ -> usedObjects);
     } else {
-      fullRows++;
+      unsharedObjects++;
     }
     if (number == usedObjects) {
       objects[usedObjects++] = object;
@@ -243,8 +247,8 @@ final class RowSegment {
       rows--;
       rowBytes -= NAME + length(former);
       int number = (int) INT.get(records, former + OBJECT);
-      if (objects[number] instanceof ClaimRow) {
-        fullRows--;
+      if (!(objects[number] instanceof ClaimRow.Rest rest && rest.isPlain())) {
+        unsharedObjects--;
         OBJECT_AT.setRelease(objects, number, (Object) null);
       }
     }
@@ -256,7 +260,7 @@ final class RowSegment {
         new RowSegment(
             new long[Integer.highestOneBit(4 * rows + 16)],
             new byte[rowBytes + rowBytes / 2 + 512],
-            new Object[2 * (fullRows + nodes.size()) + rows / 16 + 4]);
+            new Object[2 * (unsharedObjects + nodes.size()) + rows / 16 + 4]);
     for (long slot : slots) {
       int from = (int) slot;
       if (from >= FIRST_RECORD) {

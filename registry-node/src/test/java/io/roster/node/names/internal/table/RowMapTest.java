@@ -1,5 +1,6 @@
 package io.roster.node.names.internal.table;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.ImmutableList;
@@ -38,7 +39,7 @@ class RowMapTest {
             new RegistrationId(node, number * 5L),
             Optional.empty(),
             number % 3 == 0 ? Map.of("key", "value") : Map.of());
-    return ClaimRow.of(List.of(claim), Optional.of(claim));
+    return requireNonNull(ClaimRow.of(List.of(claim), Optional.of(claim), List.of()));
   }
 
   /** All these names have one hash code. */
