@@ -19,6 +19,14 @@ groups:
           summary: "{{ $labels.job }} lacks {{ $value }} of its nodes"
           description: "Look for pods that are deleted or pending, and for stopped machines. roster members lists the rest."
 
+      # The nodes have already waited and voted, so this needs no delay.
+      - alert: RosterNodeSick
+        expr: max by (job, member, symptom) (roster_member_sick) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} is sick: {{ $labels.symptom }}"
+          description: "Check its network, processor and clock. roster doctor says whether it is set aside."
+
       - alert: RosterNodeDown
         expr: up{job=~"roster.*"} == 0
         for: 2m

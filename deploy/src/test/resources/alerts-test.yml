@@ -22,6 +22,21 @@ tests:
         eval_time: 7m
         exp_samples: []
 
+  - name: a sick node is named once, however many nodes report it, until it is well
+    interval: 1m
+    input_series:
+      - {series: 'roster_member_sick{job="roster", node="a", member="c", symptom="flapping"}', values: _ 1 1 stale}
+      - {series: 'roster_member_sick{job="roster", node="b", member="c", symptom="flapping"}', values: _ 1 1 stale}
+    alert_rule_test:
+      - alertname: RosterNodeSick
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: {job: roster, member: c, symptom: flapping, severity: warning}
+            exp_annotations:
+              summary: "c is sick: flapping"
+              description: Check its network, processor and clock. roster doctor says whether it is set aside.
+      - {alertname: RosterNodeSick, eval_time: 3m, exp_alerts: []}
+
   - name: a deleted pod, whose series just end, is reported with its copies until it is back
     interval: 1m
     input_series:

@@ -26,6 +26,7 @@ import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.HazelcastOptions;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.hazelcast.port.MemberSecurity;
+import io.roster.node.health.internal.HealthPart;
 import io.roster.node.http.internal.HttpPort;
 import io.roster.node.http.internal.MessageRoutes;
 import io.roster.node.internal.Databases;
@@ -68,6 +69,9 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     // links
     var links = stops.push("links", MemberLinks.start(system, transport, gossip));
 
+    var _ =
+        stops.push(
+            "health", new HealthPart(system, transport, gossip, gossipSetup.health()).start());
     // names, groups and workers
     var arbiter = stops.push("arbiter", arbiter(gossip));
     arbiter.store().yieldWhile(() -> true); // until the names have started, and decide that

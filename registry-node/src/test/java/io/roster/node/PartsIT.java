@@ -43,7 +43,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PartsIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final List<String> PARTS =
-      Stream.of("gossip", "links", "names", "lookups", "groups", "workers", "clients", "admin")
+      Stream.of(
+              "gossip", "links", "health", "names", "lookups", "groups", "workers", "clients",
+              "admin")
           .map(part -> "roster." + part)
           .toList();
 

@@ -9,6 +9,7 @@ import io.roster.node.admin.internal.health.LiveView;
 import io.roster.node.admin.internal.health.NodeReadiness;
 import io.roster.node.admin.internal.metrics.GossipMetrics;
 import io.roster.node.admin.internal.metrics.NodeMetrics;
+import io.roster.node.admin.internal.metrics.SickMetrics;
 import io.roster.node.admin.internal.registry.LeaseAdminRoutes;
 import io.roster.node.admin.internal.registry.ProcessRoutes;
 import io.roster.node.admin.internal.registry.RegistryOverview;
@@ -88,6 +89,7 @@ public final class Admin implements AutoCloseable {
     metrics.install(parts.system()::stats);
     metrics.install(parts, scans);
     GossipMetrics.install(metrics.registry(), parts.membership()::stats, Ticker.SYSTEM);
+    SickMetrics.install(metrics.registry(), parts.sickNodes(), part);
     new OperatorRoutes(parts, parts.fleet(), parts.fleet().admin(), messages)
         .install(adapted, view, scans);
     var reports = new WorkerReports(parts.fleet().admin().inspector(), messages);

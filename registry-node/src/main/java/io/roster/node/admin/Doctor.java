@@ -1,10 +1,12 @@
 package io.roster.node.admin;
 
+import io.roster.core.identity.NodeName;
 import io.roster.net.membership.ProtocolVersions;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.NameRow;
 import io.roster.node.common.internal.meters.DeadLetterCount;
+import io.roster.node.health.internal.protocol.Diagnosis;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.quorum.internal.QuorumHealth;
@@ -77,6 +79,17 @@ public final class Doctor {
     checks.add(node.certificate());
     checks.addAll(node.readiness().checks());
     return List.copyOf(checks);
+  }
+
+  /** A node that is set aside is a warning, even in a moment in which it seems dead. */
+  static List<Check> examineNodes(List<MemberRow> members, List<String> gone, Diagnosis diagnosis) {
+    var aside = diagnosis.aside().stream().map(NodeName::value).toList();
+    var others = members.stream().filter(it -> !aside.contains(it.name())).toList();
+    String sick =
+        diagnosis.sick().isEmpty()
+            ? "0 nodes are known to be sick"
+            : WARNING + String.join("; ", diagnosis.lines());
+    return List.of(examineMembers(others, gone), new Check("no sick nodes", true, sick));
   }
 
   /**

@@ -83,7 +83,8 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     var snapshot = view.suspects();
     var checks = new ArrayList<>(Doctor.examine(snapshot));
     var gone = Splitter.on(',').trimResults().splitToList(request.optional("gone", ""));
-    checks.add(Doctor.examineMembers(snapshot.members().members(), gone));
+    checks.addAll(
+        Doctor.examineNodes(snapshot.members().members(), gone, parts.sickNodes().diagnosis()));
     checks.addAll(Doctor.examineQuorum(parts.quorum()));
     checks.add(new NodeView.Check("budget", true, view.picture().describeBudget(Doctor.WARNING)));
     String children = String.join(". ", view.picture().downChildren());

@@ -78,6 +78,7 @@ public final class NodeOptions {
     Duration drainTimeout = Duration.ofSeconds(20);
     Duration stopTimeout = Duration.ofSeconds(10);
     Duration rebuildAfter = Duration.ofSeconds(30);
+    boolean setsAside = true;
     Limits limits = Limits.DEFAULT;
     int messageBytesMax = 16 << 20;
     NamesOptions names = NamesOptions.DEFAULT;
@@ -405,6 +406,11 @@ public final class NodeOptions {
     return with(next -> next.rebuildAfter = time);
   }
 
+  /** Sets whether sick nodes are set aside. If any node says no, they are only reported. */
+  public NodeOptions withSetAside(boolean setsAside) {
+    return with(next -> next.setsAside = setsAside);
+  }
+
   /** Sets the limits of processes, such as the mailbox size. */
   public NodeOptions withLimits(Limits limits) {
     return with(next -> next.limits = limits);
@@ -609,6 +615,10 @@ public final class NodeOptions {
 
   public Duration rebuildAfter() {
     return values.rebuildAfter;
+  }
+
+  public boolean setsAside() {
+    return values.setsAside;
   }
 
   public Limits limits() {

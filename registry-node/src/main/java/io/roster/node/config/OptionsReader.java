@@ -113,6 +113,7 @@ public final class OptionsReader {
     options = duration("roster.stop.drain", options::withDrainTimeout);
     options = duration("roster.stop.rest", options::withStopTimeout);
     options = duration("roster.arbiter.rebuild-after", options::withRebuildAfter);
+    options = options.withSetAside(isTrue("roster.cluster.set-aside"));
     options = options.withLimits(number("roster.mailbox-max", Limits.DEFAULT::withMailboxMax));
     options = size("roster.message-max", options::withMessageBytesMax);
     options = number("roster.store-shards", options::withStoreShards);

@@ -20,6 +20,7 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.config.internal.TestTimeouts;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.node.health.internal.protocol.HealthSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
@@ -148,6 +149,12 @@ public final class GossipSetup implements AutoCloseable {
       LOG.debug("seeds: cannot read the store: {}", e.getMessage());
     }
     return List.copyOf(all);
+  }
+
+  /** The search for sick nodes takes its times from gossip. */
+  public HealthSettings health() {
+    Duration unit = TestTimeouts.health(timing(options).probeInterval());
+    return new HealthSettings(options.quorumVoters(), unit, options.setsAside());
   }
 
   static GossipOptions timing(NodeOptions options) {

@@ -7,6 +7,7 @@ import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.hazelcast.HazelcastArbiter;
+import io.roster.node.health.internal.SickNodes;
 import io.roster.node.http.internal.HttpPort;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.quorum.internal.QuorumHealth;
@@ -43,6 +44,10 @@ public record NodeParts(
 
   public boolean hasDatabase() {
     return services.ports().storage().database().isPresent();
+  }
+
+  public SickNodes sickNodes() {
+    return SickNodes.of(system);
   }
 
   public QuorumHealth quorum() {

@@ -307,7 +307,8 @@ public final class ClusterPicture {
             failingChecks.get(),
             parts.quorum(),
             budgets.byNode(now),
-            children.all(now));
+            children.all(now),
+            parts.sickNodes().diagnosis().lines());
     var verdict = Findings.verdict(from, nodes, counts, health);
     var store =
         new Store(health.orElse(null), states, counts.runningOn(), counts.idle(), sample.stride());

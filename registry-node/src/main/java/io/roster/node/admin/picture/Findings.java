@@ -46,7 +46,8 @@ final class Findings {
       String notReady,
       QuorumHealth quorum,
       Map<String, BudgetStatus> budgets,
-      List<String> downChildren) {}
+      List<String> downChildren,
+      List<String> sickNodes) {}
 
   private record Finding(String level, String text) {}
 
@@ -72,6 +73,7 @@ final class Findings {
     store.ifPresent(it -> findings.addStoreFailures(self, it));
     findings.addFailures();
     findings.addStateFailures();
+    from.sickNodes().forEach(text -> findings.add(true, "warn", text));
     store.ifPresent(findings::addOutsiders);
     quorum.disagreement().ifPresent(text -> findings.add(true, "warn", text));
     quorum.risk().ifPresent(text -> findings.add(true, "warn", text));

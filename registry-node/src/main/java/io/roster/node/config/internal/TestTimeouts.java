@@ -29,6 +29,13 @@ public final class TestTimeouts {
     return IS_ON ? Duration.ofSeconds(30) : usual;
   }
 
+  /**
+   * Finds no node slow or flapping, unless a test of that sets the property {@code roster.judge}.
+   */
+  public static Duration health(Duration usual) {
+    return IS_ON && !Boolean.getBoolean("roster.judge") ? Duration.ofMinutes(1) : usual;
+  }
+
   /** Passes this JVM's choice on to a child JVM. */
   public static String jvmOption() {
     return "-D" + PROPERTY + "=" + IS_ON;

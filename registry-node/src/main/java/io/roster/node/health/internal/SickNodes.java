@@ -2,6 +2,7 @@ package io.roster.node.health.internal;
 
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.ProcessSystem;
+import io.roster.node.health.internal.protocol.Diagnosis;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -14,12 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A verdict is advice about whom not to wait for, and no safety may rest on it: nodes learn of
  * it at different times, and the sick node perhaps never. It concerns a name, so it outlasts a
- * restart, and it may concern a node that gossip has declared dead.
+ * crash, and it may concern a node that gossip has declared dead.
  */
 public final class SickNodes {
 
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile Set<NodeName> aside = Set.of();
+  private volatile Diagnosis diagnosis = Diagnosis.NONE;
+  private volatile Runnable onDiagnosis = () -> {};
   private volatile Function<NodeName, @Nullable CompletionStage<?>> storeProbe = _ -> null;
 
   public static SickNodes of(ProcessSystem system) {
@@ -50,6 +53,22 @@ public final class SickNodes {
 
   @Nullable CompletionStage<?> probeStore(NodeName peer) {
     return storeProbe.apply(peer);
+  }
+
+  /** What operators are told. */
+  public Diagnosis diagnosis() {
+    return diagnosis;
+  }
+
+  /** Sets what runs after each change of {@link #diagnosis}. It must not block. */
+  public void onDiagnosis(Runnable listener) {
+    onDiagnosis = listener;
+  }
+
+  public void publish(Diagnosis next) {
+    diagnosis = next;
+    setAside(next.aside());
+    onDiagnosis.run();
   }
 
   /** Publishes a verdict. Call it from one thread. */

@@ -191,7 +191,7 @@ class FindingsTest {
   }
 
   private static Findings.Viewpoint from(String notReady, QuorumHealth quorum) {
-    return new Findings.Viewpoint("a", notReady, quorum, Map.of(), List.of());
+    return new Findings.Viewpoint("a", notReady, quorum, Map.of(), List.of(), List.of());
   }
 
   private static String text(ArgumentsAccessor row, int column) {

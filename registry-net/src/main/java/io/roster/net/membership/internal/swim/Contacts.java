@@ -11,11 +11,15 @@ final class Contacts {
 
   private static final long NEVER = Long.MIN_VALUE / 2;
 
+  /** So many probes in a row do not lose all their datagrams by chance. */
+  private static final int STREAMS_WITHOUT_UDP = 4;
+
   private static final class Contact {
     long receivedAtNanos = NEVER;
     long answeredAtNanos = NEVER;
     long answeredIndirectlyAtNanos = NEVER;
     long roundTripNanos;
+    int streamsOnly;
   }
 
   private final Map<NodeName, Contact> byName = new HashMap<>();
@@ -35,9 +39,23 @@ final class Contacts {
   void answered(NodeName name, long nowNanos, long tookNanos) {
     var contact = of(name);
     contact.answeredAtNanos = nowNanos;
+    contact.streamsOnly = 0;
     lastAskedNanos = Math.max(lastAskedNanos, nowNanos - tookNanos);
     long before = contact.roundTripNanos == 0 ? tookNanos : contact.roundTripNanos;
     contact.roundTripNanos = before - before / 8 + tookNanos / 8;
+  }
+
+  /** The pings of a probe have timed out, but its stream was answered. */
+  void answeredOverStream(NodeName name, long askedNanos) {
+    lastAskedNanos = Math.max(lastAskedNanos, askedNanos);
+    if (!lacksUdp(name)) {
+      of(name).streamsOnly++;
+    }
+  }
+
+  boolean lacksUdp(NodeName name) {
+    var contact = byName.get(name);
+    return contact != null && contact.streamsOnly >= STREAMS_WITHOUT_UDP;
   }
 
   boolean answeredSince(NodeName name, long sinceNanos) {

@@ -333,7 +333,13 @@ final class Prober {
   void streamAnswered(long id, NodeId who) {
     var probe = probes.get(id);
     if (probe != null && probe.target.id().equals(who)) {
+      if (probe.slow) {
+        context.contacts.answeredOverStream(who.name(), probe.startNanos);
+      }
       succeed(id, probe);
+      if (probe.slow && !context.contacts.lacksUdp(who.name())) {
+        check(who.name(), Check.ROUTINE); // in a large cluster, its next turn is far off
+      }
     }
   }
 

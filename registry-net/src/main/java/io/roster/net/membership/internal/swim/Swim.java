@@ -151,6 +151,11 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     return context.contacts.answeredOnlyIndirectlySince(name, context.nowNanos - recent.toNanos());
   }
 
+  /** Whether the last few probes of this member were answered only over a stream. */
+  public boolean lacksUdp(NodeName name) {
+    return context.contacts.lacksUdp(name);
+  }
+
   /** Includes this node. */
   public int upCount() {
     return context.table.upCount();

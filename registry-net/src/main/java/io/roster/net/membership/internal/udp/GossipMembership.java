@@ -35,15 +35,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 
@@ -223,6 +226,13 @@ public final class GossipMembership implements Membership, AutoCloseable {
             action.run();
           }
         });
+  }
+
+  /** Passes on the members that answer only over TCP. {@code action} must not block. */
+  public void findWithoutUdp(Consumer<Set<NodeName>> action) {
+    var names = members().stream().map(member -> member.id().name());
+    scheduler.execute(
+        () -> action.accept(names.filter(swim::lacksUdp).collect(Collectors.toSet())));
   }
 
   /** Tries once to join the cluster of the node at a gossip address. */

@@ -241,14 +241,17 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   }
 
   Sent send(Feature feature, ByteString payload, long reserveBytes, Urgency urgency) {
+    return send(feature.number(), payload, reserveBytes, urgency);
+  }
+
+  Sent send(int feature, ByteString payload, long reserveBytes, Urgency urgency) {
     if (payload.size() > limits.frameBytesMax()) {
       return new Sent.TooLarge(payload.size(), limits.frameBytesMax());
     }
     SendBacklog backlog = buffer.backlog;
     boolean hasRoom = backlog == null || backlog.admits(payload.size(), urgency);
     Sent sent =
-        buffer.offer(
-            feature.number(), payload, hasRoom ? limits.bufferBytesMax() + reserveBytes : 0);
+        buffer.offer(feature, payload, hasRoom ? limits.bufferBytesMax() + reserveBytes : 0);
     if (backlog != null && sent instanceof Sent.Overloaded) {
       hasRefused = true;
       backlog.onRefused();

@@ -1,5 +1,6 @@
 package io.roster.net.transport.internal.netty;
 
+import com.google.protobuf.ByteString;
 import io.netty.channel.Channel;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +56,9 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   /** High, because all clients behind one address may reconnect together. */
   private static final int HANDSHAKES_PER_ADDRESS_MAX = 256;
 
+  /** Not a {@link Feature}, because that enum is released. */
+  private static final int HEALTH_FEATURE = 9;
+
   private final NodeId self;
   private final LinkOptions options;
   private final Connector connector;
@@ -73,6 +78,7 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   private final RefusalLog refusals = new RefusalLog();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final Channel server;
+  private volatile BiConsumer<NodeId, ByteString> healthListener = (from, payload) -> {};
 
   private record Handler(Feature feature, FrameListener listener) {}
 
@@ -273,9 +279,27 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
     }
   }
 
+  /** Sends a probe for sick nodes, or its reply, if there is a link. */
+  public void sendHealth(NodeName peer, Lane lane, ByteString payload) {
+    var open = links.open.get(peer);
+    if (open != null) {
+      long reserve = options.limits().bufferBytesMax();
+      var unused = open.connection(lane).send(HEALTH_FEATURE, payload, reserve, Urgency.VITAL);
+    }
+  }
+
+  /** Sets the receiver of {@link #sendHealth}, which must not block. */
+  public void onHealthFrames(BiConsumer<NodeId, ByteString> listener) {
+    healthListener = listener;
+  }
+
   @SuppressWarnings("try") // the scope only needs closing
   private void onData(NodeId from, Data data) {
     int feature = data.feature();
+    if (feature == HEALTH_FEATURE) {
+      healthListener.accept(from, data.payload());
+      return;
+    }
     var handler = feature >= 0 && feature < handlers.length() ? handlers.get(feature) : null;
     if (handler == null) {
       LOG.debug("{}: dropped a frame from {}: no handler for feature {}", self, from, feature);

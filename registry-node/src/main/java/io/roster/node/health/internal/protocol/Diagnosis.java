@@ -1,0 +1,28 @@
+package io.roster.node.health.internal.protocol;
+
+import io.roster.core.identity.NodeName;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The nodes that a majority of the judges finds sick, and those of them that are set aside. */
+public record Diagnosis(Map<NodeName, Set<Symptom>> sick, Set<NodeName> aside) {
+
+  public static final Diagnosis NONE = new Diagnosis(Map.of(), Set.of());
+
+  /** One line for each sick node, for operators. */
+  public List<String> lines() {
+    return sick.keySet().stream().sorted().map(this::line).toList();
+  }
+
+  public String line(NodeName node) {
+    Set<Symptom> seen = sick.get(node);
+    if (seen == null) {
+      return node + " is no longer reported as sick";
+    }
+    return node
+        + (aside.contains(node) ? " is sick and set aside: " : " is sick: ")
+        + seen.stream().sorted().map(it -> it.text).collect(Collectors.joining(", "));
+  }
+}

@@ -1,0 +1,304 @@
+package io.roster.node.health.internal.protocol;
+
+import com.google.common.collect.Maps;
+import io.roster.core.identity.NodeName;
+import io.roster.core.machine.Machine;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.MemberState;
+import io.roster.node.health.internal.protocol.HealthMessage.Opinion;
+import io.roster.node.health.internal.protocol.HealthMessage.Ping;
+import io.roster.node.health.internal.protocol.HealthMessage.Pong;
+import io.roster.node.health.internal.protocol.PeerHealth.Norm;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds sick nodes. A few judges probe every node, and compare it with the other judges. Each probe
+ * carries its judge's opinion, and every node counts the opinions for itself ({@link Jury}). So the
+ * time to a verdict, and the cost for a node that is no judge, are the same in a cluster of any
+ * size.
+ */
+public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
+
+  /** How many doubtful nodes a judge watches closely, which limits its probes. */
+  private static final int DOUBTED_MAX = 4;
+
+  private static final long CLOCK_OFFSET_MAX_MILLIS = 1_000;
+
+  private record Heard(Opinion opinion, long at) {}
+
+  private final NodeName self;
+  private final HealthSettings settings;
+  private final Map<NodeName, PeerHealth> peers = new TreeMap<>();
+  private final Map<NodeName, Heard> heard = new TreeMap<>();
+  private final List<HealthEffect> effects = new ArrayList<>();
+  private final PeerProbes probes;
+  private Jury jury;
+  private Norm norm;
+  private Opinion opinion = Opinion.NONE;
+  private Diagnosis diagnosis = Diagnosis.NONE;
+  private Set<NodeName> watchedClosely = Set.of();
+  private long now;
+  private long roundAt;
+  private long wakeAt = NEVER;
+
+  public HealthMachine(NodeName self, HealthSettings settings) {
+    this.self = self;
+    this.settings = settings;
+    probes = new PeerProbes(settings, effects::add);
+    norm = new Norm(settings.late(), 0, false);
+    jury = chooseJury();
+  }
+
+  @Override
+  public List<HealthEffect> handle(HealthInput input, long nowNanos) {
+    advance(nowNanos);
+    switch (input) {
+      case HealthInput.MemberChanged(var member) -> onMember(member);
+      case HealthInput.LinkUp(var name) -> peer(name).ifPresent(this::onLink);
+      case HealthInput.Received(var from, Ping ping, long millis) -> onPing(from, ping, millis);
+      case HealthInput.Received(var from, Pong pong, long millis) ->
+          peer(from).ifPresent(peer -> onPong(peer, pong, millis));
+      case HealthInput.WithoutUdp(var names) ->
+          peers.forEach((name, peer) -> peer.lacksUdp = names.contains(name));
+      case HealthInput.StoreProbed(var name, long id, var outcome) ->
+          peer(name).filter(it -> it.store.awaits(id)).ifPresent(it -> onStore(it.store, outcome));
+    }
+    return drain();
+  }
+
+  @Override
+  public List<HealthEffect> tick(long nowNanos) {
+    advance(nowNanos);
+    if (now < wakeAt) {
+      return List.of();
+    }
+    if (now >= roundAt) {
+      roundAt = now + settings.round();
+      round();
+    } else {
+      watchedClosely.forEach(name -> peer(name).ifPresent(this::probe));
+    }
+    long next = watchedClosely.isEmpty() ? roundAt : Math.min(roundAt, now + settings.closeGap());
+    wakeAt = peers.isEmpty() && diagnosis.equals(Diagnosis.NONE) ? NEVER : next;
+    return drain();
+  }
+
+  @Override
+  public long wakeNanos() {
+    return wakeAt;
+  }
+
+  /** A late timer means that this node has stalled, perhaps ever since its last step. */
+  private void advance(long to) {
+    if (wakeAt != NEVER && to - Math.max(wakeAt, now) > settings.late() / 2) {
+      long stall = to - now;
+      for (PeerHealth peer : peers.values()) {
+        Stream.of(ProbePath.values()).forEach(path -> peer.trips(path).stalled(stall));
+      }
+      heard.replaceAll((_, it) -> new Heard(it.opinion, it.at + stall));
+    }
+    now = to;
+  }
+
+  private void onMember(Member member) {
+    NodeName name = member.id().name();
+    if (member.state() == MemberState.LEFT) {
+      peers.remove(name);
+    } else if (!name.equals(self) && (member.isUp() || peers.containsKey(name))) {
+      peers.computeIfAbsent(name, _ -> new PeerHealth(member, settings, now)).update(member, now);
+    }
+    jury = chooseJury();
+    if (wakeAt == NEVER) {
+      roundAt = now;
+      wakeAt = now;
+    }
+  }
+
+  private void onLink(PeerHealth peer) {
+    peer.control.lost();
+    peer.data.cancel();
+    if (isJudge()) {
+      probe(peer);
+    }
+  }
+
+  private void onPing(NodeName from, Ping ping, long epochMillis) {
+    var pong =
+        new Pong(ping.path(), ping.id(), ping.padding(), epochMillis, settings.allowsAside());
+    effects.add(new HealthEffect.Send(from, pong));
+    Heard before = heard.put(from, new Heard(ping.opinion(), now));
+    if (before == null || !before.opinion.equals(ping.opinion())) {
+      count();
+    }
+  }
+
+  private void onPong(PeerHealth peer, Pong pong, long epochMillis) {
+    RoundTrips trips = peer.trips(pong.path());
+    if (trips.awaits(pong.id())) {
+      // The id is the time of sending, and the peer has read its clock at some time since.
+      long error = TimeUnit.NANOSECONDS.toMillis(now - pong.id());
+      peer.isClockOff =
+          Math.abs(pong.epochMillis() - epochMillis) > CLOCK_OFFSET_MAX_MILLIS + error;
+      peer.allowsAside = pong.allowsAside();
+      trips.replied(now, norm.limit());
+    }
+  }
+
+  private void onStore(RoundTrips trips, HealthInput.Outcome outcome) {
+    switch (outcome) {
+      case REPLIED -> trips.replied(now, norm.limit());
+      case FAILED -> trips.lost();
+      case SKIPPED -> trips.cancel();
+    }
+  }
+
+  private void round() {
+    if (peers.values().removeIf(peer -> peer.isGone(now))) {
+      jury = chooseJury();
+    }
+    if (isJudge()) {
+      judge();
+      count();
+      peers.values().forEach(this::probe);
+    } else {
+      opinion = Opinion.NONE;
+      watchedClosely = Set.of();
+      count();
+    }
+  }
+
+  private void judge() {
+    long limit = settings.late() + 2 * ofMostJudges(it -> it.control.usual());
+    norm =
+        new Norm(
+            limit,
+            ofMostJudges(it -> it.lateness(now, limit)),
+            ofMostJudges(it -> it.control.waited(now)) < settings.round());
+    var seen = new TreeMap<NodeName, Set<Symptom>>();
+    boolean allowsAside = settings.allowsAside();
+    for (PeerHealth peer : peers.values()) {
+      allowsAside &= !peer.isUp() || (peer.takesPart() && peer.allowsAside);
+      if (peer.takesPart()) {
+        peer.judge(norm, isDisputed(peer.name()), now);
+        seen.put(peer.name(), peer.symptoms());
+      }
+    }
+    seen.values().removeIf(Set::isEmpty);
+    opinion = new Opinion(seen, doubted(), diagnosis.aside(), allowsAside);
+    watchedClosely = chooseWatched();
+  }
+
+  /** The least value that a majority of the judges stays within. This node is one of them. */
+  private long ofMostJudges(ToLongFunction<PeerHealth> measure) {
+    return jury.judges().stream()
+        .map(peers::get)
+        .filter(peer -> peer != null && peer.isUp() && peer.takesPart())
+        .mapToLong(measure)
+        .sorted()
+        .skip(jury.majority() - 2L)
+        .findFirst()
+        .orElse(settings.window());
+  }
+
+  /**
+   * If only the link between two nodes is bad, neither gets a majority, yet one has to yield. The
+   * other judges then side with a judge against another node, and else with the first by name.
+   */
+  private boolean isDisputed(NodeName node) {
+    for (var entry : heard.entrySet()) {
+      NodeName judge = entry.getKey();
+      Opinion its = entry.getValue().opinion;
+      if (its.accuses(node)
+          && its.doubted().contains(node)
+          && !its.of(node).contains(Symptom.BAD_LINK)
+          && (!jury.judges().contains(node) || judge.compareTo(node) < 0)
+          && peer(judge).filter(it -> !it.isAccused() && lateness(it) == 0).isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Set<NodeName> doubted() {
+    return peers.values().stream()
+        .filter(peer -> peer.isUp() && lateness(peer) > 2 * norm.lateness())
+        .sorted(Comparator.comparing(PeerHealth::isAccused).thenComparingLong(it -> -lateness(it)))
+        .limit(DOUBTED_MAX)
+        .map(PeerHealth::name)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private Set<NodeName> chooseWatched() {
+    var watched = new TreeSet<>(opinion.doubted());
+    heard.values().forEach(it -> watched.addAll(it.opinion.doubted()));
+    // More probes find more losses, so a fair comparison needs as many to the judges.
+    if (!diagnosis.sick().keySet().containsAll(watched)) {
+      watched.addAll(jury.judges());
+    }
+    opinion.seen().keySet().stream()
+        .filter(opinion::accuses)
+        .limit(DOUBTED_MAX)
+        .forEach(watched::add);
+    watched.removeIf(name -> peer(name).filter(PeerHealth::isUp).isEmpty());
+    return watched;
+  }
+
+  private long lateness(PeerHealth peer) {
+    return peer.lateness(now, norm.limit());
+  }
+
+  private void probe(PeerHealth peer) {
+    probes.send(peer, watchedClosely.contains(peer.name()), opinion, peers.size(), now);
+  }
+
+  private void count() {
+    heard.keySet().retainAll(jury.judges());
+    // A sick node often hears nothing and sees the others dead. That must not end its verdict.
+    Optional<Heard> last = heard.values().stream().max(Comparator.comparingLong(Heard::at));
+    boolean staysAside = last.filter(it -> it.opinion.aside().contains(self)).isPresent();
+    long kept = staysAside ? settings.memory() : settings.window();
+    heard.values().removeIf(it -> now - it.at > kept);
+    var opinions = new TreeMap<>(Maps.transformValues(heard, Heard::opinion));
+    if (isJudge()) {
+      opinions.put(self, opinion);
+    }
+    Diagnosis next = (staysAside ? jury.withAllUp() : jury).count(opinions);
+    if (!next.equals(diagnosis)) {
+      diagnosis = next;
+      effects.add(new HealthEffect.Publish(next));
+    }
+  }
+
+  private Jury chooseJury() {
+    var nodes = new TreeSet<>(peers.keySet());
+    nodes.add(self);
+    var up = new TreeSet<>(Maps.filterValues(peers, PeerHealth::isUp).keySet());
+    up.add(self);
+    return Jury.of(settings.voters(), nodes, up);
+  }
+
+  private boolean isJudge() {
+    return jury.judges().contains(self);
+  }
+
+  private Optional<PeerHealth> peer(NodeName name) {
+    return Optional.ofNullable(peers.get(name));
+  }
+
+  private List<HealthEffect> drain() {
+    var drained = List.copyOf(effects);
+    effects.clear();
+    return drained;
+  }
+}

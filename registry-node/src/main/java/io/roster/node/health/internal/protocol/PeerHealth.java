@@ -1,0 +1,181 @@
+package io.roster.node.health.internal.protocol;
+
+import io.roster.core.identity.NodeName;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.MemberState;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** What this node has seen of one peer, through its crashes, and whether it accuses it. */
+final class PeerHealth {
+
+  /** A peer is slow only if it is so many times later than most judges. */
+  private static final int CONTRAST = 4;
+
+  /** So many small probes in a row do not pass a path that loses packets of any size. */
+  private static final int SMALL_PROBES = 16;
+
+  /**
+   * What a majority of the judges achieves, as this node sees it.
+   *
+   * @param limit a reply that takes longer is late
+   * @param isReplying false if this node may be cut off
+   */
+  record Norm(long limit, long lateness, boolean isReplying) {}
+
+  final RoundTrips control;
+  final RoundTrips data;
+  final RoundTrips store;
+  boolean allowsAside = true;
+  boolean isClockOff;
+  boolean lacksUdp;
+  long paddedAt;
+
+  private final HealthSettings times;
+  private final Outages outages;
+  private final Set<Symptom> accusation = EnumSet.noneOf(Symptom.class);
+  private Member member;
+  private long startedAt;
+  private boolean wasReady;
+  private long aliveUntil;
+  private long sickAt;
+  private int relapses = -1;
+  private long disputedFor;
+
+  PeerHealth(Member member, HealthSettings times, long now) {
+    this.member = member;
+    this.times = times;
+    control = new RoundTrips(times, now);
+    data = new RoundTrips(times, now);
+    store = new RoundTrips(times, now);
+    outages = new Outages(times);
+    startedAt = now;
+    aliveUntil = now;
+    paddedAt = now;
+    sickAt = now;
+  }
+
+  void update(Member next, long now) {
+    if (!next.id().equals(member.id())) {
+      startedAt = now;
+      wasReady = false;
+    }
+    if (isAlive()) {
+      aliveUntil = now;
+    }
+    member = next;
+    wasReady |= next.metadata().arbiterReady();
+    if (isAlive()) {
+      outages.end(now);
+    } else if (!isUp()) {
+      store.cancel(); // Hazelcast drops a dead member, and takes its time to merge with it again
+    }
+  }
+
+  NodeName name() {
+    return member.id().name();
+  }
+
+  boolean isUp() {
+    return member.isUp();
+  }
+
+  private boolean isAlive() {
+    return member.state() == MemberState.ALIVE;
+  }
+
+  boolean takesPart() {
+    return member.metadata().protocols().newest() >= HealthMessage.PROTOCOL;
+  }
+
+  /** Whether it has been dead for too long to be flapping. */
+  boolean isGone(long now) {
+    return !isUp() && now - aliveUntil > 2 * times.memory();
+  }
+
+  RoundTrips trips(ProbePath path) {
+    return switch (path) {
+      case CONTROL -> control;
+      case DATA -> data;
+      case HAZELCAST -> store;
+    };
+  }
+
+  long lateness(long now, long limit) {
+    return Math.max(control.lateness(now, limit), store.lateness(now, limit));
+  }
+
+  boolean isAccused() {
+    return !accusation.isEmpty();
+  }
+
+  /**
+   * Judges one round.
+   *
+   * @param isDisputed whether a judge that seems well finds this peer slow
+   */
+  void judge(Norm norm, boolean isDisputed, long now) {
+    if (isAlive() && !isAccused() && isStartingOrStopping(now)) {
+      control.excuse(now);
+      store.excuse(now);
+      return;
+    }
+    control.onRound(member.state());
+    store.onRound(member.state());
+    if (!isAlive() && now - aliveUntil >= times.round() && control.waited(now) >= times.pause()) {
+      outages.begin(member.id(), norm.isReplying, now);
+    }
+    long lateness = lateness(now, norm.limit);
+    disputedFor = isDisputed && lateness == 0 ? disputedFor + times.round() : 0;
+    Optional<Symptom> found = harm(norm, now);
+    if (found.isPresent()) {
+      if (!isAccused()) {
+        relapses = now - sickAt > 2 * times.probationMax() ? 0 : relapses + 1;
+      }
+      accusation.add(found.get());
+      sickAt = now;
+    } else if (isAccused() && lateness >= Math.max(times.pause(), 2 * norm.lateness)) {
+      // Less keeps an accusation than makes one, so that a border case does not come and go.
+      sickAt = now;
+    } else if (isAccused() && now - sickAt > Math.max(times.probation(relapses), outages.proof())) {
+      accusation.clear();
+    }
+  }
+
+  private boolean isStartingOrStopping(long now) {
+    return (!wasReady && now - startedAt < times.memory())
+        || (member.metadata().leaving() && !member.metadata().arbiterReady());
+  }
+
+  private Optional<Symptom> harm(Norm norm, long now) {
+    long slow = Math.max(times.slow(), CONTRAST * norm.lateness);
+    long onLink = control.lateness(now, norm.limit);
+    if (outages.isFlapping()) {
+      return Optional.of(Symptom.FLAPPING);
+    }
+    if (onLink >= slow) {
+      // TCP repeats a dropped large packet for ever, and all behind it on that connection waits.
+      boolean smallOnesPass = data.promptInARow() >= SMALL_PROBES;
+      return Optional.of(smallOnesPass ? Symptom.NO_LARGE_PACKETS : Symptom.SLOW_REPLIES);
+    }
+    if (store.lateness(now, norm.limit) >= slow) {
+      return Optional.of(onLink > 0 ? Symptom.SLOW_REPLIES : Symptom.SLOW_HAZELCAST);
+    }
+    return Optional.empty();
+  }
+
+  Set<Symptom> symptoms() {
+    var all = EnumSet.copyOf(accusation);
+    if (disputedFor >= times.slow()) {
+      all.add(Symptom.BAD_LINK);
+    }
+    if (isUp() && lacksUdp) {
+      all.add(Symptom.NO_UDP);
+    }
+    if (isUp() && isClockOff) {
+      all.add(Symptom.CLOCK_OFF);
+    }
+    return all;
+  }
+}

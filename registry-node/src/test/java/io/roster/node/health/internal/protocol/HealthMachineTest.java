@@ -1,0 +1,245 @@
+package io.roster.node.health.internal.protocol;
+
+import static io.roster.node.health.internal.protocol.JudgedCluster.NEVER;
+import static io.roster.node.health.internal.protocol.JudgedCluster.name;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.net.membership.MemberState;
+import java.util.ArrayList;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HealthMachineTest {
+
+  private static final int SEEDS = Integer.getInteger("health.seeds", 3);
+  private static final JudgedCluster.Network SLOW = (_, _, _, _) -> 150;
+
+  private JudgedCluster cluster = new JudgedCluster(3, 3, 1);
+
+  @ParameterizedTest
+  @CsvSource({"3, 3, 2", "3, 0, 0", "3, 1, 2", "4, 3, 3", "4, 0, 1", "7, 5, 0", "100, 0, 77"})
+  void all_nodes_set_a_slow_one_aside_within_five_seconds(int nodes, int voters, int sick) {
+    cluster = new JudgedCluster(nodes, voters, 1);
+    cluster.afflict(sick, SLOW);
+    cluster.run(5_000);
+
+    assertAside(sick, Symptom.SLOW_REPLIES);
+    assertThat(cluster.at(sick).aside()).containsExactly(name(sick));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 20000", "10, 10000", "30, 7000", "50, 7000"})
+  void a_node_that_loses_packets_is_set_aside_and_stays_so(int percent, long within) {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      cluster = new JudgedCluster(3, 3, seed);
+      cluster.afflict(seed % 3, cluster.losing(percent));
+      cluster.run(within);
+      for (int second = 0; second < 20; second++) {
+        assertAside(seed % 3, Symptom.SLOW_REPLIES);
+        cluster.run(1_000);
+      }
+    }
+  }
+
+  @Test
+  void a_path_that_drops_large_packets_is_found_without_other_traffic() {
+    cluster.afflict(2, (from, _, _, bytes) -> from == 2 && bytes > 1_450 ? NEVER : 1);
+    cluster.run(6_500);
+
+    assertAside(2, Symptom.NO_LARGE_PACKETS);
+    assertThat(cluster.at(0).lines())
+        .containsExactly("n102 is sick and set aside: no large packets");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, SLOW_HAZELCAST", "false, SLOW_REPLIES"})
+  void one_blocked_port_is_found(boolean isHazelcast, Symptom symptom) {
+    cluster.afflict(2, (_, _, path, _) -> (path == ProbePath.HAZELCAST) == isHazelcast ? NEVER : 1);
+    cluster.run(5_000);
+
+    assertAside(2, symptom);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2000, 500", "3000, 3000", "10000, 11000"})
+  void a_flapping_node_is_aside_from_its_second_outage_on(long down, long up) {
+    for (int outage = 1; outage <= 5; outage++) {
+      cluster.cut(2, down);
+      if (outage > 2) {
+        assertThat(cluster.at(2).aside()).as("while it is cut off").containsExactly(name(2));
+      }
+      cluster.heal(2);
+      cluster.run(up);
+      if (outage > 1) {
+        assertAside(2, Symptom.FLAPPING);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"900, 100", "500, 500", "1500, 1500", "2000, 4000"})
+  void a_node_that_keeps_pausing_is_set_aside(long paused, long running) {
+    for (long start = cluster.now; cluster.now - start < 7_000; cluster.run(running)) {
+      cluster.pause(0, paused);
+    }
+
+    assertThat(cluster.at(1).aside()).containsExactly(name(0));
+    assertThat(cluster.everSick).containsExactly(name(0));
+  }
+
+  @Test
+  void a_node_is_set_aside_at_its_third_crash_in_a_row() {
+    for (int crash = 1; crash <= 3; crash++) {
+      assertThat(cluster.everSick).isEmpty();
+      cluster.cut(2, 4_000);
+      cluster.network = JudgedCluster.WELL;
+      cluster.restart(2, true);
+      cluster.run(5_000);
+    }
+
+    assertAside(2, Symptom.FLAPPING);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 2", "1, 3"})
+  void of_two_nodes_with_a_bad_link_one_yields(int stays, int yields) {
+    cluster = new JudgedCluster(4, 3, 1);
+    cluster.afflict(yields, (from, to, _, _) -> from == stays || to == stays ? 300 : 1);
+    cluster.run(7_000);
+    assertAside(yields, Symptom.BAD_LINK);
+
+    cluster.heal(yields);
+    assertThat(timeToReturn()).isLessThan(20_000);
+  }
+
+  @Test
+  void a_wrong_clock_and_a_lack_of_udp_are_only_reported() {
+    cluster.clockOffset[0] = -30_000;
+    cluster.input(0, 0, new HealthInput.WithoutUdp(Set.of(name(2))));
+    cluster.input(1, 0, new HealthInput.WithoutUdp(Set.of(name(2))));
+    cluster.input(2, 0, new HealthInput.WithoutUdp(Set.of(name(0), name(1))));
+    cluster.run(2_000);
+
+    assertThat(cluster.at(1).lines())
+        .containsExactly("n100 is sick: a clock that is off", "n102 is sick: no UDP");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 5, 10, 30})
+  void if_all_nodes_lose_packets_none_is_blamed(int percent) {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      cluster = new JudgedCluster(3 + seed % 3 * 2, 0, seed);
+      cluster.network = cluster.losing(percent);
+      cluster.run(20_000);
+
+      assertThat(cluster.everSick).as("seed %d", seed).isEmpty();
+    }
+  }
+
+  @Test
+  void if_all_nodes_are_slow_the_slowest_is_not_blamed() {
+    cluster.network = (from, to, _, _) -> from == 2 || to == 2 ? 120 : 70;
+    cluster.run(20_000);
+
+    assertThat(cluster.everSick).isEmpty();
+  }
+
+  @Test
+  void one_pause_one_split_a_cold_start_and_orderly_restarts_blame_nobody() {
+    cluster.pause(0, 6_000);
+    cluster.run(2_000);
+    cluster.cut(1, 20_000);
+    cluster.heal(1);
+    for (int i = 0; i < 4; i++) {
+      cluster.run(2_000);
+      cluster.gossip(2, MemberState.LEFT);
+      cluster.cut(2, 2_000);
+      cluster.heal(2);
+    }
+    cluster.startsWith(2, JudgedCluster.metadata(HealthMessage.PROTOCOL).withArbiterReady(false));
+    cluster.afflict(2, SLOW);
+    cluster.run(20_000);
+
+    assertThat(cluster.everSick).isEmpty();
+  }
+
+  @Test
+  void a_node_returns_by_itself_and_waits_longer_each_time() {
+    var waits = new ArrayList<Long>();
+    for (int i = 0; i < 3; i++) {
+      cluster.afflict(2, SLOW);
+      cluster.run(5_000);
+      cluster.heal(2);
+      waits.add(timeToReturn());
+    }
+
+    assertThat(waits.get(0)).isBetween(10_000L, 16_000L);
+    assertThat(waits.get(1)).isBetween(20_000L, 26_000L);
+    assertThat(waits.get(2)).isBetween(40_000L, 46_000L);
+  }
+
+  @Test
+  void a_voter_returns_at_once_when_the_majority_needs_it() {
+    cluster = new JudgedCluster(6, 3, 1);
+    cluster.afflict(2, SLOW);
+    cluster.run(5_000);
+    assertAside(2, Symptom.SLOW_REPLIES);
+    cluster.cut(1, 3_000);
+
+    assertThat(cluster.at(0).aside()).isEmpty();
+    assertThat(cluster.at(2).aside()).isEmpty();
+  }
+
+  @Test
+  void a_verdict_that_nobody_repeats_expires() {
+    cluster.afflict(2, SLOW);
+    cluster.run(5_000);
+    cluster.cut(2, 32_000);
+
+    assertThat(cluster.at(2).aside()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void beside_an_old_node_or_one_that_objects_a_sick_node_is_only_reported(boolean isOld) {
+    cluster = new JudgedCluster(5, 3, 1);
+    if (isOld) {
+      cluster.startsWith(4, JudgedCluster.metadata(HealthMessage.PROTOCOL - 1));
+    } else {
+      cluster.restart(4, false);
+    }
+    cluster.network = (a, b, _, _) -> isOld && a == 4 ? NEVER : a == 2 || b == 2 ? 150 : 1;
+    cluster.run(10_000);
+
+    assertThat(cluster.at(3).lines()).containsExactly("n102 is sick: slow replies");
+  }
+
+  @Test
+  void at_rest_a_node_only_replies_to_five_judges() {
+    cluster = new JudgedCluster(30, 0, 1);
+    int before = cluster.sent[20];
+    cluster.run(4_000);
+
+    assertThat(cluster.sent[20] - before).isBetween(45, 50);
+  }
+
+  private long timeToReturn() {
+    long start = cluster.now;
+    while (cluster.all().anyMatch(it -> !cluster.at(it).sick().isEmpty())
+        && cluster.now - start < 100_000) {
+      cluster.run(500);
+    }
+    return cluster.now - start;
+  }
+
+  private void assertAside(int sick, Symptom symptom) {
+    for (int node : cluster.all().filter(it -> it != sick).toArray()) {
+      assertThat(cluster.at(node).aside()).as("at %d ms", cluster.now).containsExactly(name(sick));
+      assertThat(cluster.at(node).sick().get(name(sick))).contains(symptom);
+    }
+    assertThat(cluster.everSick).containsExactly(name(sick));
+  }
+}
