@@ -1,7 +1,7 @@
 package io.roster.net.tls;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.internal.log.Loggers;
+import io.roster.net.internal.DiskTask;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -14,17 +14,8 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -69,20 +60,11 @@ public final class Certificates {
   /** The JDK issues no session tickets if the timeout exceeds seven days. */
   private static final int NO_TICKETS_SECONDS = 8 * 24 * 3600;
 
-  /** Roster's own tests expect a change to apply at once, even on a stalled machine. */
-  private static final Duration RELOAD_WAIT =
-      Duration.ofMillis(Boolean.getBoolean("roster.patient") ? 60_000 : 500);
-
   private final Path folder;
-  private final ExecutorService reloads =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          200,
-          TimeUnit.MILLISECONDS,
-          new LinkedBlockingQueue<>(),
-          Thread.ofPlatform().daemon().name("roster-certificates").factory());
-  private volatile Future<?> lateReload = CompletableFuture.completedFuture(true);
+
+  /** Handshakes run on the threads of the links, which a blocked disk must not stall. */
+  final DiskTask reload = new DiskTask("roster-certificates", this::loadIfChanged);
+
   private volatile Loaded loaded;
 
   /** Invalid files, which are not read again until they change. */
@@ -173,8 +155,8 @@ public final class Certificates {
   }
 
   /** The current certificate. */
-  public synchronized X509Certificate certificate() {
-    var unused = context();
+  public X509Certificate certificate() {
+    reload.run();
     return loaded.chain.getFirst();
   }
 
@@ -193,28 +175,18 @@ public final class Certificates {
   }
 
   private SSLEngine engine() {
-    var engine = contextWithin(RELOAD_WAIT).createSSLEngine();
+    var engine = context().createSSLEngine();
     engine.setEnabledProtocols(new String[] {"TLSv1.3"});
     return engine;
   }
 
-  /** Handshakes run on the threads of the links, which a blocked disk must not stall. */
-  SSLContext contextWithin(Duration wait) {
-    if (lateReload.isDone()) {
-      Future<SSLContext> reload = reloads.submit(this::context);
-      try {
-        return Uninterruptibles.getUninterruptibly(reload, wait);
-      } catch (TimeoutException e) {
-        lateReload = reload;
-      } catch (ExecutionException e) {
-        throw new IllegalStateException("cannot load the certificates in " + folder, e);
-      }
-    }
+  /** The current TLS context. Do not cache it: this call reloads changed files. */
+  public SSLContext context() {
+    reload.run();
     return loaded.context;
   }
 
-  /** The current TLS context. Do not cache it: this call reloads changed files. */
-  public synchronized SSLContext context() {
+  private synchronized void loadIfChanged() {
     List<PemFiles.Version> versions = List.of();
     try {
       versions = PemFiles.Version.of(files());
@@ -230,7 +202,6 @@ public final class Certificates {
       }
       unreadable = versions;
     }
-    return loaded.context;
   }
 
   private void loadChanged(List<PemFiles.Version> versions) throws IOException {

@@ -34,8 +34,8 @@ class CertificatesTest {
     var before = server.context();
 
     synchronized (server) { // as a thread does while it reads the files
-      assertThat(server.contextWithin(Duration.ofMillis(1))).isSameAs(before);
-      assertThat(server.contextWithin(Duration.ofDays(1))).isSameAs(before);
+      server.reload.runWithin(Duration.ofMillis(1));
+      assertThat(server.context()).isSameAs(before);
       shakeHands(issued("b", Role.NODE).clientEngine(), server.serverEngine());
     }
   }

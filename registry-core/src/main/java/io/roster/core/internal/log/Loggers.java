@@ -1,5 +1,6 @@
 package io.roster.core.internal.log;
 
+import io.roster.core.internal.patience.PatientTests;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,7 +12,7 @@ public final class Loggers {
   private static final LogQueue QUEUE = new LogQueue(BYTES_MAX, Loggers::reportDropped);
 
   /** Roster's own tests bypass the queue: they read a line at once, even on a stalled machine. */
-  static final AtomicBoolean IS_DIRECT = new AtomicBoolean(Boolean.getBoolean("roster.patient"));
+  static final AtomicBoolean IS_DIRECT = new AtomicBoolean(PatientTests.IS_ON);
 
   private Loggers() {}
 

@@ -1,5 +1,6 @@
 package io.roster.node.config.internal;
 
+import io.roster.core.internal.patience.PatientTests;
 import io.roster.net.membership.GossipOptions;
 import java.time.Duration;
 
@@ -10,8 +11,7 @@ import java.time.Duration;
  */
 public final class TestTimeouts {
 
-  private static final String PROPERTY = "roster.patient";
-  private static final boolean IS_ON = Boolean.getBoolean(PROPERTY);
+  private static final boolean IS_ON = PatientTests.IS_ON;
 
   private TestTimeouts() {}
 
@@ -38,6 +38,6 @@ public final class TestTimeouts {
 
   /** Passes this JVM's choice on to a child JVM. */
   public static String jvmOption() {
-    return "-D" + PROPERTY + "=" + IS_ON;
+    return "-D" + PatientTests.PROPERTY + "=" + IS_ON;
   }
 }

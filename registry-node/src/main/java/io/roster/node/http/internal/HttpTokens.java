@@ -8,6 +8,7 @@ import com.google.common.primitives.Bytes;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
 import io.roster.net.codec.MessageTypes;
+import io.roster.net.internal.DiskTask;
 import io.roster.net.internal.input.UserText;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.http.internal.HttpToken.Verb;
@@ -35,6 +36,7 @@ public final class HttpTokens {
 
   private final Path file;
   private final Ticker ticker;
+  final DiskTask reload = new DiskTask("roster-http-tokens", this::loadIfChanged);
   private volatile Map<String, HttpToken> byHash;
   private volatile long checkedNanos;
 
@@ -84,15 +86,18 @@ public final class HttpTokens {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
-  /** A new token works at once. A changed or deleted line takes effect within a second. */
+  /**
+   * A new token works at once. A changed or deleted line takes effect within a second. While the
+   * disk is blocked, the tokens stay as they are.
+   */
   Optional<HttpToken> find(String sha256) {
     if (!byHash.containsKey(sha256) || ticker.nowNanos() - checkedNanos >= CHECK_NANOS) {
-      reload();
+      reload.run();
     }
     return Optional.ofNullable(byHash.get(sha256));
   }
 
-  private synchronized void reload() {
+  private synchronized void loadIfChanged() {
     try {
       var found = Files.readAttributes(file, BasicFileAttributes.class);
       String current = found.fileKey() + " " + found.lastModifiedTime() + " " + found.size();

@@ -11,8 +11,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +49,18 @@ class HttpTokensTest {
     assertThat(found.allowsMessage("cart.Add")).isFalse();
     assertThat(tokens.find(HASH).orElseThrow().allowsMessage("cart.Add")).isTrue();
     assertThat(Files.readString(file)).doesNotContain(token);
+  }
+
+  @Test
+  void tokens_work_while_the_disk_is_blocked() throws Exception {
+    Path file = Files.writeString(folder.resolve("tokens"), LINE);
+    var seconds = new AtomicLong();
+    var tokens = new HttpTokens(file, () -> seconds.incrementAndGet() * 1_000_000_000);
+
+    synchronized (tokens) { // as a thread does while it reads the file
+      tokens.reload.runWithin(Duration.ofMillis(1));
+      assertThat(CompletableFuture.supplyAsync(() -> tokens.find(HASH)).get()).isPresent();
+    }
   }
 
   @Test

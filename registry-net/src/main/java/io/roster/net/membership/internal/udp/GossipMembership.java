@@ -9,6 +9,7 @@ import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Host;
 import io.roster.core.machine.Scheduler;
+import io.roster.net.internal.DiskTask;
 import io.roster.net.internal.EventLoopScheduler;
 import io.roster.net.internal.ListenerQueue;
 import io.roster.net.membership.Member;
@@ -72,6 +73,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
   private final DatagramPort datagrams;
   private final StreamPort streams;
   private final LocalKeys keys;
+  private final Optional<DiskTask> saving;
   private final Ciphers ciphers;
   private final MembershipLog log;
   private final GossipCounters counters = new GossipCounters();
@@ -116,6 +118,9 @@ public final class GossipMembership implements Membership, AutoCloseable {
     swim = new Swim(settings.initialMember(sockets.port()), settings.options, random);
     view = new PublishedView(swim);
     host = new Host<>(view, scheduler, this::perform);
+    saving =
+        settings.memory.map(
+            memory -> new DiskTask("gossip-file@" + id.name(), () -> memory.save(id, members())));
   }
 
   /** Opens the port and joins the cluster in the background. */
@@ -294,7 +299,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
   }
 
   private void save() {
-    settings.memory.ifPresent(memory -> memory.save(id, members()));
+    saving.ifPresent(DiskTask::run);
   }
 
   private void step(GossipInput input) {
@@ -361,7 +366,7 @@ public final class GossipMembership implements Membership, AutoCloseable {
             byte[] reply = KeyCodec.encode(keys.perform(command));
             scheduler.execute(() -> streams.send(stream, reply, true));
           };
-      Thread.ofVirtual().name("keys@" + id.name()).start(task);
+      Thread.ofPlatform().daemon().name("keys@" + id.name()).start(task);
     }
   }
 }

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
+import io.roster.net.internal.DiskTask;
 import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.proto.fleet.DesiredEntry;
@@ -48,6 +49,7 @@ public final class WorkersFile {
   private final Path counts;
   private final NodeName self;
   private final Ids ids;
+  private final DiskTask saving = new DiskTask("workers-file", this::save);
 
   /** Those of the file that were not stopped. */
   private volatile List<ProcessName> names = List.of();
@@ -82,7 +84,7 @@ public final class WorkersFile {
     Census.Report current = last == null ? census.survey(nowMicros) : report;
     latest = new Saved(current, nowMicros);
     if (last == null || !last.report.equals(current)) {
-      Thread.ofVirtual().name("workers-file").start(this::save);
+      var _ = saving.start();
     }
     return last == null;
   }
