@@ -115,6 +115,6 @@ public sealed interface RegistryRequest {
   /** Between nodes. Replies {@code Done} when an adopted lease has all its names. */
   record Settle(String lease) implements OfLease {}
 
-  /** A global name of a lease, and what it counts in the node's budget. */
+  /** A global name of a lease, and what it counts in the budget of an older node. */
   record Holding(String name, long token, int bytes) {}
 }

@@ -33,6 +33,7 @@ import io.roster.node.http.internal.JsonCall;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.metrics.NodeScans;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.worker.WorkerRef;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
@@ -87,6 +88,10 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
         Doctor.examineNodes(snapshot.members().members(), gone, parts.sickNodes().diagnosis()));
     checks.addAll(Doctor.examineQuorum(parts.quorum()));
     checks.add(new NodeView.Check("budget", true, view.picture().describeBudget(Doctor.WARNING)));
+    NameBudget room = NameBudget.of(parts.system());
+    checks.add(
+        new NodeView.Check(
+            "room for names", true, (room.isTight() ? Doctor.WARNING : "") + room.describe()));
     String children = String.join(". ", view.picture().downChildren());
     if (!children.isEmpty()) {
       checks.add(new NodeView.Check("supervised children", true, Doctor.WARNING + children));

@@ -20,6 +20,7 @@ import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
 import io.roster.node.groups.GroupMachine.GroupId;
 import io.roster.node.groups.wire.GroupChange;
+import io.roster.node.names.internal.budget.NameBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -47,6 +48,7 @@ final class GroupHost implements Scheduler {
   private final ProcessSystem system;
   private final Transport transport;
   private final GroupMachine machine;
+  private final NameBudget budget;
   private final HeldKeys<GroupId> joined;
   private final HeldKeys<Watched> watched;
 
@@ -60,6 +62,7 @@ final class GroupHost implements Scheduler {
     this.system = system;
     this.transport = transport;
     this.machine = new GroupMachine(system.node());
+    this.budget = NameBudget.of(system);
     this.part = Part.start(system, "groups");
     this.host = new Host<>(machine, this, this::perform);
     this.joined = new HeldKeys<>(system, this::exited);
@@ -71,6 +74,10 @@ final class GroupHost implements Scheduler {
   }
 
   synchronized GroupResult join(GroupId key, Pid pid) {
+    Optional<String> refusal = budget.refusal(key.group(), GroupMachine.MEMBER_BYTES);
+    if (refusal.isPresent()) {
+      throw new IllegalStateException("cannot join " + key.group() + ": " + refusal.get());
+    }
     if (!joined.add(key, pid)) {
       return GroupResult.NOT_ALIVE;
     }
@@ -150,7 +157,10 @@ final class GroupHost implements Scheduler {
 
   private void perform(GroupMachine.Effect effect) {
     switch (effect) {
-      case GroupMachine.Notify(var change) -> notifyMonitors(change);
+      case GroupMachine.Notify(var change, long addedBytes) -> {
+        budget.countGroup(change.group(), addedBytes);
+        notifyMonitors(change);
+      }
       case GroupMachine.Send(var peers, var changes) -> {
         var frame = new Frame(Feature.GROUPS, GroupChange.encode(changes));
         for (NodeId peer : peers) {

@@ -33,6 +33,11 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
    */
   private static final long FLUSH_INTERVAL_NANOS = 1_000_000;
 
+  /** The heap of one node's part of a group, without the names, and of one member. */
+  private static final int GROUP_BYTES = 400;
+
+  static final int MEMBER_BYTES = 120;
+
   record GroupId(ProcessName scope, ProcessName group) {}
 
   sealed interface Input {}
@@ -50,7 +55,7 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
 
   record Send(List<NodeId> peers, List<GroupChange> changes) implements Effect {}
 
-  record Notify(GroupChange change) implements Effect {}
+  record Notify(GroupChange change, long addedBytes) implements Effect {}
 
   private final NodeId self;
   private final Set<NodeId> peers = new HashSet<>();
@@ -101,6 +106,7 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
     var key = new GroupId(change.scope(), change.group());
     var group = groups.computeIfAbsent(key, _ -> new HashMap<>(2));
     var members = group.computeIfAbsent(node, _ -> HashMultiset.create(1));
+    long before = bytes(key, members);
     for (Pid pid : change.pids()) {
       if (change.isLeave()) {
         members.remove(pid);
@@ -114,7 +120,18 @@ final class GroupMachine implements Machine<GroupMachine.Input, GroupMachine.Eff
     if (group.isEmpty()) {
       groups.remove(key);
     }
-    effects.add(new Notify(change));
+    effects.add(new Notify(change, bytes(key, members) - before));
+  }
+
+  /** A repeated join takes a reference in each list of the members. */
+  private static long bytes(GroupId key, Multiset<Pid> members) {
+    long names = 2L * (key.scope.value().length() + key.group.value().length());
+    return members.isEmpty()
+        ? 0
+        : GROUP_BYTES
+            + names
+            + (long) MEMBER_BYTES * members.elementSet().size()
+            + (long) Long.BYTES * members.size();
   }
 
   private void linkUp(NodeId peer) {

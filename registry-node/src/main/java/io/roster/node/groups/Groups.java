@@ -59,7 +59,11 @@ public final class Groups {
         .toList();
   }
 
-  /** Adds a process of this node. A process that joins twice is a member twice. */
+  /**
+   * Adds a process of this node. A process that joins twice is a member twice.
+   *
+   * @throws IllegalStateException if names, leases and groups fill the smallest heap of the cluster
+   */
   public GroupResult join(String group, Pid pid) {
     return pid.node().equals(host.self()) ? host.join(key(group), pid) : GroupResult.NOT_LOCAL;
   }

@@ -16,6 +16,7 @@ import io.roster.node.locks.internal.LockHolders.Owned;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.gate.NameGate;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.quorum.Quorum;
@@ -198,7 +199,8 @@ public final class Locks {
         headStarts.give(wanted.name(), deadline);
         boolean isTaken = names.whereis(wanted.name()).isPresent();
         result = isTaken ? new LockResult.Busy<>() : attempt(wanted, deadline - System.nanoTime());
-        if (result instanceof LockResult.Acquired) {
+        if (result instanceof LockResult.Acquired
+            || (result instanceof LockResult.Unavailable && lacksRoom(wanted))) {
           break;
         }
         long left = deadline - System.nanoTime();
@@ -212,13 +214,23 @@ public final class Locks {
     }
   }
 
+  /** Waiting does not help then. */
+  private boolean lacksRoom(Owned wanted) {
+    var budget = NameBudget.of(system);
+    return !budget.admits(wanted.name(), budget.growth(wanted.name(), metadataOf(wanted)));
+  }
+
+  private static Map<String, String> metadataOf(Owned wanted) {
+    return Map.of(OWNER, Ascii.truncate(wanted.owner().toString(), OWNER_CHARS_MAX, "…"));
+  }
+
   private LockResult<HeldLock> attempt(Owned wanted, long nanos) throws InterruptedException {
     Runnable onRelease = headStarts.onAttempt(wanted.name());
     var holder = LockHolder.start(system, leases, wanted.owner());
     LockResult<HeldLock> result =
         new LockResult.Unavailable<>("no reply from the name store in time");
     try {
-      var metadata = Map.of(OWNER, Ascii.truncate(wanted.owner().toString(), OWNER_CHARS_MAX, "…"));
+      var metadata = metadataOf(wanted);
       result =
           switch (names
               .registerAsync(wanted.name(), holder.pid(), metadata)

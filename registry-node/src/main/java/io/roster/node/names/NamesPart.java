@@ -38,6 +38,7 @@ import io.roster.node.names.internal.NamesMessage.TransferRequest;
 import io.roster.node.names.internal.NamesMessage.UnregisterAnswer;
 import io.roster.node.names.internal.NamesMessage.UnregisterRequest;
 import io.roster.node.names.internal.NamesMessage.UpdateRequest;
+import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.gate.NameGate;
 import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.internal.start.StartGate;
@@ -59,6 +60,7 @@ import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
@@ -71,6 +73,7 @@ final class NamesPart {
   /** The first link protocol whose nodes report a change of metadata to their watchers. */
   private static final int UPDATES_PROTOCOL = 6;
 
+  private static final int RELEASES_AT_ONCE_MAX = 10_000;
   private static final int CONFLICTS_MAX = 10_000;
   private static final int LOSSES_LOGGED = 1_000;
   private static final Duration LOSSES_GAP = Duration.ofSeconds(10);
@@ -90,6 +93,7 @@ final class NamesPart {
   private final NodeId self;
   private final Part part;
   private final NameTable table;
+  private final NameBudget budget;
   private final QuorumLease leases;
   private final StartGate gate;
   private final Optional<QuorumPart> quorum;
@@ -128,6 +132,8 @@ final class NamesPart {
     lossLog = new LogLimit(part, LOSSES_GAP);
     table = new NameTable(self, options.resolver(), part.nowNanos());
     replica = new Replica(table.table(), WorkerNames.of(system));
+    budget = NameBudget.of(system);
+    budget.watch(replica.table);
     leases = QuorumLease.of(system);
     gate = StartGate.of(system);
     searchPart = Part.start(system, "lookups");
@@ -186,6 +192,23 @@ final class NamesPart {
 
   CompletableFuture<Registration> register(
       ProcessName name, Pid pid, Map<String, String> metadata, Mode mode) {
+    return register(name, pid, metadata, mode, growth -> refusal(name, mode, growth));
+  }
+
+  private Optional<String> refusal(ProcessName name, Mode mode, long growth) {
+    return switch (mode) {
+      case Mode.Unique _, Mode.Replace _ -> budget.refusal(name, growth);
+      case Mode.Update _ -> budget.refusalOfUpdate(growth);
+      case Mode.Transfer _, Mode.Restore _, Mode.Supersede _ -> Optional.empty();
+    };
+  }
+
+  private CompletableFuture<Registration> register(
+      ProcessName name,
+      Pid pid,
+      Map<String, String> metadata,
+      Mode mode,
+      LongFunction<Optional<String>> refusalOfGrowth) {
     // Invalid arguments must fail on the caller's thread.
     Objects.requireNonNull(name, "name");
     var checked = Claim.checkedMetadata(name, metadata);
@@ -215,7 +238,14 @@ final class NamesPart {
     if (!system.onExit(pid, exitHook)) {
       return completedFuture(new Registration.NotAlive(name, pid));
     }
+    long growth = budget.growth(name, checked);
+    Optional<String> refusal = refusalOfGrowth.apply(growth);
+    if (refusal.isPresent()) {
+      return completedFuture(new Registration.Refused(name, refusal.get()));
+    }
     var call = registrations.add(self, new Registration.Unknown(name, "the node is stopping"));
+    budget.countPending(growth);
+    var result = call.result().whenComplete((_, _) -> budget.countPending(-growth));
     long deadline = part.nowNanos() + gate.extend(options.registerTimeout()).toNanos();
     var input =
         new NamesInput.Register(call.id(), name, pid, checked, mode, clock.next(), deadline);
@@ -228,7 +258,7 @@ final class NamesPart {
             registrations.complete(call.id(), new Registration.NotAlive(name, pid));
           }
         });
-    return call.result();
+    return result.copy(); // cancelling it must not skip the count
   }
 
   private Optional<String> obstacleToUpdate(ProcessName name) {
@@ -296,7 +326,23 @@ final class NamesPart {
 
   private void release(Pid pid) {
     replica.table.hide(pid);
-    handleThen(new NamesInput.Exited(pid), () -> replica.table.unhide(pid));
+    part.execute(
+        () -> {
+          try {
+            releaseMany(pid);
+            host.handle(new NamesInput.Exited(pid));
+          } finally {
+            replica.table.unhide(pid);
+          }
+        });
+  }
+
+  /** The effects of releasing a leak in one input would take more heap than its names. */
+  private void releaseMany(Pid pid) {
+    List<ProcessName> names = table.namesOf(pid);
+    if (names.size() > RELEASES_AT_ONCE_MAX) {
+      names.forEach(name -> host.handle(new NamesInput.Unregister(0, name, pid)));
+    }
   }
 
   private void handleThen(NamesInput input, Runnable next) {
@@ -344,6 +390,9 @@ final class NamesPart {
   }
 
   private void dispatch(NodeId from, NamesMessage message) {
+    if (message instanceof NamesMessage.Digest digest) {
+      budget.onLimit(from.name(), digest.limitBytes());
+    }
     switch (message) {
       case RegisterRequest(long id, var name, var pid, var metadata, boolean replace) -> {
         Mode mode = replace ? new Mode.Replace() : new Mode.Unique();
@@ -411,8 +460,10 @@ final class NamesPart {
     };
   }
 
-  private static Frame frame(NamesMessage message) {
-    return new Frame(Feature.NAMES, NamesCodec.encode(message));
+  private Frame frame(NamesMessage message) {
+    NamesMessage whole =
+        message instanceof NamesMessage.Digest it ? it.withLimit(budget.ownLimitBytes()) : message;
+    return new Frame(Feature.NAMES, NamesCodec.encode(whole));
   }
 
   private void perform(NamesEffect effect) {
@@ -493,9 +544,10 @@ final class NamesPart {
       Supplier<Optional<Claim>> holder =
           () ->
               replica.table.claimOf(name.value(), self).or(() -> replica.table.claim(name.value()));
+      // The lease has asked the budget, because its refusal has a type.
       var _ =
           NamesPart.this
-              .register(name, pid, metadata, mode)
+              .register(name, pid, metadata, mode, _ -> Optional.empty())
               .thenAccept(result -> done.accept(result, holder.get()));
     }
 

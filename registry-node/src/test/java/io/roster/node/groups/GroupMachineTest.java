@@ -55,7 +55,7 @@ class GroupMachineTest {
       switch (effect) {
         case GroupMachine.Send(var peers, var changes) ->
             peers.forEach(peer -> frames(peer).add(GroupChange.encode(changes)));
-        case GroupMachine.Notify(var change) -> changed(change);
+        case GroupMachine.Notify(var change, _) -> changed(change);
       }
     }
 

@@ -34,6 +34,7 @@ import io.roster.node.locks.LockResult;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.NamesOptions;
 import io.roster.node.names.internal.LeasedNames;
+import io.roster.node.names.internal.budget.NameBudget;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -153,7 +154,7 @@ class ClientLeasesTest {
   }
 
   @Test
-  void a_full_lease_moves_to_a_node_with_room_and_keeps_its_deadline() {
+  void a_full_lease_moves_even_without_room_and_keeps_its_deadline() {
     // Both limits run in real time, and must cover the transfer of all names.
     var names = NamesOptions.DEFAULT.withRegisterTimeout(TIMEOUT);
     cluster.close();
@@ -166,14 +167,14 @@ class ClientLeasesTest {
           .forEach(it -> token(result(it)));
     }
     assertFailed(ask("a", name(lease, "more")), Problem.FULL, "10000");
-    budget("b").setLimit(100_000);
+    NameBudget.of(cluster.node("b").system()).setOwnLimit(100_000);
     cluster.advance(Duration.ofMinutes(5));
 
     cluster.leave("a");
 
     assertThat(on("c").directory().names("n", NameDirectory.ALL, "", 10_000))
         .hasSize(10_000)
-        .allMatch(it -> it.owner().nodeName().value().equals("c"));
+        .allMatch(it -> !it.owner().nodeName().value().equals("a"));
     cluster.advance(Duration.ofMinutes(5));
     assertFailed(ask("b", new Renew(lease)), Problem.ENDED, "not renewed");
   }
@@ -387,7 +388,7 @@ class ClientLeasesTest {
 
   @Test
   void a_node_without_room_still_renews_and_releases() {
-    budget("a").setLimit(50_000);
+    NameBudget.of(cluster.node("a").system()).setOwnLimit(50_000);
     String lease = open("a");
 
     assertFailed(firstFailure(i -> ask("a", name(lease, "n" + i))), Problem.FULL, "budget");

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 
 /**
  * The leases of the cluster, for operators. The thread of the leases writes it and any thread reads
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 public final class LeaseDirectory implements LeaseSummary.Observer {
   private final NodeId self;
+  private final IntConsumer onAdded;
   private final NavigableMap<String, LeaseSummary> byKey = new ConcurrentSkipListMap<>();
   private final Map<Pid, LeaseSummary> byProcess = new ConcurrentHashMap<>();
   private final AtomicLongMap<EndCause> ends = AtomicLongMap.create();
@@ -37,7 +39,9 @@ public final class LeaseDirectory implements LeaseSummary.Observer {
     default void ended(LeaseSummary lease, String reason) {}
   }
 
-  LeaseDirectory(NodeId self) {
+  /** {@code onAdded} gets each change of the number of leases. */
+  LeaseDirectory(NodeId self, IntConsumer onAdded) {
+    this.onAdded = onAdded;
     this.self = self;
   }
 
@@ -83,6 +87,7 @@ public final class LeaseDirectory implements LeaseSummary.Observer {
     lease.processes().forEach(process -> byProcess.put(process, lease));
     if (before == null) {
       hosted.addAndGet(oneIfHosted(lease));
+      onAdded.accept(1);
       listener.added(lease);
       return;
     }
@@ -103,6 +108,7 @@ public final class LeaseDirectory implements LeaseSummary.Observer {
       lease.processes().forEach(byProcess::remove);
       hosted.addAndGet(-oneIfHosted(lease));
       ends.incrementAndGet(EndCause.of(reason));
+      onAdded.accept(-1);
       listener.ended(lease, reason);
     }
   }

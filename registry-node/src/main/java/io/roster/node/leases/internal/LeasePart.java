@@ -6,8 +6,6 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.budget.Backlog;
-import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.machine.Host;
@@ -47,6 +45,7 @@ import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.internal.LeasedNames;
 import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.quorum.internal.QuorumLease;
 import java.time.Duration;
 import java.util.HashMap;
@@ -74,6 +73,7 @@ final class LeasePart {
   private final GlobalNames names;
   private final LeasedNames table;
   private final QuorumLease quorum;
+  private final NameBudget budget;
   final Part part;
   private final Host<ClientLeaseInput, ClientLeaseEffect> host;
   private final PendingRequests<NodeId, RegistryReply> pending = new PendingRequests<>();
@@ -98,11 +98,10 @@ final class LeasePart {
     names = ports.names();
     table = ports.table();
     quorum = ports.quorum();
+    budget = NameBudget.of(system);
     part = Part.start(system, "leases");
-    machine =
-        new ClientLeases(
-            system.node(), quorum.voters(), new Resources(ports.budget()), part.nowNanos());
-    directory = new LeaseDirectory(system.node());
+    machine = new ClientLeases(system.node(), quorum.voters(), new Resources(), part.nowNanos());
+    directory = new LeaseDirectory(system.node(), budget::countLeases);
     machine.observe(directory);
     host = new Host<>(machine, part, this::perform);
   }
@@ -277,11 +276,6 @@ final class LeasePart {
   }
 
   private final class Resources implements LeaseResources {
-    private final Backlog backlog;
-
-    Resources(ByteBudget budget) {
-      backlog = budget.open("registry", () -> "leases and their names");
-    }
 
     @Override
     public Optional<Pid> startProcess() {
@@ -304,24 +298,15 @@ final class LeasePart {
     }
 
     @Override
-    public boolean hasRoom(long bytes) {
-      // Asking first would admit any size, because a small backlog always takes one more message.
-      backlog.add(bytes);
-      boolean hasRoom = backlog.hasRoom(0);
-      backlog.release(bytes);
-      if (!hasRoom) {
-        backlog.onRefused();
-      }
-      return hasRoom;
+    public Optional<String> refusalOfLease() {
+      return budget.refusalOfLease();
     }
 
     @Override
-    public void charge(long bytes) {
-      if (bytes >= 0) {
-        backlog.add(bytes);
-      } else {
-        backlog.release(-bytes);
-      }
+    public Optional<String> refusal(
+        ProcessName name, Map<String, String> metadata, boolean isUpdate) {
+      long growth = budget.growth(name, metadata);
+      return isUpdate ? budget.refusalOfUpdate(growth) : budget.refusal(name, growth);
     }
   }
 }

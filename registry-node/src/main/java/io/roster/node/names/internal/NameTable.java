@@ -140,6 +140,10 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return state.own.claim(name).filter(claim -> !state.index.isReplaced(claim)).map(Claim::owner);
   }
 
+  public List<ProcessName> namesOf(Pid local) {
+    return state.own.namesOf(local);
+  }
+
   public int localOwnerCount() {
     return state.own.ownerCount();
   }

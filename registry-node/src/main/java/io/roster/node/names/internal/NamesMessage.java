@@ -14,9 +14,18 @@ public sealed interface NamesMessage {
 
   /**
    * The position of the sender's stream and a hash of its claims. If {@code answer} is set, the
-   * receiver replies with its own digest.
+   * receiver replies with its own digest. The host adds {@code limitBytes} for its {@code
+   * NameBudget}.
    */
-  record Digest(long sequence, long hash, boolean answer) implements NamesMessage {}
+  record Digest(long sequence, long hash, boolean answer, long limitBytes) implements NamesMessage {
+    public Digest(long sequence, long hash, boolean answer) {
+      this(sequence, hash, answer, 0);
+    }
+
+    public Digest withLimit(long bytes) {
+      return new Digest(sequence, hash, answer, bytes);
+    }
+  }
 
   /**
    * Requests the changes after {@code sequence}, or a snapshot if it is negative. During a snapshot

@@ -27,6 +27,9 @@ final class StoreSync {
   /** Registrations queue behind these operations. */
   private static final int IN_FLIGHT_MAX = 1_000;
 
+  /** Further releases wait in a smaller form. A registration does not depend on them. */
+  private static final int OPERATIONS_MAX = 10_000;
+
   private static final int VERIFYING_MAX = 5_000;
 
   /** The rows that a tick examines for a repair, and for the routine write-back. */
@@ -162,7 +165,11 @@ final class StoreSync {
     if (over != null) {
       write(claim, over);
     }
-    release(claim.name(), claim.id());
+    if (callbacks.size() < state.limits.of(OPERATIONS_MAX, 8)) {
+      release(claim.name(), claim.id());
+    } else {
+      releaseLater(claim.name(), claim.id());
+    }
   }
 
   /** For releases that come in masses and that nobody waits for. */

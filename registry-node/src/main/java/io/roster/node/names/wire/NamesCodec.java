@@ -24,8 +24,13 @@ public final class NamesCodec {
   public static ByteString encode(NamesMessage message) {
     var frame = NamesFrame.newBuilder().setScope(SCOPE);
     switch (message) {
-      case NamesMessage.Digest(long sequence, long hash, boolean answer) ->
-          frame.getDigestBuilder().setSequence(sequence).setHash(hash).setAnswer(answer);
+      case NamesMessage.Digest(long sequence, long hash, boolean answer, long limitBytes) ->
+          frame
+              .getDigestBuilder()
+              .setSequence(sequence)
+              .setHash(hash)
+              .setAnswer(answer)
+              .setLimitBytes(limitBytes);
       case NamesMessage.Want(long sequence, boolean takesColumns) ->
           frame.getWantBuilder().setSequence(sequence).setTakesColumns(takesColumns);
       case NamesMessage.Delta(long after, var changes) -> {
@@ -104,7 +109,8 @@ public final class NamesCodec {
     return switch (frame.getMessageCase()) {
       case DIGEST -> {
         var digest = frame.getDigest();
-        yield new NamesMessage.Digest(digest.getSequence(), digest.getHash(), digest.getAnswer());
+        yield new NamesMessage.Digest(
+            digest.getSequence(), digest.getHash(), digest.getAnswer(), digest.getLimitBytes());
       }
       case WANT ->
           new NamesMessage.Want(frame.getWant().getSequence(), frame.getWant().getTakesColumns());

@@ -35,7 +35,7 @@ class NamesCodecTest {
 
   static Stream<NamesMessage> messages() {
     return Stream.of(
-        new NamesMessage.Digest(7, -1, true),
+        new NamesMessage.Digest(7, -1, true, 1L << 40),
         new NamesMessage.Want(-1),
         new NamesMessage.Want(9, false),
         new NamesMessage.Delta(

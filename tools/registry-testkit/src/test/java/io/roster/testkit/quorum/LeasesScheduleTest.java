@@ -217,7 +217,6 @@ class LeasesScheduleTest {
           "without pending requests",
           RECOVERY_MAX,
           () -> cluster.nodes.stream().allMatch(it -> it.clients.pendingCount() == 0));
-      assertThat(cluster.nodes).allMatch(node -> node.clients.chargedBytes == 0);
     }
 
     private void settle(String goal) {

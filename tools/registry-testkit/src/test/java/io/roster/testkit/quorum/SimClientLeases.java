@@ -30,7 +30,6 @@ import java.util.function.LongFunction;
 final class SimClientLeases implements LeaseResources {
   final SimScheduler thread;
   final Set<Pid> processes = new HashSet<>();
-  long chargedBytes;
 
   private final QuorumSim cluster;
   private final SimQuorumNode node;
@@ -130,15 +129,5 @@ final class SimClientLeases implements LeaseResources {
     var process = new Pid(node.id, node.nextSerial());
     processes.add(process);
     return Optional.of(process);
-  }
-
-  @Override
-  public boolean hasRoom(long bytes) {
-    return true;
-  }
-
-  @Override
-  public void charge(long bytes) {
-    chargedBytes += bytes;
   }
 }

@@ -28,6 +28,7 @@ import io.roster.node.internal.metrics.WorkerCensus;
 import io.roster.node.internal.metrics.WorkerState;
 import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.time.Instant;
 import java.util.List;
@@ -122,6 +123,7 @@ public final class NodeMetrics implements AutoCloseable {
     gauge("roster.processes", "Processes of this node", () -> parts.system().stats().processes());
     gauge("roster.names", "Global names in this node's replica", scans::names);
     installBudget(parts.services().budget());
+    installNameBudget(NameBudget.of(parts.system()));
     if (parts.quorum().enabled()) {
       installQuorum(parts::quorum);
     }
@@ -184,6 +186,14 @@ public final class NodeMetrics implements AutoCloseable {
         "roster.watches.started",
         "Watches that began with a snapshot on this node",
         directory::startedWatches);
+  }
+
+  private void installNameBudget(NameBudget budget) {
+    gauge(
+        "roster.names.used.bytes", "Heap of names, leases and groups on a node", budget::usedBytes);
+    gauge(
+        "roster.names.limit.bytes", "What the smallest heap can hold of them", budget::limitBytes);
+    counter("roster.names.refused", "Requests that were refused at that limit", budget::refused);
   }
 
   private void installBudget(ByteBudget budget) {

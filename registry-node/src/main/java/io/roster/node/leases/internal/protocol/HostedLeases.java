@@ -7,19 +7,16 @@ import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Opened;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest.Adopt;
-import io.roster.net.wire.RegistryRequest.Holding;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Offer;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
-import io.roster.node.leases.internal.message.LeasedName;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -27,7 +24,6 @@ import java.util.function.LongSupplier;
 /** The leases that this node hosts: how their terms begin and end. */
 final class HostedLeases {
   private static final int LEASES_MAX = 65_536;
-  private static final int LEASE_BYTES = 2048;
 
   private final LeasePeers peers;
   private final LeaseAgenda agenda;
@@ -80,7 +76,16 @@ final class HostedLeases {
   }
 
   void open(String id, long ttlNanos, LeaseOrigin origin, Consumer<RegistryReply> reply) {
-    create(id, ttlNanos, origin, 0, reply)
+    // Only a new lease can lack room. Every node already counts one that moves.
+    Optional<Failed> refusal =
+        byKey.size() >= LEASES_MAX
+            ? Optional.of(LeaseReplies.limit(LEASES_MAX, "leases of a node"))
+            : resources.refusalOfLease().map(LeaseReplies::noRoom);
+    if (refusal.isPresent()) {
+      reply.accept(refusal.get());
+      return;
+    }
+    create(id, ttlNanos, origin, reply)
         .ifPresent(
             lease -> {
               lease.begin(ttlNanos);
@@ -97,12 +102,10 @@ final class HostedLeases {
 
   /** Continues a lease of an older node that is leaving. */
   void inherit(Adopt offer, Consumer<RegistryReply> reply) {
-    long bytes = offer.holdings().stream().mapToLong(Holding::bytes).sum();
     create(
             offer.lease(),
             TimeUnit.MILLISECONDS.toNanos(offer.ttlMillis()),
             LeaseOrigin.UNKNOWN,
-            bytes,
             reply)
         .ifPresent(
             lease -> {
@@ -115,14 +118,14 @@ final class HostedLeases {
   }
 
   private Optional<HostedLease> create(
-      String id, long ttlNanos, LeaseOrigin origin, long bytes, Consumer<RegistryReply> onRefusal) {
+      String id, long ttlNanos, LeaseOrigin origin, Consumer<RegistryReply> onRefusal) {
     var key = LeaseKey.of(id);
     if (records.live(key).isPresent() || records.ended(key).filter(End::isFinal).isPresent()) {
       onRefusal.accept(
           new Failed(Problem.UNAVAILABLE, "this node has another record of the lease"));
       return Optional.empty();
     }
-    return startProcess(OptionalLong.of(bytes), onRefusal)
+    return startProcess(onRefusal)
         .map(
             process -> {
               var record = new LeaseRecord(key, ttlNanos, new LeaseTerm(0, process), agenda.limits);
@@ -134,10 +137,10 @@ final class HostedLeases {
             });
   }
 
-  /** Takes over a lease whose host has failed, even without room. */
+  /** Takes over a lease whose host has failed. */
   void adopt(LeaseRecord record) {
     if (!byKey.containsKey(record.key)) {
-      startProcess(OptionalLong.empty(), _ -> {})
+      startProcess(_ -> {})
           .ifPresent(
               process ->
                   bid(record, process, record.promised, () -> remainingNanos(record), _ -> {}));
@@ -153,11 +156,10 @@ final class HostedLeases {
       return;
     }
     LeaseRecord record = known.get();
-    long bytes = record.names.values().stream().mapToLong(LeasedName::bytes).sum();
     // A host in between may have renewed it.
     LongSupplier remaining =
         () -> record.term().equals(offer.term()) ? offer.remainingNanos() : remainingNanos(record);
-    startProcess(OptionalLong.of(bytes), reply)
+    startProcess(reply)
         .ifPresent(process -> bid(record, process, offer.term().vacated(), remaining, reply));
   }
 
@@ -166,14 +168,9 @@ final class HostedLeases {
     return record.ttlNanos - Math.max(0, record.idleNanos(agenda.now()));
   }
 
-  /** {@code bytes} is what the names need of the budget. If it is empty, no limit applies. */
-  private Optional<Pid> startProcess(OptionalLong bytes, Consumer<RegistryReply> onRefusal) {
+  private Optional<Pid> startProcess(Consumer<RegistryReply> onRefusal) {
     if (isLeaving || !peers.holdsQuorum()) {
       onRefusal.accept(isLeaving ? LeaseReplies.LEAVING : LeaseReplies.NO_QUORUM);
-    } else if (bytes.isPresent() && byKey.size() >= LEASES_MAX) {
-      onRefusal.accept(LeaseReplies.limit(LEASES_MAX, "leases of a node"));
-    } else if (bytes.isPresent() && !resources.hasRoom(LEASE_BYTES + bytes.getAsLong())) {
-      onRefusal.accept(LeaseReplies.noRoom("leases of a node"));
     } else {
       Optional<Pid> process = resources.startProcess();
       if (process.isPresent()) {
@@ -227,7 +224,6 @@ final class HostedLeases {
     var lease = new HostedLease(writer, peers, agenda, table, resources);
     byKey.put(record.key, lease);
     byProcess.put(term.process(), lease);
-    resources.charge(LEASE_BYTES);
     return lease;
   }
 
@@ -289,7 +285,6 @@ final class HostedLeases {
   void remove(HostedLease lease) {
     byKey.remove(lease.writer.record.key);
     byProcess.remove(lease.writer.term.process());
-    resources.charge(-LEASE_BYTES);
     lease.close();
   }
 }

@@ -20,11 +20,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Grants, updates and releases the names and locks of a lease on its host, one change per name at a
@@ -47,11 +45,8 @@ final class LeaseNames {
   private final LeaseAgenda agenda;
   private final Consumer<ProcessName> onLost;
 
-  /** The bytes of each name that the lease has or is registering. */
-  private final Map<ProcessName, Integer> charged = new LinkedHashMap<>();
-
   /** The names that the process has claimed. */
-  private final Set<ProcessName> claimed = new HashSet<>();
+  private final Set<String> claimed = new HashSet<>();
 
   /** The names that it has yet to take over from an earlier process. */
   private final Map<ProcessName, Missing> missing = new LinkedHashMap<>();
@@ -61,6 +56,7 @@ final class LeaseNames {
 
   private final List<Runnable> awaitingRestore = new ArrayList<>();
   private int deferred;
+  private int acquiring;
   private int restoring;
 
   private record Missing(Mode mode, long token, Map<String, String> metadata) {}
@@ -82,13 +78,13 @@ final class LeaseNames {
   }
 
   boolean isClaimed(ProcessName name) {
-    return claimed.contains(name);
+    return claimed.contains(name.value());
   }
 
   /** Whether the record has every name that the lease has or may get, and every update. */
   boolean isSettled() {
     return busy.keySet().stream()
-            .allMatch(name -> record.names.containsKey(name) && !claimed.contains(name))
+            .allMatch(name -> record.names.containsKey(name) && !isClaimed(name))
         && record.names.keySet().containsAll(missing.keySet());
   }
 
@@ -111,7 +107,11 @@ final class LeaseNames {
         waiting.add(() -> change(change, since, reply));
       } else if (change instanceof Acquire acquire) {
         boolean isPlainLock = acquire.isLock() && acquire.metadata().isEmpty();
-        acquire(name, isPlainLock ? LOCK_OWNER : acquire.metadata(), reply);
+        // Packed here, so that the claim and the record share it.
+        acquire(
+            name,
+            Claim.checkedMetadata(name, isPlainLock ? LOCK_OWNER : acquire.metadata()),
+            reply);
       } else {
         release(name, false);
         writer.replyWhenConfirmed(LeaseReplies.DONE, reply);
@@ -122,32 +122,37 @@ final class LeaseNames {
   private void acquire(
       ProcessName name, Map<String, String> metadata, Consumer<RegistryReply> reply) {
     LeasedName held = record.names.get(name);
-    int bytes = LeasedName.bytes(name.value(), metadata);
-    if (held != null && claimed.contains(name)) {
+    if (held != null && isClaimed(name)) {
       repeat(held, metadata, reply);
-    } else if (charged.containsKey(name)) {
+    } else if (held != null || isClaimed(name) || missing.containsKey(name)) {
       reply.accept(LeaseReplies.NOT_HERE); // until it is restored
-    } else if (charged.size() >= NAMES_MAX) {
+    } else if (claimed.size() + missing.size() + acquiring >= NAMES_MAX) {
       reply.accept(LeaseReplies.limit(NAMES_MAX, "names and locks of a lease"));
-    } else if (!resources.hasRoom(bytes)) {
-      reply.accept(LeaseReplies.noRoom("names and locks of a lease"));
-    } else {
-      charge(name, bytes);
+    } else if (admit(name, metadata, reply)) {
+      acquiring++;
       int pauses = writer.pauses();
       register(
           name,
           metadata,
           new Mode.Unique(),
           result -> {
+            acquiring--;
             if (writer.isOver() || writer.pauses() != pauses) {
               table.unregister(name, process);
-              abandon(name);
               reply.accept(LeaseReplies.NOT_HERE);
             } else {
               registered(name, metadata, result, reply);
             }
           });
     }
+  }
+
+  /** Replies and returns false if the cluster has no room. */
+  private boolean admit(
+      ProcessName name, Map<String, String> metadata, Consumer<RegistryReply> reply) {
+    Optional<String> refusal = resources.refusal(name, metadata, isClaimed(name));
+    refusal.map(LeaseReplies::noRoom).ifPresent(reply);
+    return refusal.isEmpty();
   }
 
   private void repeat(
@@ -166,12 +171,9 @@ final class LeaseNames {
   private void update(
       LeasedName held, Map<String, String> metadata, Consumer<RegistryReply> reply) {
     ProcessName name = held.name();
-    int growth = LeasedName.bytes(name.value(), metadata) - held.bytes();
-    if (growth > 0 && !resources.hasRoom(growth)) {
-      reply.accept(LeaseReplies.noRoom("names and locks of a lease"));
+    if (!admit(name, metadata, reply)) {
       return;
     }
-    charge(name, held.bytes() + growth);
     register(
         name,
         metadata,
@@ -185,13 +187,12 @@ final class LeaseNames {
       Registration result,
       Consumer<RegistryReply> reply) {
     LeasedName held = record.names.get(name);
-    if (held == null || !claimed.contains(name)) {
+    if (held == null || !isClaimed(name)) {
       reply.accept(LeaseReplies.NOT_HERE);
     } else if (result instanceof Registration.Registered) {
       writer.grant(name, held.token(), held.since(), metadata);
       writer.replyWhenConfirmed(new Granted(held.token()), reply);
     } else {
-      charge(name, held.bytes());
       reply.accept(
           result instanceof Registration.Refused(_, String why)
               ? new Failed(
@@ -208,13 +209,12 @@ final class LeaseNames {
       Consumer<RegistryReply> reply) {
     Optional<Claim> claim = ownClaim(result);
     if (claim.isPresent()) {
-      claimed.add(name);
+      claimed.add(name.value());
       missing.remove(name);
       writer.grant(name, claim.get().epoch(), claim.get().since(), metadata);
       writer.replyWhenConfirmed(new Granted(claim.get().epoch()), reply);
       return;
     }
-    abandon(name);
     switch (result.result()) {
       case Registration.AlreadyRegistered(_, Pid owner) -> writer.refuse(new Taken(owner), reply);
       case Registration.Refused(_, String why) ->
@@ -224,12 +224,6 @@ final class LeaseNames {
           reply.accept(new Failed(Problem.UNAVAILABLE, why));
       case Registration.Registered _, Registration.NotAlive _ ->
           reply.accept(LeaseReplies.NOT_HERE);
-    }
-  }
-
-  private void abandon(ProcessName name) {
-    if (!missing.containsKey(name)) {
-      forget(name);
     }
   }
 
@@ -258,15 +252,16 @@ final class LeaseNames {
 
   /** Makes the claims follow the record, after an adoption or a merge. */
   void reconcile() {
-    for (ProcessName name : List.copyOf(charged.keySet())) {
-      if (!record.names.containsKey(name)
-          && (claimed.contains(name) || isInRecord(missing.get(name)))) {
-        forget(name);
-      }
-    }
+    claimed.stream()
+        .map(ProcessName::new)
+        .filter(name -> !record.names.containsKey(name))
+        .toList()
+        .forEach(this::forget);
+    missing
+        .entrySet()
+        .removeIf(it -> isInRecord(it.getValue()) && !record.names.containsKey(it.getKey()));
     for (LeasedName name : record.names.values()) {
-      charge(name.name(), name.bytes());
-      if (!claimed.contains(name.name())) {
+      if (!isClaimed(name.name())) {
         missing.put(
             name.name(),
             new Missing(
@@ -276,15 +271,14 @@ final class LeaseNames {
     restoreMore();
   }
 
-  private static boolean isInRecord(@Nullable Missing name) {
-    return name != null && name.mode instanceof Mode.Restore;
+  private static boolean isInRecord(Missing name) {
+    return name.mode instanceof Mode.Restore;
   }
 
   /** Takes over the names of a lease on an older node, which has no record. */
   void inherit(Pid from, List<Holding> holdings) {
     for (Holding holding : holdings) {
       var name = new ProcessName(holding.name());
-      charge(name, holding.bytes());
       missing.put(name, new Missing(new Mode.Transfer(from), holding.token(), Map.of()));
     }
     restoreMore();
@@ -328,7 +322,7 @@ final class LeaseNames {
       table.unregister(name, process);
     } else if (claim.isPresent()) {
       missing.remove(name);
-      claimed.add(name);
+      claimed.add(name.value());
       if (!isInRecord(wanted)) {
         writer.put(
             new LeasedName(
@@ -379,34 +373,23 @@ final class LeaseNames {
         });
   }
 
-  private void charge(ProcessName name, int bytes) {
-    int growth = bytes - Objects.requireNonNullElse(charged.put(name, bytes), 0);
-    if (growth != 0) {
-      resources.charge(growth);
-    }
-  }
-
   /** Drops the claims of a lease that is about to end. Its record still reserves the names. */
   void withdraw() {
-    claimed.forEach(name -> table.unregister(name, process));
+    claimed.forEach(name -> table.unregister(new ProcessName(name), process));
     claimed.clear();
   }
 
   private void forget(ProcessName name) {
     missing.remove(name);
-    if (claimed.remove(name)) {
+    if (claimed.remove(name.value())) {
       table.unregister(name, process);
-    }
-    Integer bytes = charged.remove(name);
-    if (bytes != null) {
-      resources.charge(-bytes);
     }
   }
 
   /** Call it when the term is over. The exit of the process releases the claims. */
   void close() {
     claimed.clear();
-    List.copyOf(charged.keySet()).forEach(this::forget);
+    missing.clear();
     restoreMore();
   }
 }

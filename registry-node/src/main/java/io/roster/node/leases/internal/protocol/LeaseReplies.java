@@ -30,7 +30,7 @@ final class LeaseReplies {
     return new Failed(Problem.FULL, "the limit of %d %s is reached".formatted(count, things));
   }
 
-  static Failed noRoom(String things) {
-    return new Failed(Problem.FULL, "the node's budget has no room for more " + things);
+  static Failed noRoom(String cause) {
+    return new Failed(Problem.FULL, cause);
   }
 }

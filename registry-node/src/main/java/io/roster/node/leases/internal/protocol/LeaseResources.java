@@ -1,6 +1,8 @@
 package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import java.util.Map;
 import java.util.Optional;
 
 /** What hosting a lease takes from its node. No method blocks. */
@@ -8,8 +10,14 @@ public interface LeaseResources {
   /** Starts a process, whose end is {@link ClientLeaseInput.Exited}. Empty at the limit. */
   Optional<Pid> startProcess();
 
-  boolean hasRoom(long bytes);
+  /** Why the cluster has no room for another lease. */
+  default Optional<String> refusalOfLease() {
+    return Optional.empty();
+  }
 
-  /** Counts bytes in the budget, whether or not they fit. Negative ones are given back. */
-  void charge(long bytes);
+  /** Why it has no room for a name, or for the new metadata of one that the lease has. */
+  default Optional<String> refusal(
+      ProcessName name, Map<String, String> metadata, boolean isUpdate) {
+    return Optional.empty();
+  }
 }

@@ -138,9 +138,14 @@ public sealed interface ClaimRow {
 
   record Full(List<Claim> claims, Optional<Claim> winner, List<Claim> reservations)
       implements ClaimRow {
+    /** One of its claims or reservations. */
+    public Claim any() {
+      return winner.orElseGet((claims.isEmpty() ? reservations : claims)::getFirst);
+    }
+
     @Override
     public String name() {
-      return winner.orElseGet((claims.isEmpty() ? reservations : claims)::getFirst).name().value();
+      return any().name().value();
     }
 
     @Override

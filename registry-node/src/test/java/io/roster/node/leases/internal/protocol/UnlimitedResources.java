@@ -16,12 +16,4 @@ final class UnlimitedResources implements LeaseResources {
   public Optional<Pid> startProcess() {
     return Optional.of(new Pid(node, ++serial));
   }
-
-  @Override
-  public boolean hasRoom(long bytes) {
-    return true;
-  }
-
-  @Override
-  public void charge(long bytes) {}
 }

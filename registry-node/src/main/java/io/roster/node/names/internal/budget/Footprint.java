@@ -1,0 +1,89 @@
+package io.roster.node.names.internal.budget;
+
+import io.roster.core.identity.NodeId;
+import io.roster.net.codec.internal.collection.PackedMetadata;
+import io.roster.node.names.internal.table.ClaimRow;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The heap that something takes. The constants are measured with the JVM options of {@code roster
+ * node}.
+ *
+ * @param everywhere bytes on each node, with half of what only the owner's node keeps
+ * @param stored bytes of each of the name store's copies
+ */
+record Footprint(long everywhere, long stored) {
+  static final Footprint NONE = new Footprint(0, 0);
+  static final int LEASE_BYTES = 2_400;
+
+  private static final int COPIES = 3;
+
+  /** Partitions are not spread evenly. */
+  private static final double SKEW = 1.1;
+
+  private static final int ROW_BYTES = 120;
+  private static final int STORED_BYTES = 200;
+  private static final int METADATA_BYTES = 100;
+  private static final int STORED_LABEL_BYTES = 4;
+
+  /** A row that is objects and not bytes. */
+  private static final int UNPACKED_BYTES = 150;
+
+  /** The entry in the lease's record, and room to move it to another node. */
+  private static final int LEASED_BYTES = 300;
+
+  static Footprint of(String name, NodeId node, Map<String, String> metadata, boolean isLeased) {
+    int text = bytes(name);
+    long everywhere = ROW_BYTES + 3L * text + (isLeased ? LEASED_BYTES + text : 0);
+    if (text != name.length() || name.contains("?")) {
+      everywhere += UNPACKED_BYTES;
+    }
+    long stored = STORED_BYTES + 2L * (text + node.name().value().length());
+    if (metadata instanceof PackedMetadata packed) {
+      // An eighth more, for the parts of snapshots and the partitions that are under way.
+      int labels = bytes(packed.texts()) * 9 / 8;
+      everywhere += METADATA_BYTES + labels;
+      stored += labels + (long) STORED_LABEL_BYTES * packed.size();
+    }
+    return new Footprint(everywhere, stored);
+  }
+
+  /** Rival claims do not count, because they are brief. */
+  static Footprint of(@Nullable ClaimRow row) {
+    return switch (row) {
+      case null -> NONE;
+      case ClaimRow.Packed it ->
+          of(it.name(), it.rest().node(), it.rest().metadata(), it.token() != 0);
+      case ClaimRow.Full it ->
+          of(it.name(), it.any().owner().node(), it.any().metadata(), !it.reservations().isEmpty());
+    };
+  }
+
+  /** The greater of its sizes in UTF-8 and in a string. */
+  private static int bytes(String text) {
+    int utf8 = text.length();
+    int width = 1;
+    for (int i = 0; i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (c >= 0x80) {
+        utf8 += c < 0x800 ? 1 : 2;
+        width = c > 0xff ? 2 : width;
+      }
+    }
+    return Math.max(utf8, width * text.length());
+  }
+
+  Footprint plus(Footprint other) {
+    return new Footprint(everywhere + other.everywhere, stored + other.stored);
+  }
+
+  Footprint minus(Footprint other) {
+    return new Footprint(everywhere - other.everywhere, stored - other.stored);
+  }
+
+  /** The bytes on the fullest of so many nodes. */
+  long onOneOf(int nodes) {
+    return everywhere + (nodes <= COPIES ? stored : (long) (stored * SKEW * COPIES / nodes));
+  }
+}
