@@ -27,6 +27,7 @@ import io.roster.node.hazelcast.HazelcastOptions;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.hazelcast.port.MemberSecurity;
 import io.roster.node.health.internal.HealthPart;
+import io.roster.node.health.internal.SickNodes;
 import io.roster.node.http.internal.HttpPort;
 import io.roster.node.http.internal.MessageRoutes;
 import io.roster.node.internal.Databases;
@@ -84,7 +85,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
         && options.dataDirectory().isEmpty()) {
       arbiter.foundAtOnce();
     }
-    var store = ForwardingNameStore.start(arbiter.store(), transport);
+    var store = ForwardingNameStore.start(arbiter.store(), transport, SickNodes.of(system));
     Optional<Upgrade.Setup> upgrade =
         database.isPresent() ? Optional.empty() : Optional.of(upgrade(arbiter, gossip, transport));
     var ports =
@@ -103,6 +104,12 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     // clients
     var fleet = services.fleet();
     var clients = services.acceptClients(transport, options.clientOwns(), system.timers());
+    arbiter.follow(
+        SickNodes.of(system),
+        () ->
+            database.isEmpty()
+                && (!fleet.types().isEmpty()
+                    || fleet.admin().memoryStatus().filter(it -> it.bytes() > 0).isPresent()));
     arbiter.looking(fleet.admin().side()::hasStrangers);
     fleet.admin().standingWatch().whileOutside(side -> clients.sendAway(links.addressesOf(side)));
     links.open(clients::members);

@@ -1,5 +1,6 @@
 package io.roster.node.hazelcast;
 
+import com.hazelcast.cluster.Address;
 import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.cluster.MembershipListener;
 import com.hazelcast.core.HazelcastInstance;
@@ -9,7 +10,6 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
-import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
@@ -17,7 +17,6 @@ import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.record.RecordStore;
 import io.roster.node.fleet.internal.standin.StandIn;
 import io.roster.node.hazelcast.internal.Copies;
-import io.roster.node.hazelcast.internal.Exclusions;
 import io.roster.node.hazelcast.internal.Failover;
 import io.roster.node.hazelcast.internal.Founding;
 import io.roster.node.hazelcast.internal.GossipDiscovery;
@@ -26,22 +25,23 @@ import io.roster.node.hazelcast.internal.HazelcastVersion;
 import io.roster.node.hazelcast.internal.MemberAttributes;
 import io.roster.node.hazelcast.internal.MixedVersions;
 import io.roster.node.hazelcast.internal.PartitionBatches;
-import io.roster.node.hazelcast.internal.ReturnedNodes;
-import io.roster.node.hazelcast.internal.ViewGuard;
-import io.roster.node.hazelcast.internal.ViewRepair;
-import io.roster.node.hazelcast.internal.Views;
+import io.roster.node.hazelcast.internal.faults.ClusterTime;
+import io.roster.node.hazelcast.internal.faults.Quarantine;
+import io.roster.node.hazelcast.internal.faults.StoreGuards;
+import io.roster.node.hazelcast.internal.faults.StoreProbe;
+import io.roster.node.hazelcast.internal.faults.ViewKeeper;
 import io.roster.node.hazelcast.internal.names.HazelcastNameStore;
 import io.roster.node.hazelcast.internal.workers.Departure;
 import io.roster.node.hazelcast.internal.workers.HazelcastPartitions;
 import io.roster.node.hazelcast.internal.workers.HazelcastRecordStore;
 import io.roster.node.hazelcast.internal.workers.ReplicaTable;
 import io.roster.node.hazelcast.port.MemberPort;
+import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.internal.NameStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -87,10 +87,10 @@ public final class HazelcastArbiter implements AutoCloseable {
   private final Membership membership;
   private final Ticker ticker;
   private final NodeId self;
-  private final Exclusions exclusions;
-  private final ReturnedNodes returned;
-  private final ViewGuard namesGuard;
-  private final ViewGuard recordsGuard;
+  private final Quarantine quarantine;
+  private final StoreGuards guards;
+  private final ViewKeeper views;
+  private final ClusterTime time = new ClusterTime();
   private final HazelcastNameStore names;
   final HazelcastRecordStore records;
   private final HazelcastPartitions partitions;
@@ -109,16 +109,12 @@ public final class HazelcastArbiter implements AutoCloseable {
   private volatile boolean refusesOld;
   private volatile boolean hasYielded;
   private volatile boolean isUnknown;
-  private volatile Predicate<NodeName> isRelayed = _ -> false;
+  private volatile BooleanSupplier holdsStates = () -> true;
 
   // Only the arbiter thread writes the following fields.
   private volatile InetSocketAddress bound;
 
-  private volatile ViewRepair repair;
-
   private volatile boolean isWaitingForVersion;
-
-  private @Nullable Thread search;
 
   private long checks;
 
@@ -142,12 +138,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     this.bound = freeAddress(listen);
     this.offeredNanos = ticker.nowNanos();
     this.notBeforeNanos = offeredNanos;
-    this.repair = ViewRepair.within(options.rebuildAfter());
-    this.exclusions = new Exclusions(ticker);
-    this.namesGuard = new ViewGuard(membership, () -> instance, this::decidesNames);
     this.names = new HazelcastNameStore(HazelcastConfigs.NAMES_MAP, this::namesUnavailableReason);
-    this.returned = new ReturnedNodes(ticker);
-    this.recordsGuard = new ViewGuard(membership, () -> instance, ViewGuard::isMostOf);
     this.records =
         new HazelcastRecordStore(HazelcastConfigs.RECORDS_MAP, this::recordsUnavailableReason);
     this.partitions =
@@ -159,6 +150,10 @@ public final class HazelcastArbiter implements AutoCloseable {
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("arbiter@" + self.name()).factory());
     this.failover = new Failover(membership, ticker, thread, () -> instance, maps);
+    this.quarantine = new Quarantine(membership, ticker, failover);
+    this.guards = new StoreGuards(membership, ticker, () -> instance, quarantine);
+    this.views = new ViewKeeper(membership, ticker, options.rebuildAfter(), quarantine, guards);
+    port.filterPackets(this::hears);
     records.migrations().onCompleted(failover::migrated);
     records.migrations().onFailed(failover::migrationFailed);
   }
@@ -194,13 +189,26 @@ public final class HazelcastArbiter implements AutoCloseable {
    * Tells the arbiter which nodes are reachable only through a relay. Hazelcast cannot use relays.
    */
   public void relayed(Predicate<NodeName> isRelayed) {
-    this.isRelayed = isRelayed;
+    views.relayed(isRelayed);
+  }
+
+  /**
+   * Keeps the nodes that are set aside out of Hazelcast.
+   *
+   * @param holdsStates whether Hazelcast may hold states of workers
+   * @hidden Internal: public only for Roster's own packages.
+   */
+  public void follow(SickNodes sick, BooleanSupplier holdsStates) {
+    this.holdsStates = holdsStates;
+    quarantine.follow(sick);
+    sick.probeStoreWith(new StoreProbe(membership, this::running)::probe);
+    sick.onChange(() -> failover.later(0, this::check));
   }
 
   /** Tells the arbiter that a link is up. If it is relayed, Hazelcast's connection may be cut. */
   public void linked(NodeId peer) {
-    if (isRelayed.test(peer.name())) {
-      failover.linkRelayed(isRelayed);
+    if (views.isRelayed(peer.name())) {
+      failover.linkRelayed(views::isRelayed);
     }
   }
 
@@ -221,47 +229,22 @@ public final class HazelcastArbiter implements AutoCloseable {
 
   /** The nodes missing from Hazelcast, if there is no other difference and names still work. */
   public Set<String> workingWithout() {
-    var seen = members();
-    var views = Views.compare(self, membership.members(), seen);
-    boolean works = ViewGuard.decidesNames(membership.members(), seen) || cannotReach(views);
-    return works && views.gone().isEmpty() && views.strangers().isEmpty()
-        ? views.missing()
-        : Set.of();
+    return views.workingWithout(members());
   }
 
-  /** Called when a view has changed, before the next operation uses it. */
-  private boolean decidesNames(List<Member> gossip, Collection<String> hazelcast) {
-    exclusions.update(
-        Set.copyOf(hazelcast), Views.compare(self, gossip, List.copyOf(hazelcast)).missing());
-    return ViewGuard.decidesNames(gossip, hazelcast);
+  private boolean hears(Address sender) {
+    time.check();
+    return !quarantine.ignores(sender);
   }
 
   private @Nullable String namesUnavailableReason() {
-    String reason = namesGuard.get();
-    return reason == null && exclusions.areRecent()
-        ? "Hazelcast has just excluded several nodes"
-        : reason;
+    time.check();
+    return guards.ofNames();
   }
 
-  /** A merge saves the records after the cluster has left its active state. */
   private @Nullable String recordsUnavailableReason() {
-    String reason = recordsGuard.get();
-    try {
-      if (running().filter(HazelcastInternals::isActive).isEmpty()) {
-        return reason == null ? "Hazelcast is merging" : reason;
-      }
-      boolean isSplitEnding =
-          reason != null
-              && membership.isInContact()
-              && returned.isMostOfOthers(membership.members(), members());
-      return isSplitEnding ? null : reason;
-    } catch (HazelcastInstanceNotActiveException e) {
-      return reason;
-    }
-  }
-
-  private boolean cannotReach(Views views) {
-    return views.missing().stream().map(Views::nameOf).anyMatch(isRelayed);
+    time.check();
+    return guards.ofRecords();
   }
 
   public NameStore store() {
@@ -298,9 +281,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   }
 
   private Optional<HazelcastInternals> running() {
-    return Optional.ofNullable(instance)
-        .filter(member -> member.getLifecycleService().isRunning())
-        .map(HazelcastInternals::new);
+    return HazelcastInternals.ifRunning(instance);
   }
 
   /** Whether every entry has its backups. Blocks while it asks the other members. */
@@ -346,7 +327,7 @@ public final class HazelcastArbiter implements AutoCloseable {
 
   /** How long Hazelcast and gossip have disagreed, across restarts. Zero before the first join. */
   public Duration disagreement() {
-    return repair.lasting(ticker.nowNanos());
+    return views.disagreement();
   }
 
   /** How often a disagreement has caused a restart of the member. */
@@ -363,7 +344,9 @@ public final class HazelcastArbiter implements AutoCloseable {
   }
 
   private List<NodeName> possibleSuccessors() {
-    return members().size() > 1
+    // A node that is set aside has only outdated copies, unless it has been the side of a split.
+    boolean isOutdated = quarantine.standsAside() && !guards.returned.hasAny();
+    return members().size() > 1 || isOutdated
         ? List.of()
         : membership.members().stream()
             .filter(it -> it.isUp() && !it.id().equals(self) && !it.metadata().leaving())
@@ -419,11 +402,12 @@ public final class HazelcastArbiter implements AutoCloseable {
       case MemberEvent.Suspected _ -> failover.later(0, () -> failover.silent(node));
       case MemberEvent.Refuted _ -> failover.later(0, () -> failover.recovered(node));
       case MemberEvent.Down _ -> {
-        returned.onDown(node, membership.members());
+        guards.returned.onDown(node, membership.members());
         failover.later(0, failover::nodeFailed);
+        failover.later(0, this::applyVerdict);
       }
       case MemberEvent.Up _ -> {
-        returned.onUp(node);
+        guards.returned.onUp(node);
         failover.later(0, () -> failover.recovered(node));
         failover.later(0, this::check);
       }
@@ -434,7 +418,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   /** Checks now and schedules the next check. */
   private void check() {
     checkOnce();
-    boolean isIdle = isReady() && repair.differing().isEmpty();
+    boolean isIdle = isReady() && views.agrees() && !quarantine.isPending();
     long busyMillis = hasStarted || isWaitingForVersion ? CHECK_MILLIS : START_CHECK_MILLIS;
     long current = ++checks;
     failover.later(
@@ -451,6 +435,8 @@ public final class HazelcastArbiter implements AutoCloseable {
       if (closed || isLeaving) {
         return;
       }
+      time.check(); // or all members would seem silent, and get heartbeats with a wrong time
+      applyVerdict();
       port.logRefusals();
       mixedVersions.log(membership.members());
       maps.forEach(PartitionBatches::refuseOverdue);
@@ -461,7 +447,6 @@ public final class HazelcastArbiter implements AutoCloseable {
         startIfAllowed();
       } else if (!current.getLifecycleService().isRunning()) {
         LOG.warn("name store: the Hazelcast member of {} has stopped, restarting it", self);
-        repair = repair.ended(ticker.nowNanos());
         drop();
       } else {
         compare(current);
@@ -496,7 +481,7 @@ public final class HazelcastArbiter implements AutoCloseable {
       case OTHER_VERSION -> {
         isWaitingForVersion = true;
         offeredNanos = ticker.nowNanos();
-        repair = ViewRepair.within(options.rebuildAfter());
+        views.reset();
       }
     }
   }
@@ -512,6 +497,7 @@ public final class HazelcastArbiter implements AutoCloseable {
       started.getCluster().addMembershipListener(new OnMembershipChange(this::membersChanged));
       var internals = new HazelcastInternals(started);
       internals.cancelPolling();
+      time.steady(internals);
       internals.onConnections(failover::connectionChanged, failover::connectionLost);
       if (!hasStarted && !closed) {
         hasStarted = true;
@@ -526,7 +512,6 @@ public final class HazelcastArbiter implements AutoCloseable {
       shutDown(started);
       return;
     }
-    search = null;
     instance = started;
     isWaitingForVersion = false;
     use(started);
@@ -603,7 +588,7 @@ public final class HazelcastArbiter implements AutoCloseable {
 
   /** Stops the writes of a split's side first, or the saved records could lack one. */
   private void saveRecords() {
-    returned.onMerge();
+    guards.returned.onMerge();
     records.save();
   }
 
@@ -620,6 +605,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   }
 
   private void drop() {
+    views.ended();
     var current = instance;
     instance = null;
     use(null);
@@ -629,76 +615,27 @@ public final class HazelcastArbiter implements AutoCloseable {
     }
   }
 
+  private void applyVerdict() {
+    var member = running();
+    quarantine.update(
+        member.map(HazelcastInternals::members).orElse(List.of()),
+        () ->
+            member
+                .filter(_ -> holdsStates.getAsBoolean())
+                .map(it -> new ReplicaTable(it.node()).holders())
+                .orElse(List.of()));
+  }
+
   private void compare(HazelcastInstance current) {
-    var internals = new HazelcastInternals(current);
-    var hazelcast = internals.members();
-    var views = Views.compare(self, membership.members(), hazelcast);
-    exclusions.update(Set.copyOf(hazelcast), views.missing());
-    boolean isOutnumbered = !ViewGuard.isMostOf(membership.members(), hazelcast);
-    if (isOutnumbered != membership.self().metadata().arbiterOutnumbered()) {
-      membership.updateMetadata(metadata -> metadata.withArbiterOutnumbered(isOutnumbered));
+    var member = new HazelcastInternals(current);
+    boolean lacksStates = quarantine.standsAside() && holdsStates.getAsBoolean();
+    if (views.align(member, this::readyAddresses, names.shouldYield())) {
+      rebuilds.incrementAndGet();
+      saveRecords();
+      drop();
+    } else if (!lacksStates && !views.mayMergeSoon(member.members())) {
+      copies.watch(current);
     }
-    if (cannotReach(views)) {
-      // If it joined, writes would stall until Hazelcast has excluded a member again.
-      repair = repair.ended(ticker.nowNanos());
-    } else if (!views.missing().isEmpty()) {
-      internals.connect(readyAddresses());
-      // A third of the time until a rebuild is for the names, and the rest for the merge.
-      if (!names.shouldYield()
-          || disagreement().compareTo(options.rebuildAfter().dividedBy(3)) > 0) {
-        startMergeSearch(internals);
-      }
-    }
-    if (views.missing().isEmpty() || !workingWithout().isEmpty()) {
-      copies.watch(current); // otherwise this member may be about to merge
-    }
-    resumeHeartbeats(internals, views);
-    var step = repair.compare(views, ticker.nowNanos());
-    repair = step.next();
-    switch (step.action()) {
-      case ViewRepair.Wait() -> {}
-      case ViewRepair.Suspect(var nodes) -> {
-        if (!failover.hasSuspects()) {
-          internals.suspect(nodes);
-        }
-      }
-      case ViewRepair.Rebuild() -> {
-        LOG.warn(
-            "name store: Hazelcast sees {} and gossip {}, restarting the local member",
-            hazelcast,
-            views.expected());
-        rebuilds.incrementAndGet();
-        saveRecords();
-        drop();
-      }
-    }
-  }
-
-  /**
-   * Two members that suspect each other send each other no heartbeats. The master would exclude one
-   * of them even though their connection works again.
-   */
-  private void resumeHeartbeats(HazelcastInternals internals, Views views) {
-    var silent = internals.silentMembers();
-    internals.heartbeat(
-        node ->
-            silent.contains(node)
-                && views.expected().contains(node)
-                && !isRelayed.test(Views.nameOf(node)));
-  }
-
-  /** Runs one search at a time on its own thread, because a merge must not delay failover. */
-  private void startMergeSearch(HazelcastInternals internals) {
-    if (search != null && search.isAlive()) {
-      return;
-    }
-    search =
-        Thread.ofPlatform()
-            .daemon()
-            .name("arbiter-merge@" + self.name())
-            .uncaughtExceptionHandler(
-                (_, e) -> LOG.debug("name store: merge failed, will retry", e))
-            .start(internals::searchOthers);
   }
 
   /** A member that joins gets its share of all records, which would slow the names' snapshots. */
@@ -707,13 +644,15 @@ public final class HazelcastArbiter implements AutoCloseable {
       hasYielded = true;
       names.awaitTurn(JOIN_YIELD);
     }
-    return readyAddresses();
+    // Nobody would reply to a node that is set aside. It starts alone, and merges later.
+    return quarantine.isKeptOut() ? List.of() : readyAddresses();
   }
 
   private List<InetSocketAddress> readyAddresses() {
     return membership.members().stream()
         .filter(member -> member.isUp() && !member.id().equals(self))
         .filter(member -> member.metadata().arbiterReady())
+        .filter(member -> !quarantine.ignores(member.id().name()))
         .filter(member -> HazelcastVersion.of(member).equals(version))
         .filter(member -> !refusesOld || !StandIn.isOld(member))
         .map(member -> member.metadata().arbiterAddress())

@@ -11,6 +11,7 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
+import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
@@ -41,6 +42,7 @@ public final class ForwardingNameStore implements NameStore {
 
   private final NameStore local;
   private final Transport transport;
+  private final SickNodes sick;
   private final Executor submitter;
 
   /** Needs no timeout: the peer's store replies in bounded time, or the link goes down. */
@@ -51,7 +53,8 @@ public final class ForwardingNameStore implements NameStore {
    */
   private final AtomicInteger choice = new AtomicInteger();
 
-  private ForwardingNameStore(NameStore local, Transport transport) {
+  private ForwardingNameStore(NameStore local, Transport transport, SickNodes sick) {
+    this.sick = sick;
     this.local = local;
     this.transport = transport;
     // Keeps store calls off the I/O threads, which also send heartbeats.
@@ -60,7 +63,16 @@ public final class ForwardingNameStore implements NameStore {
 
   /** Wraps {@code local} and starts serving the operations that peers forward. */
   public static NameStore start(NameStore local, Transport transport) {
-    var store = new ForwardingNameStore(local, transport);
+    return start(local, transport, new SickNodes());
+  }
+
+  /**
+   * Forwards nothing to a node that is set aside.
+   *
+   * @hidden Internal: public only for Roster's own packages.
+   */
+  public static NameStore start(NameStore local, Transport transport, SickNodes sick) {
+    var store = new ForwardingNameStore(local, transport, sick);
     transport.onFrames(Feature.NAME_STORE, store::receive);
     transport.onLinks(Transport.LinkListener.of(_ -> {}, store::linkDown));
     return store;
@@ -82,6 +94,7 @@ public final class ForwardingNameStore implements NameStore {
     var peers =
         transport.peers().stream()
             .filter(peer -> transport.protocol(peer.name()) >= PROTOCOL_MIN)
+            .filter(peer -> !sick.isAside(peer.name()))
             .sorted(Comparator.comparing(NodeId::name))
             .toList();
     if (peers.isEmpty()) {

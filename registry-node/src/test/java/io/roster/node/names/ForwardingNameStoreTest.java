@@ -6,11 +6,13 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.junit.internal.InMemoryNameStore;
 import io.roster.net.transport.LoopbackNetwork;
+import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.claim.SampleClaims;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NameStoreContract;
 import io.roster.node.names.internal.StoreAnswer;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,19 @@ class ForwardingNameStoreTest implements NameStoreContract {
   @Override
   public NameStore other() {
     return inside;
+  }
+
+  @Test
+  void a_peer_that_is_set_aside_is_not_asked() {
+    var sick = new SickNodes();
+    sick.setAside(Set.of(network.join(new NodeId(new NodeName("deaf"), 1)).self().name()));
+    var store =
+        ForwardingNameStore.start(
+            unavailable(), network.join(new NodeId(new NodeName("z"), 1)), sick);
+    network.linkAll();
+    var claim = SampleClaims.claim("z", 1, 1);
+
+    assertThat(ask(store, take(claim))).isEqualTo(new StoreAnswer.Granted(claim));
   }
 
   @Test

@@ -108,6 +108,7 @@ import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.fleet.internal.upgrade.UpgradeHost;
 import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
 import io.roster.node.fleet.internal.upgrade.wire.DesiredWire;
+import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.NameEvent;
 import io.roster.worker.WorkerType;
 import java.util.List;
@@ -539,11 +540,14 @@ final class FleetAssembly {
       var _ = ports.quorum().onChange(() -> loop.execute(() -> {}));
     }
     ports.membership().subscribe(event -> loop.execute(() -> members.onMember(event.member())));
+    var sick = SickNodes.of(system);
+    sick.onChange(() -> loop.execute(() -> node.onAside(sick.aside())));
     ports.beforeMonitors().subscribe(members::beforeMonitors);
     var _ = ports.names().watchAll((NameEvent.Listener & Inline) this::onName);
     loop.execute(
         () -> {
           members.onMember(ports.membership().self());
+          node.onAside(sick.aside());
           node.setTypes(types.runnable());
         });
     return fleet;

@@ -16,7 +16,7 @@ public final class Exclusions {
    * Hazelcast excludes a silent member after three seconds at the earliest; links are relayed after
    * eight at the latest.
    */
-  static final Duration WAIT = Duration.ofSeconds(6);
+  public static final Duration WAIT = Duration.ofSeconds(6);
 
   private final Ticker ticker;
   private Set<String> before = Set.of();

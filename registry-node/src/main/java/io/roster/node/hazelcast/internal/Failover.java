@@ -8,10 +8,10 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
-import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -141,19 +141,25 @@ public final class Failover {
   }
 
   private void nodeFailed(int pollsLeft) {
-    if (pollsLeft > 0 && hasSuspects()) {
-      later(SUSPECT_POLL_MILLIS, () -> nodeFailed(pollsLeft - 1));
-    } else {
-      withMember(
-          internals ->
-              internals.suspect(
-                  Views.compare(self, membership.members(), internals.members()).gone()));
-      repeat(
-          () -> {
-            withMember(HazelcastInternals::resumeMigration);
-            failStalled(_ -> true);
-          });
-    }
+    withMember(
+        internals -> {
+          var members = internals.members();
+          if (pollsLeft > 0 && Views.hasSuspect(membership.members(), members)) {
+            later(SUSPECT_POLL_MILLIS, () -> nodeFailed(pollsLeft - 1));
+          } else {
+            drop(Views.compare(self, membership.members(), members).gone());
+          }
+        });
+  }
+
+  /** Has Hazelcast replace these members, and ends the waits for them. */
+  public void drop(Collection<String> nodes) {
+    withMember(internals -> internals.suspect(nodes));
+    repeat(
+        () -> {
+          withMember(HazelcastInternals::resumeMigration);
+          failStalled(_ -> true);
+        });
   }
 
   /** Excludes one end of a connection that has failed, after its link has moved to a relay. */
@@ -187,10 +193,6 @@ public final class Failover {
     } catch (RejectedExecutionException e) {
       // The arbiter is closed.
     }
-  }
-
-  public boolean hasSuspects() {
-    return membership.members().stream().anyMatch(m -> m.state() == MemberState.SUSPECT);
   }
 
   /** Repeats the action while Hazelcast promotes backups and may wait for dead members. */

@@ -14,6 +14,7 @@ import com.hazelcast.internal.cluster.impl.operations.HeartbeatOp;
 import com.hazelcast.internal.networking.nio.NioNetworking;
 import com.hazelcast.internal.networking.nio.NioThread;
 import com.hazelcast.internal.nio.ConnectionListener;
+import com.hazelcast.internal.partition.operation.HasOngoingMigration;
 import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.tcp.TcpServer;
@@ -36,12 +37,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Access to the internal API of Hazelcast 5.7.0. Identifies members by node id, because their UUIDs
@@ -55,8 +58,17 @@ public record HazelcastInternals(HazelcastInstance instance) {
   private static final Pattern NODE =
       Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}#[1-9][0-9]{0,17}");
 
+  /** About a second, for a member that is just joining. */
+  private static final int PING_TRIES = 20;
+
   /** One and a half heartbeat intervals. */
   private static final long MISSED_HEARTBEAT_MILLIS = 3_000;
+
+  public static Optional<HazelcastInternals> ifRunning(@Nullable HazelcastInstance instance) {
+    return Optional.ofNullable(instance)
+        .filter(member -> member.getLifecycleService().isRunning())
+        .map(HazelcastInternals::new);
+  }
 
   /** The node ids of the members, oldest first. */
   public List<String> members() {
@@ -168,6 +180,50 @@ public record HazelcastInternals(HazelcastInstance instance) {
   }
 
   /**
+   * Succeeds only if the other member counts this one as a member. Any cheap operation would do.
+   */
+  public CompletableFuture<Boolean> ping(Address member) {
+    var operation = new HasOngoingMigration();
+    var done = new CompletableFuture<Boolean>();
+    var _ =
+        engine()
+            .getOperationService()
+            .createInvocationBuilder(operation.getServiceName(), operation, member)
+            .setTryCount(PING_TRIES)
+            .setAsync()
+            .invoke()
+            .handleAsync(
+                (_, failure) ->
+                    failure == null ? done.complete(true) : done.completeExceptionally(failure),
+                Runnable::run);
+    if (Thread.currentThread() instanceof NioThread) {
+      wakeWriters();
+    }
+    return done;
+  }
+
+  /**
+   * Passes on a result once another member has taken part, which the owner or the backup normally
+   * has. A master that the others have dropped removes them one by one. Meanwhile it still lists a
+   * majority, but writes some partitions without a backup.
+   */
+  <T> CompletionStage<T> witnessed(int partition, T result) {
+    var cluster = node().getClusterService();
+    var replicas = node().getPartitionService().getPartition(partition, false);
+    Address backup = replicas.getReplicaAddress(1);
+    if (cluster.getSize() == 1
+        || !replicas.isLocal()
+        || (backup != null && cluster.getMember(backup) != null)) {
+      return CompletableFuture.completedFuture(result);
+    }
+    return cluster.getMembers().stream()
+        .filter(member -> !member.localMember())
+        .findFirst()
+        .map(other -> ping(other.getAddress()).thenApply(_ -> result))
+        .orElseGet(() -> CompletableFuture.completedFuture(result));
+  }
+
+  /**
    * The thread that reads a response also sends the next batch. If that write leaves work for the
    * output thread, Hazelcast takes the one I/O thread for the other and wakes nobody, so the whole
    * connection would stall for up to a second.
@@ -211,7 +267,7 @@ public record HazelcastInternals(HazelcastInstance instance) {
   }
 
   /** The node id of the member at this address, if there is one. */
-  Optional<String> nodeAt(Address address) {
+  public Optional<String> nodeAt(Address address) {
     return Optional.ofNullable(node().getClusterService().getMember(address))
         .map(HazelcastInternals::attribute);
   }
@@ -327,7 +383,7 @@ public record HazelcastInternals(HazelcastInstance instance) {
     for (var member : List.copyOf(instance.getCluster().getMembers()).reversed()) {
       var node = member.getAttribute(MemberAttributes.NODE);
       if (!member.localMember() && node != null && nodes.contains(node)) {
-        cluster.suspectMember(member, "gossip says that node " + node + " is gone", true);
+        cluster.suspectMember(member, "node " + node + " is gone or set aside", true);
       }
     }
   }

@@ -136,7 +136,9 @@ public abstract class PartitionBatches<O, A> {
     queue.flight = flight;
     CompletionStage<List<A>> running;
     try {
-      running = run(current, partition, Lists.transform(sent, Waiting::operation));
+      running =
+          run(current, partition, Lists.transform(sent, Waiting::operation))
+              .thenComposeAsync(answers -> current.witnessed(partition, answers), Runnable::run);
     } catch (RuntimeException e) {
       running = CompletableFuture.failedFuture(e);
     }

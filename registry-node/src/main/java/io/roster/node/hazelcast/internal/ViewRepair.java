@@ -25,7 +25,7 @@ public record ViewRepair(Duration bound, Optional<Difference> differing) {
   private static final long RETURN_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** The timeout starts when the difference begins, and again after each restart. */
-  record Difference(long sinceNanos, long timeoutStartNanos) {}
+  public record Difference(long sinceNanos, long timeoutStartNanos) {}
 
   public sealed interface Action {}
 

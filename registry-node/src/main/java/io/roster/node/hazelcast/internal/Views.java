@@ -3,6 +3,7 @@ package io.roster.node.hazelcast.internal;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
+import io.roster.net.membership.MemberState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -76,6 +77,13 @@ public record Views(
         strangers,
         agree,
         turn(self, expected, missing, hazelcast, hasExtras));
+  }
+
+  /** Whether gossip suspects one of Hazelcast's members. */
+  public static boolean hasSuspect(List<Member> members, List<String> hazelcast) {
+    return members.stream()
+        .anyMatch(
+            it -> it.state() == MemberState.SUSPECT && hazelcast.contains(it.id().toString()));
   }
 
   public static NodeName nameOf(String node) {

@@ -1,5 +1,6 @@
 package io.roster.node.hazelcast.port;
 
+import com.hazelcast.cluster.Address;
 import com.hazelcast.config.EndpointConfig;
 import com.hazelcast.instance.AddressPicker;
 import com.hazelcast.instance.EndpointQualifier;
@@ -12,10 +13,14 @@ import com.hazelcast.internal.cluster.impl.JoinRequest;
 import com.hazelcast.internal.cluster.impl.VersionMismatchException;
 import com.hazelcast.internal.networking.Channel;
 import com.hazelcast.internal.networking.ChannelInitializer;
+import com.hazelcast.internal.networking.InboundHandler;
+import com.hazelcast.internal.nio.Packet;
 import com.hazelcast.internal.server.Server;
+import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.ServerContext;
 import com.hazelcast.internal.server.tcp.ChannelInitializerFunction;
 import com.hazelcast.internal.server.tcp.LocalAddressRegistry;
+import com.hazelcast.internal.server.tcp.PacketDecoder;
 import com.hazelcast.internal.server.tcp.ServerSocketRegistry;
 import com.hazelcast.internal.server.tcp.TcpServer;
 import com.hazelcast.nio.MemberSocketInterceptor;
@@ -28,6 +33,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Installs {@link MemberAcceptor}, outbound authentication and TLS into Hazelcast 5.7.0. */
@@ -107,6 +113,21 @@ final class MemberContext extends DefaultNodeContext {
         members.refused(request.getAddress().getHost(), PeerRefusedException.of(reason));
         throw e;
       }
+    }
+
+    @Override
+    public InboundHandler<?, ?>[] createInboundHandlers(
+        EndpointQualifier endpoint, ServerConnection connection, ServerContext context) {
+      Consumer<Packet> dispatcher = node.getNodeEngine().getPacketDispatcher();
+      Consumer<Packet> filter =
+          packet -> {
+            Address sender = connection.getRemoteAddress();
+            boolean isHandshake = packet.getPacketType() == Packet.Type.SERVER_CONTROL;
+            if (isHandshake || sender == null || members.hears(sender)) {
+              dispatcher.accept(packet);
+            }
+          };
+      return new InboundHandler<?, ?>[] {new PacketDecoder(connection, filter)};
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.roster.node.hazelcast.port;
 
+import com.hazelcast.cluster.Address;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.SocketInterceptorConfig;
 import com.hazelcast.core.HazelcastInstance;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +42,7 @@ public final class MemberPort {
       Collections.synchronizedMap(new WeakHashMap<>());
 
   private volatile @Nullable String requiredAttribute;
+  private volatile Predicate<Address> hears = _ -> true;
 
   public MemberPort(NodeName self, MemberSecurity security, Ticker ticker) {
     this.self = self;
@@ -71,6 +74,19 @@ public final class MemberPort {
   /** From now on, a member without this attribute cannot join. */
   public void requireAttribute(String name) {
     requiredAttribute = name;
+  }
+
+  /**
+   * Discards the packets of the senders that fail the test. It must not block.
+   *
+   * @hidden Internal: public only for Roster's own packages.
+   */
+  public void filterPackets(Predicate<Address> hears) {
+    this.hears = hears;
+  }
+
+  boolean hears(Address sender) {
+    return hears.test(sender);
   }
 
   boolean admits(Map<String, String> attributes) {

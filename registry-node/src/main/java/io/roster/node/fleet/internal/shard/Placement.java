@@ -27,6 +27,7 @@ public final class Placement {
   private final Map<NodeId, Set<String>> types = new HashMap<>();
 
   private Set<NodeId> side = Set.of();
+  private Set<NodeName> aside = Set.of();
 
   private record Candidates(Map<NodeName, Node> nodes, Ring ring) {}
 
@@ -79,11 +80,13 @@ public final class Placement {
 
   /** Whether the nodes of the side that are up have all said what they can run. */
   boolean isComplete() {
-    return side.stream().allMatch(node -> !nodes.containsKey(node) || types.containsKey(node));
+    return side.stream()
+        .filter(node -> !aside.contains(node.name()))
+        .allMatch(node -> !nodes.containsKey(node) || types.containsKey(node));
   }
 
   boolean hasSuspect() {
-    return nodes.values().stream().anyMatch(Node::isSuspect);
+    return nodes.values().stream().anyMatch(it -> it.isSuspect && !aside.contains(it.id.name()));
   }
 
   boolean isSuspect(NodeId node) {
@@ -119,6 +122,12 @@ public final class Placement {
     return update();
   }
 
+  /** These nodes are on the rings only of the types that no other node can run. */
+  boolean onAside(Set<NodeName> sick) {
+    aside = sick;
+    return update();
+  }
+
   private boolean update() {
     var able = new HashMap<String, Map<NodeName, Node>>();
     for (NodeId id : side) {
@@ -128,6 +137,11 @@ public final class Placement {
         typesOf(id)
             .forEach(
                 type -> able.computeIfAbsent(type, _ -> new HashMap<>()).put(id.name(), plain));
+      }
+    }
+    for (var among : able.values()) {
+      if (!aside.containsAll(among.keySet())) {
+        among.keySet().removeAll(aside);
       }
     }
     if (able.equals(Maps.transformValues(byType, Candidates::nodes))) {

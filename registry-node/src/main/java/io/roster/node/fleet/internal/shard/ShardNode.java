@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.shard;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.side.SideMessage;
 import io.roster.node.fleet.internal.side.WorkingSide;
@@ -100,6 +101,10 @@ public final class ShardNode implements WorkingSide.Host {
     host.side().onDown(node);
     balancer.onRings(placement.onDown(node));
     onLinkDown(node);
+  }
+
+  public void onAside(Set<NodeName> sick) {
+    balancer.onRings(placement.onAside(sick));
   }
 
   /** Sets the types that this node can run. */

@@ -5,9 +5,12 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.partition.IPartition;
 import com.hazelcast.internal.partition.impl.InternalPartitionServiceImpl;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
+import io.roster.node.hazelcast.internal.MemberAttributes;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -35,6 +38,22 @@ public record ReplicaTable(Node node) {
     return replicasByPartition(MemoryPartitions.COPIES)
         .map(it -> (int) it.stream().flatMap(Optional::stream).filter(isMember).count())
         .min(Integer::compare);
+  }
+
+  /** For each partition, the node ids of its owner and its synchronous backup. */
+  public List<Set<String>> holders() {
+    return replicasByPartition(2)
+        .map(
+            it ->
+                it.stream()
+                    .flatMap(at -> at.flatMap(this::nodeAt).stream())
+                    .collect(Collectors.toSet()))
+        .toList();
+  }
+
+  private Optional<String> nodeAt(Address address) {
+    return Optional.ofNullable(node.getClusterService().getMember(address))
+        .map(member -> member.getAttribute(MemberAttributes.NODE));
   }
 
   private Stream<List<Optional<Address>>> replicasByPartition(int count) {

@@ -29,6 +29,29 @@ final class PlacementTest {
   }
 
   @Test
+  void a_node_that_is_set_aside_gets_only_what_no_other_can_run() {
+    join(B, ROOM);
+    join(C, Set.of("lobby"));
+
+    placement.onAside(Set.of(B.name(), C.name()));
+    assertThat(places()).containsExactly(A);
+    assertThat(placement.nodesOf("lobby")).containsExactly(C);
+
+    placement.onAside(Set.of());
+    assertThat(places()).containsExactlyInAnyOrder(A, B);
+  }
+
+  @Test
+  void the_flaps_of_a_node_that_is_set_aside_delay_no_move() {
+    join(B, ROOM);
+    placement.onAside(Set.of(B.name()));
+
+    assertThat(placement.onDown(B)).isFalse();
+    assertThat(placement.onUp(new Placement.Node(B, 1, false, true))).isFalse();
+    assertThat(placement.hasSuspect()).isFalse();
+  }
+
+  @Test
   void shards_belong_on_nodes_that_are_up_and_know_their_type() {
     join(B, ROOM);
     join(C, Set.of("lobby"));
