@@ -20,8 +20,9 @@ import java.util.Set;
  * ignores newer information, or is newer than both. Order and repetition of inputs therefore do not
  * matter.
  *
- * <p>A reported death counts only after the node has verified it, and accusations from dead members
- * do not count. Only rows that the step mentions are compared; the digest covers the others.
+ * <p>A reported death, or a suspicion by a recent suspect, counts only after the node has verified
+ * it, and accusations from dead members do not count. Only rows that the step mentions are
+ * compared; the digest covers the others.
  */
 final class MergeCheck {
 
@@ -105,8 +106,9 @@ final class MergeCheck {
               before.filter(row -> row.id().equals(about) && follows(row, since)).isEmpty()
                   || now.filter(row -> !isBefore(row, about, version, MemberState.ALIVE))
                       .isPresent();
-          case Rumor.Accused(NodeId about, long version, MemberState state, _) ->
-              before
+          case Rumor.Accused(NodeId about, long version, MemberState state, var accusers) ->
+              (state == MemberState.SUSPECT && node.swim().doubts(accusers))
+                  || before
                       .filter(row -> row.id().equals(about) && isCredible(row, state, received))
                       .isEmpty()
                   || now.filter(row -> !isBefore(row, about, version, state)).isPresent();

@@ -2,7 +2,10 @@ package io.roster.testkit.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.net.membership.GossipOptions;
+import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.internal.swim.GossipEffect;
 import io.roster.net.membership.internal.swim.GossipInput;
 import io.roster.testkit.sim.LinkQuality;
@@ -11,10 +14,11 @@ import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Dead members are also probed over streams. */
+/** Gossip with a member whose datagrams do not pass. */
 class ReturnWithoutUdpTest {
 
   @ParameterizedTest
@@ -39,6 +43,73 @@ class ReturnWithoutUdpTest {
       simulation.runFor(Duration.ofSeconds(12));
       assertThat(cluster.running()).allMatch(node -> node.swim().members().equals(view));
     }
+  }
+
+  @Test
+  void a_node_without_udp_is_noticed_and_survives_a_pause() {
+    var cluster = cluster(1, 3);
+    var sick = cluster.node("n0");
+    var well = cluster.node("n1").swim();
+    dropDatagrams(cluster, sick, false, false);
+    cluster.simulation().runFor(Duration.ofSeconds(2));
+    assertThat(well.members())
+        .map(it -> it.id().name())
+        .filteredOn(well::lacksUdp)
+        .containsExactly(sick.name());
+    List<MemberEvent> events = eventsBeside(sick, cluster);
+
+    cluster.pause(sick, Duration.ofMillis(1_200));
+    cluster.simulation().runFor(Duration.ofSeconds(5));
+
+    assertThat(sick.swim().isInContact()).isTrue();
+    assertThat(events).isNotEmpty().noneMatch(MemberEvent.Down.class::isInstance);
+  }
+
+  @Test
+  void a_node_without_udp_finds_a_seed_that_was_unreachable_at_first() {
+    var cluster = cluster(1, 2);
+    var seed = cluster.node("n0").address();
+    cluster.network().cut(seed, GossipSim.address(7));
+    var sick = cluster.start(new NodeId(new NodeName("late"), 1), 7, List.of(seed));
+    dropDatagrams(cluster, sick, false, false);
+    cluster.simulation().runFor(Duration.ofSeconds(5));
+
+    cluster.network().heal();
+    cluster.simulation().runFor(Duration.ofSeconds(10));
+
+    assertThat(sick.swim().upCount()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3", "10"})
+  void a_node_that_is_often_deaf_gets_no_other_suspected(int nodes) {
+    var cluster = cluster(1, nodes);
+    var sick = cluster.node("n0");
+    List<MemberEvent> events = eventsBeside(sick, cluster);
+    for (int round = 0; round < 4; round++) {
+      cluster.nodes().forEach(node -> cluster.network().cutOneWay(node.address(), sick.address()));
+      cluster.simulation().runFor(Duration.ofSeconds(1));
+      cluster.network().heal();
+      cluster.simulation().runFor(Duration.ofSeconds(3));
+      if (round == 0) { // its first accusations may arrive before it is suspected itself
+        events.removeIf(event -> !(event instanceof MemberEvent.Down));
+      }
+    }
+
+    assertThat(events).map(event -> event.member().id()).containsOnly(sick.id());
+  }
+
+  private static List<MemberEvent> eventsBeside(SimNode sick, GossipSim cluster) {
+    var events = new ArrayList<MemberEvent>();
+    cluster.observe(
+        (node, _, effects) -> {
+          for (GossipEffect effect : effects) {
+            if (!node.equals(sick) && effect instanceof GossipEffect.Announce(var event)) {
+              events.add(event);
+            }
+          }
+        });
+    return events;
   }
 
   /** In ten seconds: about three a second for each dead member, and one from each live one. */

@@ -3,6 +3,7 @@ package io.roster.net.membership.internal.swim;
 import io.roster.core.identity.NodeName;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,12 +15,15 @@ final class Contacts {
   /** So many probes in a row do not lose all their datagrams by chance. */
   private static final int STREAMS_WITHOUT_UDP = 4;
 
+  private static final long DOUBT_NANOS = Duration.ofSeconds(10).toNanos();
+
   private static final class Contact {
     long receivedAtNanos = NEVER;
     long answeredAtNanos = NEVER;
     long answeredIndirectlyAtNanos = NEVER;
     long roundTripNanos;
     int streamsOnly;
+    long troubledAtNanos = NEVER;
   }
 
   private final Map<NodeName, Contact> byName = new HashMap<>();
@@ -51,6 +55,17 @@ final class Contacts {
     if (!lacksUdp(name)) {
       of(name).streamsOnly++;
     }
+  }
+
+  /** It has become a suspect, or has returned from a suspicion or a death. */
+  void troubled(NodeName name, long nowNanos) {
+    of(name).troubledAtNanos = nowNanos;
+  }
+
+  /** A member that was just suspected itself may well be the cause of its own failed probes. */
+  boolean areDoubtful(List<NodeName> accusers, long nowNanos) {
+    var contact = accusers.size() == 1 ? byName.get(accusers.getFirst()) : null;
+    return contact != null && nowNanos - contact.troubledAtNanos < DOUBT_NANOS;
   }
 
   boolean lacksUdp(NodeName name) {

@@ -129,6 +129,13 @@ final class Reconnect {
         missing.add(seed);
       }
     }
+    var unknown = missing.stream().filter(seed -> !seedOwners.containsKey(seed)).toList();
+    // For a path without UDP. One at a time, so that absent hosts do not use up the few syncs.
+    if (!unknown.isEmpty()
+        && streams.syncs() == 0
+        && context.random.nextInt(context.table.upCount()) == 0) {
+      sync.with(unknown.get(context.random.nextInt(unknown.size())));
+    }
     for (int i = SEEDS_PER_TICK; i > 0 && !missing.isEmpty(); i--) {
       var seed = missing.remove(context.random.nextInt(missing.size()));
       context.sendBare(

@@ -156,6 +156,11 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     return context.contacts.lacksUdp(name);
   }
 
+  /** Whether a suspicion with only these accusers is verified before it counts. */
+  public boolean doubts(List<NodeName> accusers) {
+    return context.contacts.areDoubtful(accusers, context.nowNanos);
+  }
+
   /** Includes this node. */
   public int upCount() {
     return context.table.upCount();
@@ -297,6 +302,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
         context.contacts.received(who.name(), context.nowNanos);
         streams.probe(stream).ifPresent(sequence -> prober.streamAnswered(sequence, who));
         reconnect.streamAnswered(stream, who.name());
+        context.table.get(who).filter(it -> lacksUdp(who.name())).ifPresent(sync::insteadOfRumors);
         streams.close(stream);
       }
       case StreamMessage.Compare compare -> sync.compare(stream, compare);

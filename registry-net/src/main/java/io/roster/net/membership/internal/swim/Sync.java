@@ -25,6 +25,7 @@ import java.util.Optional;
 final class Sync {
 
   private static final int SYNCS_MAX = 4;
+  private static final int PROBES_PER_SYNC = 4;
 
   private final Context context;
   private final View view;
@@ -79,6 +80,13 @@ final class Sync {
     context.table.pick(members, member -> member.state() == MemberState.ALIVE).stream()
         .map(Member::gossipAddress)
         .forEach(this::with);
+  }
+
+  /** A member without UDP gets no rumors, not even its own accusation, so sync with it often. */
+  void insteadOfRumors(Member member) {
+    if (member.state() == MemberState.SUSPECT || context.random.nextInt(PROBES_PER_SYNC) == 0) {
+      with(member.gossipAddress());
+    }
   }
 
   /** Requests one entry. The digest does not cover addresses. */

@@ -112,7 +112,13 @@ final class View {
         // The codec rejects this state.
       }
       case SUSPECT -> {
-        if (update.version() >= entry.version()) {
+        if (update.version() < entry.version()) {
+          return;
+        }
+        if (entry.state() == MemberState.ALIVE
+            && context.contacts.areDoubtful(update.accusers(), context.nowNanos)) {
+          prober.accept(entry.id().name(), Prober.Check.verify(update, false));
+        } else {
           suspect(entry, update.version(), update.accusers());
         }
       }
@@ -233,6 +239,9 @@ final class View {
     metadataVersions.remove(entry.id().name());
     context.table.put(update, 0);
     context.spread(rumor);
+    if (entry.state() != MemberState.ALIVE) {
+      context.contacts.troubled(entry.id().name(), context.nowNanos);
+    }
     switch (entry.state()) {
       case DEAD, LEFT -> {
         context.announce(new MemberEvent.Up(update));
@@ -260,6 +269,7 @@ final class View {
       case ALIVE -> {
         var suspect = entry.with(MemberState.SUSPECT, version);
         context.table.put(suspect, 0);
+        context.contacts.troubled(name, context.nowNanos);
         context.announce(new MemberEvent.Suspected(suspect));
         suspicions.begin(suspect, others);
         if (!others.contains(context.self.name())) {
