@@ -2,14 +2,20 @@ package io.roster.deploy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import com.google.common.io.Resources;
+import io.roster.core.identity.NodeName;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.health.internal.SickNodes;
+import io.roster.node.health.internal.protocol.Diagnosis;
+import io.roster.node.health.internal.protocol.Symptom;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
 import io.roster.worker.Worker;
@@ -21,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -113,10 +120,16 @@ class MonitoringIT {
     try (var node = RosterNode.start(options, type)) {
       assertThat(node.awaitReady(TIMEOUT)).isTrue();
       node.worker(type, "one").call(Ping::new, TIMEOUT).orElseThrow();
+      var sick = Map.of(new NodeName("b"), Set.of(Symptom.NO_UDP));
+      SickNodes.of(node.system()).publish(new Diagnosis(sick, Set.of()));
       var metrics = URI.create("http://" + HostPort.of(node.adminAddress()) + "/metrics");
-      try (var text = metrics.toURL().openStream()) {
-        return new String(text.readAllBytes(), UTF_8).lines().toList();
-      }
+      return await()
+          .atMost(TIMEOUT)
+          .until(
+              () -> Resources.readLines(metrics.toURL(), UTF_8),
+              lines ->
+                  lines.contains(
+                      "roster_member_sick{member=\"b\",node=\"a\",symptom=\"no_udp\"} 1.0"));
     }
   }
 }

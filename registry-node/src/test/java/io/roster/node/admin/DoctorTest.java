@@ -2,13 +2,17 @@ package io.roster.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.identity.NodeName;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.NameRow;
 import io.roster.node.admin.NodeView.WorkerRow;
+import io.roster.node.health.internal.protocol.Diagnosis;
+import io.roster.node.health.internal.protocol.Symptom;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -148,6 +152,17 @@ class DoctorTest {
 
     assertThat(check.ok()).isTrue();
     assertThat(check.detail()).endsWith("not responding: c");
+  }
+
+  @Test
+  void a_sick_node_is_a_warning_even_while_it_seems_dead() {
+    var b = new NodeName("b");
+    var diagnosis = new Diagnosis(Map.of(b, Set.of(Symptom.FLAPPING)), Set.of(b));
+
+    assertThat(Doctor.examineNodes(List.of(member("b", 9, "dead")), List.of(), diagnosis))
+        .allMatch(Check::ok)
+        .extracting(Check::detail)
+        .contains("warning: b is sick and set aside: flapping");
   }
 
   private static Check protocols(MemberRow... members) {

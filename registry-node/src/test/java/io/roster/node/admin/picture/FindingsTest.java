@@ -185,6 +185,20 @@ class FindingsTest {
     assertThat(verdict.headline()).startsWith(headline);
   }
 
+  @Test
+  void a_sick_node_is_the_first_warning() {
+    var from =
+        new Findings.Viewpoint(
+            "a", "healed", QuorumHealth.OFF, Map.of(), List.of(), List.of("b is sick"));
+    var none =
+        new Findings.Workers(
+            Map.of(), 0, 0, 0, 0, 0, StoredStates.NONE, false, DeadLetterCount.NONE);
+
+    assertThat(Findings.verdict(from, List.of(up("a"), up("b")), none, Optional.empty()))
+        .returns("warn", Verdict::level)
+        .returns("b is sick", Verdict::headline);
+  }
+
   private static Verdict verdict(
       String notReady, List<NodeStatus> nodes, Findings.Workers workers) {
     return Findings.verdict(from(notReady, QuorumHealth.OFF), nodes, workers, Optional.empty());
