@@ -51,7 +51,7 @@ public final class AdminCommands {
       description = {
         "Shows the processes of one node, including its own parts.",
         "The supervisor 'roster' runs the parts roster.gossip, roster.links, roster.names,",
-        "roster.lookups, roster.groups, roster.workers, roster.clients and roster.admin."
+        "roster.health, roster.lookups, roster.groups, roster.workers, roster.clients and roster.admin."
       })
   static int ps(@Mixin AdminConsole admin, @Mixin ListOptions options) {
     return admin.list(

@@ -151,6 +151,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
       peer.isClockOff =
           Math.abs(pong.epochMillis() - epochMillis) > CLOCK_OFFSET_MAX_MILLIS + error;
       peer.allowsAside = pong.allowsAside();
+      peer.onReply(now);
       trips.replied(now, norm.limit());
     }
   }

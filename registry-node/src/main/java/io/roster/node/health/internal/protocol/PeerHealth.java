@@ -36,8 +36,10 @@ final class PeerHealth {
   private final Outages outages;
   private final Set<Symptom> accusation = EnumSet.noneOf(Symptom.class);
   private Member member;
-  private long startedAt;
-  private boolean wasReady;
+
+  /** The end of its start, in which it may be slow. */
+  private long warmAt;
+
   private long aliveUntil;
   private long sickAt;
   private int relapses = -1;
@@ -50,7 +52,7 @@ final class PeerHealth {
     data = new RoundTrips(times, now);
     store = new RoundTrips(times, now);
     outages = new Outages(times);
-    startedAt = now;
+    warmAt = now + times.memory();
     aliveUntil = now;
     paddedAt = now;
     sickAt = now;
@@ -58,18 +60,24 @@ final class PeerHealth {
 
   void update(Member next, long now) {
     if (!next.id().equals(member.id())) {
-      startedAt = now;
-      wasReady = false;
+      warmAt = now + times.memory();
     }
     if (isAlive()) {
       aliveUntil = now;
     }
     member = next;
-    wasReady |= next.metadata().arbiterReady();
+
     if (isAlive()) {
       outages.end(now);
     } else if (!isUp()) {
       store.cancel(); // Hazelcast drops a dead member, and takes its time to merge with it again
+    }
+  }
+
+  /** A start ends soon after both Hazelcast and the links work, in either order. */
+  void onReply(long now) {
+    if (member.metadata().arbiterReady()) {
+      warmAt = Math.min(warmAt, now + times.slow());
     }
   }
 
@@ -116,7 +124,7 @@ final class PeerHealth {
    * @param isDisputed whether a judge that seems well finds this peer slow
    */
   void judge(Norm norm, boolean isDisputed, long now) {
-    if (isAlive() && !isAccused() && isStartingOrStopping(now)) {
+    if (isUp() && !isAccused() && isStartingOrStopping(now)) {
       control.excuse(now);
       store.excuse(now);
       return;
@@ -144,8 +152,7 @@ final class PeerHealth {
   }
 
   private boolean isStartingOrStopping(long now) {
-    return (!wasReady && now - startedAt < times.memory())
-        || (member.metadata().leaving() && !member.metadata().arbiterReady());
+    return now < warmAt || (member.metadata().leaving() && !member.metadata().arbiterReady());
   }
 
   private Optional<Symptom> harm(Norm norm, long now) {
@@ -156,7 +163,9 @@ final class PeerHealth {
     }
     if (onLink >= slow) {
       // TCP repeats a dropped large packet for ever, and all behind it on that connection waits.
-      boolean smallOnesPass = data.promptInARow() >= SMALL_PROBES;
+      boolean smallOnesPass =
+          data.promptInARow() >= SMALL_PROBES
+              || accusation.equals(Set.of(Symptom.NO_LARGE_PACKETS));
       return Optional.of(smallOnesPass ? Symptom.NO_LARGE_PACKETS : Symptom.SLOW_REPLIES);
     }
     if (store.lateness(now, norm.limit) >= slow) {

@@ -167,6 +167,18 @@ class HealthMachineTest {
   }
 
   @Test
+  void a_node_has_thirty_seconds_to_open_its_links() {
+    cluster.afflict(2, (_, _, _, _) -> NEVER);
+    cluster.run(10);
+    cluster.startsWith(2, JudgedCluster.metadata(HealthMessage.PROTOCOL));
+    cluster.run(29_000);
+    assertThat(cluster.everSick).isEmpty();
+
+    cluster.run(6_000);
+    assertAside(2, Symptom.SLOW_REPLIES);
+  }
+
+  @Test
   void a_node_returns_by_itself_and_waits_longer_each_time() {
     var waits = new ArrayList<Long>();
     for (int i = 0; i < 3; i++) {
