@@ -18,22 +18,27 @@ import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseMessage.Answer;
 import io.roster.node.leases.internal.message.LeaseMessage.Call;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
+import io.roster.node.leases.internal.message.LeaseMessage.Delivered;
 import io.roster.node.leases.internal.message.LeaseMessage.Drop;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
+import io.roster.node.leases.internal.message.LeaseMessage.Head;
 import io.roster.node.leases.internal.message.LeaseMessage.Mark;
 import io.roster.node.leases.internal.message.LeaseMessage.Merged;
 import io.roster.node.leases.internal.message.LeaseMessage.Names;
 import io.roster.node.leases.internal.message.LeaseMessage.Offer;
+import io.roster.node.leases.internal.message.LeaseMessage.Piece;
 import io.roster.node.leases.internal.message.LeaseMessage.Promised;
 import io.roster.node.leases.internal.message.LeaseMessage.Query;
 import io.roster.node.leases.internal.message.LeaseMessage.Seen;
 import io.roster.node.leases.internal.message.LeaseMessage.Synced;
 import io.roster.node.leases.internal.message.LeaseMessage.Touch;
+import io.roster.node.leases.internal.message.LeaseMessage.Want;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeaseVersion;
 import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.leases.internal.message.NameVersions;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +67,11 @@ class LeaseFuzzTest {
                   3,
                   Optional.of(new LeaseOrigin("l", "t", "::1", 4))),
               new Grant(KEY, 1, NAME),
+              new Head(
+                  new Copy(KEY, 10, TERM, List.of(VERSION), 1, "", true, 3, Optional.empty()), -7),
+              new Want(KEY, 1, NameVersions.of(List.of(VERSION))),
+              new Piece(KEY, 1, List.of(NAME)),
+              new Delivered(KEY, 1, NameVersions.of(List.of(VERSION)), Optional.empty()),
               new Drop(KEY, 1, NAME.name(), VERSION, true),
               new Touch(KEY, 1, VERSION),
               new End(KEY, "why", true, List.of(VERSION)),

@@ -86,4 +86,25 @@ public sealed interface LeaseMessage {
 
   /** A change of no name. It records that the holder is alive, and its generation. */
   record Touch(LeaseKey key, long generation, LeaseVersion version) implements LeaseMessage {}
+
+  /**
+   * Stands for a {@link Copy} whose names have this {@link NameVersions#hash}. It and the following
+   * messages need link protocol 7.
+   */
+  record Head(Copy copy, long namesHash) implements LeaseMessage {}
+
+  /** Asks for the names that a {@link Head} has left out. It replaces an earlier request. */
+  record Want(LeaseKey key, long id, NameVersions known) implements LeaseMessage {}
+
+  /** A part of the reply to a {@link Want}. Other messages may come between the parts. */
+  record Piece(LeaseKey key, long id, List<LeasedName> names) implements LeaseMessage {}
+
+  /**
+   * Ends the reply to a {@link Want}, and counts as a {@link Copy} that is sent now.
+   *
+   * @param gone the names that were known or sent, and that the record lacks
+   * @param copy empty if the lease has ended
+   */
+  record Delivered(LeaseKey key, long id, NameVersions gone, Optional<Copy> copy)
+      implements LeaseMessage {}
 }

@@ -20,18 +20,22 @@ import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseMessage.Answer;
 import io.roster.node.leases.internal.message.LeaseMessage.Call;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
+import io.roster.node.leases.internal.message.LeaseMessage.Delivered;
 import io.roster.node.leases.internal.message.LeaseMessage.Drop;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
+import io.roster.node.leases.internal.message.LeaseMessage.Head;
 import io.roster.node.leases.internal.message.LeaseMessage.Mark;
 import io.roster.node.leases.internal.message.LeaseMessage.Merged;
 import io.roster.node.leases.internal.message.LeaseMessage.Names;
 import io.roster.node.leases.internal.message.LeaseMessage.Offer;
+import io.roster.node.leases.internal.message.LeaseMessage.Piece;
 import io.roster.node.leases.internal.message.LeaseMessage.Promised;
 import io.roster.node.leases.internal.message.LeaseMessage.Query;
 import io.roster.node.leases.internal.message.LeaseMessage.Seen;
 import io.roster.node.leases.internal.message.LeaseMessage.Synced;
 import io.roster.node.leases.internal.message.LeaseMessage.Touch;
+import io.roster.node.leases.internal.message.LeaseMessage.Want;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseSummary;
 import io.roster.node.leases.internal.message.LeaseTerm;
@@ -99,7 +103,10 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     hosted = new HostedLeases(peers, agenda, records, rounds, table, resources, effects::add);
     replication =
         new LeaseReplication(
-            peers, records, key -> hosted.find(key).filter(HostedLease::isRunning).isPresent());
+            peers,
+            agenda,
+            records,
+            key -> hosted.find(key).filter(HostedLease::isRunning).isPresent());
     calls = new LeaseCalls(peers, effects::add);
     router = new LeaseRouter(peers, agenda, records, replication, rounds, hosted, calls);
     orphans = new LeaseOrphans(peers, agenda, records, hosted, rounds);
@@ -129,6 +136,11 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   public List<ClientLeaseEffect> tick(long nowNanos) {
     advance(nowNanos);
     router.repeat();
+    for (LeaseChannel channel : peers.channels()) {
+      if (channel.mayUpload()) {
+        replication.upload(channel, key -> rounds.uploaded(channel, key));
+      }
+    }
     rounds.flush();
     for (LeaseChannel channel : List.copyOf(peers.channels())) {
       if (channel.needsRestart()) {
@@ -183,6 +195,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
         orphans.reviewAll();
       }
       case ClientLeaseInput.LinkDown(NodeId peer) -> {
+        peers.channel(peer).ifPresent(replication::linkLost);
         peers.linkDown(peer);
         records.linkLost(peer);
         setMerged(peer, false);
@@ -245,6 +258,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     }
     LeaseChannel.Arrival arrival = channel.accept(batch);
     if (arrival == LeaseChannel.Arrival.RESTART) {
+      channel.downloads.resume();
       calls.abandonAll(channel.peer);
     }
     if (arrival != LeaseChannel.Arrival.GAP) {
@@ -258,23 +272,27 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     switch (message) {
       case Names(var names) -> channel.names.addAll(names);
       case Copy copy -> {
-        replication.copied(from, copy, channel.names, agenda.now());
+        replication.copied(from, copy, channel.names);
         channel.names.clear();
       }
+      case Head head -> replication.headed(channel, head);
+      case Want want -> channel.uploads.received(want);
+      case Piece piece -> channel.downloads.received(piece);
+      case Delivered end ->
+          channel.downloads.received(
+              end, names -> end.copy().ifPresent(copy -> replication.copied(from, copy, names)));
+      // These would skip the changes before them. The download has them all.
+      case Grant it when channel.downloads.isActive(it.key()) -> {}
+      case Drop it when channel.downloads.isActive(it.key()) -> {}
+      case Touch it when channel.downloads.isActive(it.key()) -> {}
       case Grant grant -> replication.granted(grant);
       case Drop drop -> replication.dropped(drop);
       case Touch touch -> replication.touched(touch);
       case End end -> replication.ended(from, end);
       case Promised(LeaseKey key, LeaseTerm term) -> replication.promised(from, key, term);
       case Query(LeaseKey key) -> replication.queried(from, key);
-      case Synced() -> {
-        channel.isSynced = true;
-        channel.add(new Merged());
-      }
-      case Merged() -> {
-        records.merged(from);
-        setMerged(from, true);
-      }
+      case Synced() -> channel.downloads.whenIdle(() -> synced(channel));
+      case Merged() -> channel.downloads.whenIdle(() -> merged(from));
       case Mark(long round) -> rounds.marked(channel, round);
       case Seen(long round) -> rounds.seen(channel, round);
       case Call(long id, OfLease request, long since) ->
@@ -287,6 +305,16 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
           hosted.offered(offer, reply -> peers.send(from, new Answer(offer.id(), reply)));
       case Answer(long id, RegistryReply reply) -> calls.answered(id, reply);
     }
+  }
+
+  private static void synced(LeaseChannel channel) {
+    channel.isSynced = true;
+    channel.add(new Merged());
+  }
+
+  private void merged(NodeId peer) {
+    records.merged(peer);
+    setMerged(peer, true);
   }
 
   private void receiveFromOld(NodeId from, RegistryWire.BetweenNodes message) {

@@ -199,6 +199,10 @@ final class HostedLease {
     if (expiry != null) {
       expiry.cancel();
     }
+    refuseEarlyRenewals();
+  }
+
+  void refuseEarlyRenewals() {
     takeEarlyRenewals().forEach(reply -> reply.accept(LeaseReplies.NOT_HERE));
   }
 }

@@ -210,11 +210,15 @@ final class HostedLeases {
   private void afterRound(HostedLease lease, Consumer<RegistryReply> onFailure, Runnable next) {
     lease.writer.confirm(
         outcome -> {
-          if (outcome == LeaseRounds.Outcome.FAILED) {
+          if (outcome != LeaseRounds.Outcome.FAILED) {
+            next.run();
+          } else if (lease.writer.isOver() || isLeaving || !peers.holdsQuorum()) {
             resign(lease);
             onFailure.accept(LeaseReplies.UNCONFIRMED);
           } else {
-            next.run();
+            // What was sent is still on its way, and a new bid would only queue behind it.
+            lease.refuseEarlyRenewals();
+            afterRound(lease, onFailure, next);
           }
         });
   }

@@ -1,39 +1,62 @@
 package io.roster.node.leases.internal.protocol;
 
+import com.google.common.collect.Iterables;
 import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Machine;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseBatch;
+import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseMessage.Call;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
+import io.roster.node.leases.internal.message.LeaseMessage.Delivered;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
+import io.roster.node.leases.internal.message.LeaseMessage.Head;
 import io.roster.node.leases.internal.message.LeaseMessage.Names;
+import io.roster.node.leases.internal.message.LeaseMessage.Piece;
+import io.roster.node.leases.internal.message.LeaseMessage.Want;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.leases.internal.transfer.NameDownloads;
+import io.roster.node.leases.internal.transfer.NameUploads;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 
 /**
  * The ordered messages to and from one linked node, in batches. Nothing is sent twice. If a frame
  * is lost or the queue overflows, the sender starts a new session, which begins with all its
  * records. An idle channel sends nothing.
+ *
+ * <p>The names that the peer wants enter the queue in slices, of which two are unacknowledged at
+ * most. So other messages never wait behind more, here or in the link.
  */
 final class LeaseChannel {
   private static final int BATCH_BYTES = 128 << 10;
   private static final int WINDOW_BYTES = 1 << 20;
+  private static final int SLICES_MAX = 2;
+  private static final int PART_NAMES = 32;
+  private static final int HEADS_PROTOCOL = 7;
 
-  /** What may wait beyond the records of a new session. */
-  private static final int QUEUE_BYTES_MAX = 64 << 20;
+  /** What may wait beyond the records of a new session. Whole copies need four times as much. */
+  private static final int QUEUE_BYTES_MAX = 16 << 20;
 
   private static final long PROBE_NANOS = 500_000_000L;
   private static final long GAP = -1;
 
   final NodeId peer;
+  final boolean readsHeads;
+  final NameDownloads downloads = new NameDownloads(this::add);
+  final NameUploads uploads;
+
+  /** The records whose upload is not confirmed, each with the first round that follows it. */
+  final SequencedMap<LeaseKey, Long> uploaded = new LinkedHashMap<>();
 
   /** The names of the {@link Copy} that arrives next. */
   final List<LeasedName> names = new ArrayList<>();
@@ -60,6 +83,8 @@ final class LeaseChannel {
   private final int batchBytes;
   private final int windowBytes;
   private final int queueBytesMax;
+  private final ArrayDeque<Long> sliceEnds = new ArrayDeque<>();
+  private final int partNames;
   private long unsentBytes;
   private long unsentBytesMax;
   private long session;
@@ -78,11 +103,14 @@ final class LeaseChannel {
     GAP
   }
 
-  LeaseChannel(NodeId peer, ProtocolLimits limits) {
+  LeaseChannel(NodeId peer, int protocol, ProtocolLimits limits) {
     this.peer = peer;
+    readsHeads = protocol >= HEADS_PROTOCOL;
+    partNames = limits.of(PART_NAMES, 1);
+    uploads = new NameUploads(this::add, partNames);
     batchBytes = limits.of(BATCH_BYTES, 256);
     windowBytes = limits.of(WINDOW_BYTES, 2_048);
-    queueBytesMax = limits.of(QUEUE_BYTES_MAX, 16_384);
+    queueBytesMax = limits.of((readsHeads ? 1 : 4) * QUEUE_BYTES_MAX, 16_384);
   }
 
   /** {@code opening} must add the first messages. */
@@ -93,6 +121,8 @@ final class LeaseChannel {
     isRefused = false;
     unsent.clear();
     unsentBytes = 0;
+    sliceEnds.clear();
+    downloads.resume();
     opening.run();
     unsentBytesMax = unsentBytes + queueBytesMax;
   }
@@ -106,10 +136,37 @@ final class LeaseChannel {
     unsentBytes += bytes(message);
   }
 
+  void addWhole(Copy copy, Collection<LeasedName> all) {
+    Iterables.partition(all, partNames).forEach(part -> add(new Names(part)));
+    add(copy);
+  }
+
+  /** Whether the two records of the lease may differ, even after a round that the peer has seen. */
+  boolean isTransferring(LeaseKey key) {
+    return downloads.isActive(key) || uploads.isActive(key) || uploaded.containsKey(key);
+  }
+
+  boolean hasTransfers() {
+    return !(downloads.isIdle() && uploads.isIdle() && uploaded.isEmpty());
+  }
+
+  boolean mayUpload() {
+    return !uploads.isIdle() && sliceEnds.size() < SLICES_MAX;
+  }
+
+  void uploadSlice(NameUploads.Source source) {
+    long end = unsentBytes + batchBytes;
+    while (!uploads.isIdle() && unsentBytes < end) {
+      uploads.step(source);
+    }
+    sliceEnds.add(sent + unsentBytes);
+  }
+
   Arrival accept(LeaseBatch batch) {
     if (batch.ackSession() == session) {
       isRefused |= batch.ack() < 0;
       acknowledged = Math.max(acknowledged, batch.ack());
+      sliceEnds.removeIf(end -> end <= acknowledged);
     }
     boolean isRestart = peerSession != 0 && batch.session() != peerSession;
     if (batch.session() != peerSession) {
@@ -136,7 +193,8 @@ final class LeaseChannel {
       }
       unsentBytes -= sent - from;
       probeNanos = nowNanos + PROBE_NANOS;
-      send.accept(batch(from, sent - acknowledged >= windowBytes / 2, messages));
+      boolean wantsAck = sent - acknowledged >= windowBytes / 2 || !sliceEnds.isEmpty();
+      send.accept(batch(from, wantsAck, messages));
     }
     // A lost frame shows only as a gap before the next one.
     boolean isProbe = sent > acknowledged && nowNanos >= probeNanos;
@@ -147,7 +205,7 @@ final class LeaseChannel {
   }
 
   long wakeNanos(long nowNanos) {
-    if (maySend() || owesAck || needsRestart()) {
+    if (maySend() || mayUpload() || owesAck || needsRestart()) {
       return nowNanos;
     }
     return sent > acknowledged ? probeNanos : Machine.NEVER;
@@ -166,6 +224,11 @@ final class LeaseChannel {
   private static int bytes(LeaseMessage message) {
     return switch (message) {
       case Names(var names) -> 64 + names.stream().mapToInt(LeasedName::bytes).sum();
+      case Piece piece -> bytes(new Names(piece.names()));
+      case Head head -> bytes(head.copy());
+      case Want want -> 128 + want.known().bytes();
+      case Delivered end ->
+          128 + end.gone().bytes() + end.copy().map(LeaseChannel::bytes).orElse(0);
       case Grant grant -> grant.name().bytes();
       case Call(_, Acquire acquire, _) -> LeasedName.bytes(acquire.name(), acquire.metadata());
       case Copy copy ->

@@ -62,7 +62,7 @@ final class LeasePeers {
       return Optional.empty();
     }
     old.remove(peer);
-    var channel = new LeaseChannel(peer, agenda.limits);
+    var channel = new LeaseChannel(peer, protocol, agenda.limits);
     channels.put(peer, channel);
     return Optional.of(channel);
   }

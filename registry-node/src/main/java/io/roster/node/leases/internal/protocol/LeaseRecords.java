@@ -1,20 +1,19 @@
 package io.roster.node.leases.internal.protocol;
 
-import com.google.common.collect.Iterables;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.leases.internal.message.LeaseHistory;
 import io.roster.node.leases.internal.message.LeaseKey;
-import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseMessage.Drop;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
-import io.roster.node.leases.internal.message.LeaseMessage.Names;
+import io.roster.node.leases.internal.message.LeaseMessage.Head;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.leases.internal.message.NameVersions;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.table.Reservations.Standing;
 import java.util.Collection;
@@ -31,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * of the name table equal to the records. {@link LeaseReplication} applies the changes of others.
  */
 final class LeaseRecords {
-  private static final int PART_NAMES = 32;
 
   private final LeasePeers peers;
   private final LeaseAgenda agenda;
@@ -207,10 +205,17 @@ final class LeaseRecords {
     peers.broadcast(end);
   }
 
-  void send(LeaseRecord record, boolean isHosted, Consumer<LeaseMessage> to) {
-    Iterables.partition(record.names.values(), agenda.limits.of(PART_NAMES, 1))
-        .forEach(part -> to.accept(new Names(part)));
-    to.accept(record.header(isHosted, agenda.now()));
+  /** Only older nodes get the names unasked. */
+  void send(LeaseRecord record, boolean isHosted, Collection<LeaseChannel> to) {
+    var head =
+        new Head(record.header(isHosted, agenda.now()), NameVersions.hash(record.names.values()));
+    for (LeaseChannel channel : to) {
+      if (channel.readsHeads) {
+        channel.add(head);
+      } else {
+        channel.addWhole(head.copy(), record.names.values());
+      }
+    }
   }
 
   private void toNames(NamesInput input) {

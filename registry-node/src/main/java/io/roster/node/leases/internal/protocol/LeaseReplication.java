@@ -1,5 +1,6 @@
 package io.roster.node.leases.internal.protocol;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import io.roster.core.identity.NodeId;
@@ -8,6 +9,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseMessage.Drop;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
+import io.roster.node.leases.internal.message.LeaseMessage.Head;
 import io.roster.node.leases.internal.message.LeaseMessage.Promised;
 import io.roster.node.leases.internal.message.LeaseMessage.Query;
 import io.roster.node.leases.internal.message.LeaseMessage.Synced;
@@ -15,9 +17,15 @@ import io.roster.node.leases.internal.message.LeaseMessage.Touch;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeaseVersion;
 import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.leases.internal.message.NameVersions;
+import io.roster.node.leases.internal.transfer.NameUploads;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges what other nodes say into the records, and tells them what they have missed.
@@ -26,26 +34,95 @@ import java.util.function.Predicate;
  * precedes its next {@code LeaseMessage.Seen}, so the former host confirms nothing with its help.
  */
 final class LeaseReplication {
+  /** A new session sends a smaller record whole, which costs less than a request for its names. */
+  private static final int SMALL_BYTES = 1_024;
+
+  private static final long LEFTOVER_NANOS = 30_000_000_000L;
+
   private final LeasePeers peers;
+  private final LeaseAgenda agenda;
   private final LeaseRecords records;
   private final Predicate<LeaseKey> isHosted;
 
   /** The unknown leases that this node is asking for. */
   private final Multiset<LeaseKey> queries = LinkedHashMultiset.create();
 
+  /** What had arrived when a link last broke during downloads. */
+  private Map<LeaseKey, Collection<LeasedName>> leftovers = Map.of();
+
+  private LeaseAgenda.@Nullable Timer leftoversEnd;
+
   /** {@code isHosted} gives {@link Copy#isHosted}. */
-  LeaseReplication(LeasePeers peers, LeaseRecords records, Predicate<LeaseKey> isHosted) {
+  LeaseReplication(
+      LeasePeers peers, LeaseAgenda agenda, LeaseRecords records, Predicate<LeaseKey> isHosted) {
     this.peers = peers;
+    this.agenda = agenda;
     this.records = records;
     this.isHosted = isHosted;
   }
 
   /** Adds all that this node knows, also of the leases of others, whose hosts may be gone. */
   void sync(LeaseChannel channel) {
-    records.allLive().forEach(record -> sendCopy(channel.peer, record));
+    for (LeaseRecord record : records.allLive()) {
+      if (isSmall(record)) {
+        channel.addWhole(header(record), record.names.values());
+      } else {
+        sendCopy(channel.peer, record);
+      }
+    }
     records.allEnded().forEach(channel::add);
     queries.elementSet().forEach(key -> channel.add(new Query(key)));
     channel.add(new Synced());
+  }
+
+  private boolean isSmall(LeaseRecord record) {
+    int room = agenda.limits.of(SMALL_BYTES, 1);
+    for (var names = record.names.values().iterator(); room >= 0 && names.hasNext(); ) {
+      room -= names.next().bytes();
+    }
+    return room >= 0;
+  }
+
+  private Copy header(LeaseRecord record) {
+    return record.header(isHosted.test(record.key), agenda.now());
+  }
+
+  private Collection<LeasedName> namesOf(LeaseKey key) {
+    return records.live(key).map(it -> it.names.values()).orElse(List.of());
+  }
+
+  /** Sends a slice of the names that the peer wants. {@code onSent} gets each finished record. */
+  void upload(LeaseChannel channel, Consumer<LeaseKey> onSent) {
+    channel.uploadSlice(
+        new NameUploads.Source() {
+          @Override
+          public Collection<LeasedName> names(LeaseKey key) {
+            return namesOf(key);
+          }
+
+          @Override
+          public Optional<Copy> finish(LeaseKey key) {
+            records.ended(key).ifPresent(channel::add);
+            onSent.accept(key);
+            return records.live(key).map(LeaseReplication.this::header);
+          }
+        });
+  }
+
+  void linkLost(LeaseChannel channel) {
+    var unfinished = channel.downloads.unfinished();
+    if (!unfinished.isEmpty()) {
+      dropLeftovers();
+      leftovers = unfinished;
+      leftoversEnd = agenda.after(LEFTOVER_NANOS, this::dropLeftovers);
+    }
+  }
+
+  private void dropLeftovers() {
+    leftovers = Map.of();
+    if (leftoversEnd != null) {
+      leftoversEnd.cancel();
+    }
   }
 
   /** Asks all peers for a lease, until the result is run. */
@@ -93,12 +170,40 @@ final class LeaseReplication {
     }
   }
 
-  void copied(NodeId from, Copy copy, List<LeasedName> names, long nowNanos) {
-    var theirs = records.read(copy, names, nowNanos);
+  /**
+   * The promise takes effect at once, and the rest when this node has the names, if it needs them.
+   */
+  void headed(LeaseChannel channel, Head head) {
+    Copy copy = head.copy();
+    LeaseKey key = copy.key();
+    if (channel.downloads.isActive(key)) {
+      promised(channel.peer, key, copy.promised()); // the download ends with a later copy
+    } else if (!take(channel.peer, copy, List.of(), head.namesHash() == 0)) {
+      Collection<LeasedName> mine = namesOf(key);
+      if (NameVersions.hash(mine) == head.namesHash()) {
+        copied(channel.peer, copy, List.copyOf(mine));
+      } else {
+        channel.downloads.start(
+            key, Iterables.concat(leftovers.getOrDefault(key, List.of()), mine));
+      }
+    }
+  }
+
+  void copied(NodeId from, Copy copy, List<LeasedName> names) {
+    var _ = take(from, copy, names, true);
+  }
+
+  /** Returns false if it needs the names, and has not got them. */
+  private boolean take(NodeId from, Copy copy, List<LeasedName> names, boolean hasNames) {
+    var theirs = records.read(copy, names, agenda.now());
     Optional<LeaseRecord> mine = records.live(copy.key());
     Optional<End> end = records.ended(copy.key());
     if (mine.isPresent()) {
       records.learnOrigin(mine.get(), theirs.origin);
+      if (!hasNames && mine.get().lacks(theirs, peers.hasVoters())) {
+        raise(mine.get(), theirs.promised, from);
+        return false;
+      }
       merge(from, mine.get(), theirs, copy.isHosted());
     } else if (end.isPresent() && !(copy.isHosted() && undoes(theirs, end.get()))) {
       peers.send(from, end.get());
@@ -108,9 +213,13 @@ final class LeaseReplication {
     } else if (from.equals(copy.promised().node())
         || queries.contains(copy.key())
         || !hasSynced(theirs.term().node())) {
+      if (!hasNames) {
+        return false;
+      }
       records.add(theirs);
     }
     // Otherwise its host has forgotten it, or is about to send it.
+    return true;
   }
 
   /**
@@ -150,7 +259,7 @@ final class LeaseReplication {
   /** The changes of an earlier term go to the host, and from there to all. */
   private void passOn(LeaseRecord record) {
     if (record.promised.node().equals(peers.self)) {
-      records.send(record, isHosted.test(record.key), peers::broadcast);
+      records.send(record, isHosted.test(record.key), peers.channels());
     } else {
       sendCopy(record.promised.node(), record);
     }
@@ -195,6 +304,6 @@ final class LeaseReplication {
   private void sendCopy(NodeId to, LeaseRecord record) {
     peers
         .channel(to)
-        .ifPresent(channel -> records.send(record, isHosted.test(record.key), channel::add));
+        .ifPresent(channel -> records.send(record, isHosted.test(record.key), List.of(channel)));
   }
 }

@@ -2,6 +2,7 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.internal.pace.Doubling;
 import io.roster.core.machine.Machine;
+import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Mark;
 import io.roster.node.leases.internal.message.LeaseMessage.Seen;
 import io.roster.node.names.internal.NamesInput;
@@ -9,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells when other nodes have all that this node has sent so far, and it has their objections. A
@@ -20,6 +22,9 @@ import java.util.function.Consumer;
  * it needs one peer, if there is one. It also waits briefly for all others, so that no healthy node
  * lacks a change that was confirmed. That is only a courtesy, so it skips a peer that is set aside
  * or keeps being late.
+ *
+ * <p>The names of a record travel beside the rounds. A peer does not count for that lease
+ * meanwhile. Both nodes know of the transfer before the {@link Seen} arrives that it puts in doubt.
  */
 final class LeaseRounds {
   private static final long PATIENCE_NANOS = 200_000_000L;
@@ -40,14 +45,19 @@ final class LeaseRounds {
     CONCLUSIVE
   }
 
-  private record Round(
-      long number, long startNanos, boolean wantsAll, List<Consumer<Outcome>> waiters) {}
+  private record Round(long number, long startNanos, boolean wantsAll, List<Waiter> waiters) {}
+
+  private record Waiter(@Nullable LeaseKey key, Consumer<Outcome> then) {}
+
+  /** Its round is over, but has counted a peer that may have another record of the lease. */
+  private record Straggler(Round round, Waiter waiter) {}
 
   private final LeasePeers peers;
   private final LeaseAgenda agenda;
   private final Consumer<ClientLeaseEffect> effects;
   private final ArrayDeque<Round> open = new ArrayDeque<>();
-  private List<Consumer<Outcome>> next = new ArrayList<>();
+  private final ArrayDeque<Straggler> stragglers = new ArrayDeque<>();
+  private List<Waiter> next = new ArrayList<>();
   private boolean nextWantsAll;
   private long last;
   private long lastClosed;
@@ -66,8 +76,19 @@ final class LeaseRounds {
     reviewNanos = agenda.now();
   }
 
+  /** Confirms promises and ends, but no record. */
   void confirm(Consumer<Outcome> then) {
-    next.add(then);
+    next.add(new Waiter(null, then));
+  }
+
+  void confirm(LeaseKey key, Consumer<Outcome> then) {
+    next.add(new Waiter(key, then));
+  }
+
+  /** The peer counts for the lease again when it has seen the next round. */
+  void uploaded(LeaseChannel channel, LeaseKey key) {
+    channel.uploaded.putLast(key, last + 1);
+    confirm(_ -> {});
   }
 
   /** Gives the next round its chance to be conclusive, for which it may need an excused peer. */
@@ -108,6 +129,9 @@ final class LeaseRounds {
 
   void seen(LeaseChannel channel, long round) {
     channel.seen = round;
+    while (!channel.uploaded.isEmpty() && channel.uploaded.firstEntry().getValue() <= round) {
+      channel.uploaded.pollFirstEntry();
+    }
     channel.isLagging &= round < lastClosed;
   }
 
@@ -127,7 +151,7 @@ final class LeaseRounds {
     if (!next.isEmpty()) {
       return agenda.now();
     }
-    return open.isEmpty() && isLoaded ? Machine.NEVER : reviewNanos;
+    return open.isEmpty() && stragglers.isEmpty() && isLoaded ? Machine.NEVER : reviewNanos;
   }
 
   void review() {
@@ -139,18 +163,36 @@ final class LeaseRounds {
       effects.accept(new ClientLeaseEffect.ToNames(new NamesInput.ReservationsLoaded()));
       peers.channels().forEach(channel -> marked(channel, channel.marked));
     }
+    for (int left = stragglers.size(); left > 0; left--) {
+      review(stragglers.removeFirst());
+    }
     while (!open.isEmpty()) {
       Round round = open.getFirst();
-      boolean isConfirmed = isConfirmed(round);
+      boolean isConfirmed = isConfirmed(round, null);
       if (!isConfirmed && agenda.now() - round.startNanos < TIMEOUT_NANOS) {
         return;
       }
-      close(isConfirmed ? success(round) : Outcome.FAILED);
+      close(isConfirmed ? success(round, null) : Outcome.FAILED);
+    }
+  }
+
+  private void review(Straggler straggler) {
+    Round round = straggler.round;
+    Waiter waiter = straggler.waiter;
+    if (isConfirmed(round, waiter.key)) {
+      waiter.then.accept(success(round, waiter.key));
+    } else if (agenda.now() - round.startNanos >= TIMEOUT_NANOS) {
+      waiter.then.accept(Outcome.FAILED);
+    } else {
+      stragglers.add(straggler);
     }
   }
 
   /** Call it at the loss of the quorum. No round may span two quorum leases. */
   void failAll() {
+    while (!stragglers.isEmpty()) {
+      stragglers.removeFirst().waiter.then.accept(Outcome.FAILED);
+    }
     while (!open.isEmpty()) {
       close(Outcome.FAILED);
     }
@@ -168,7 +210,15 @@ final class LeaseRounds {
         excuse(channel);
       }
     }
-    round.waiters.forEach(waiter -> waiter.accept(outcome));
+    boolean isInDoubt =
+        outcome != Outcome.FAILED && peers.channels().stream().anyMatch(LeaseChannel::hasTransfers);
+    for (Waiter waiter : round.waiters) {
+      if (isInDoubt) {
+        review(new Straggler(round, waiter));
+      } else {
+        waiter.then.accept(outcome);
+      }
+    }
   }
 
   /** A peer that is late once is awaited again as soon as it has caught up. */
@@ -187,14 +237,20 @@ final class LeaseRounds {
         && (round.wantsAll || agenda.now() >= channel.excusedUntilNanos);
   }
 
-  private boolean isConfirmed(Round round) {
+  private static boolean hasSeen(LeaseChannel channel, Round round, @Nullable LeaseKey key) {
+    return channel.seen >= round.number && (key == null || !channel.isTransferring(key));
+  }
+
+  private boolean isConfirmed(Round round, @Nullable LeaseKey key) {
     int replies = 0;
     int votes = isLoaded && peers.isVoter(peers.self) ? 1 : 0;
     for (LeaseChannel channel : peers.channels()) {
-      if (channel.seen >= round.number) {
+      if (hasSeen(channel, round, key)) {
         replies++;
         votes += peers.isVoter(channel.peer) ? 1 : 0;
-      } else if (isAwaited(channel, round) && agenda.now() - round.startNanos < PATIENCE_NANOS) {
+      } else if (isAwaited(channel, round)
+          && (key == null || !channel.uploads.isActive(key))
+          && agenda.now() - round.startNanos < PATIENCE_NANOS) {
         return false;
       }
     }
@@ -202,11 +258,11 @@ final class LeaseRounds {
     return peers.holdsQuorum() && (peers.isStrict() ? peers.isMajority(votes) : hasCopy);
   }
 
-  private Outcome success(Round round) {
+  private Outcome success(Round round, @Nullable LeaseKey key) {
     boolean isConclusive =
         peers.isStrict()
             || (peers.channels().stream()
-                    .allMatch(it -> it.seen >= round.number || peers.isAside(it.peer))
+                    .allMatch(it -> hasSeen(it, round, key) || peers.isAside(it.peer))
                 && peers.replicas().allMatch(it -> peers.isLinked(it) || peers.isAside(it)));
     return isConclusive ? Outcome.CONCLUSIVE : Outcome.CONFIRMED;
   }

@@ -357,6 +357,7 @@ final class LeaseRouter {
       Runnable endQuery = replication.query(key);
       rounds.askAll();
       rounds.confirm(
+          key,
           outcome -> {
             endQuery.run();
             boolean isCertain = outcome == LeaseRounds.Outcome.CONCLUSIVE && !isIncomplete;

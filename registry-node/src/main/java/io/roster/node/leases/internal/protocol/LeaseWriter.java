@@ -60,7 +60,7 @@ final class LeaseWriter {
   void bid(LeaseTerm after) {
     predecessor = after;
     records.promise(record, term);
-    records.send(record, false, peers::broadcast);
+    records.send(record, false, peers.channels());
   }
 
   void begin() {
@@ -74,7 +74,7 @@ final class LeaseWriter {
           }
           record.advance(new LeaseVersion(term, confirmedVersion));
         });
-    records.send(record, true, peers::broadcast);
+    records.send(record, true, peers.channels());
   }
 
   /** A grant that the holder learns of when it is confirmed. */
@@ -155,6 +155,7 @@ final class LeaseWriter {
     int pausesBefore = pauses;
     unconfirmed++;
     rounds.confirm(
+        record.key,
         ofRound -> {
           var outcome = isOver || pauses != pausesBefore ? LeaseRounds.Outcome.FAILED : ofRound;
           unconfirmed--;
@@ -200,7 +201,7 @@ final class LeaseWriter {
   void yieldToSuccessor() {
     if (!peers.hasVoters() && record.includes(new LeaseVersion(term, 0))) {
       records.update(record, this::retract);
-      records.send(record, false, peers::broadcast);
+      records.send(record, false, peers.channels());
     }
   }
 

@@ -111,8 +111,8 @@ class LeaseAgeTest {
       grant(there, new ProcessName("other"));
     }
 
-    new LeaseReplication(new LeasePeers(SELF, Set.of(), agenda), records, _ -> true)
-        .copied(node("c"), there.header(true, 0), List.of(), 0);
+    new LeaseReplication(new LeasePeers(SELF, Set.of(), agenda), agenda, records, _ -> true)
+        .copied(node("c"), there.header(true, 0), List.of());
 
     assertThat(records.ended(here.key)).isPresent();
   }

@@ -21,7 +21,8 @@ class LeaseReplicationTest {
   private final LeasePeers peers =
       new LeasePeers(new NodeId(new NodeName("a"), 1), Set.of(), agenda);
   private final LeaseRecords records = new LeaseRecords(peers, agenda, _ -> {});
-  private final LeaseReplication replication = new LeaseReplication(peers, records, _ -> false);
+  private final LeaseReplication replication =
+      new LeaseReplication(peers, agenda, records, _ -> false);
 
   @Test
   void a_host_undoes_an_expiry_only_if_it_has_all_changes() {
@@ -34,11 +35,11 @@ class LeaseReplicationTest {
     LeaseVersion change = hosted.nextVersion();
     records.apply(new LeaseMessage.End(hosted.key, "it has expired", false, List.of(change)));
 
-    replication.copied(HOST, hosted.header(true, 0), List.of(), 0);
+    replication.copied(HOST, hosted.header(true, 0), List.of());
     assertThat(records.ended(hosted.key)).isPresent();
 
     hosted.advance(change);
-    replication.copied(HOST, hosted.header(true, 0), List.of(), 0);
+    replication.copied(HOST, hosted.header(true, 0), List.of());
     assertThat(records.live(hosted.key)).isPresent();
   }
 }
