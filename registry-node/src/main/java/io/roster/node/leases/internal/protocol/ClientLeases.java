@@ -68,7 +68,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   private static final long PAUSE_NANOS = 1_000_000_000L;
 
   private final List<ClientLeaseEffect> effects = new ArrayList<>();
-  private final NameRequests table = new NameRequests(effects::add);
+  private final NameRequests table;
   private final LeaseAgenda agenda;
   private final LeasePeers peers;
   private final LeaseRecords records;
@@ -100,6 +100,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     peers = new LeasePeers(self, voters, agenda);
     records = new LeaseRecords(peers, agenda, effects::add);
     rounds = new LeaseRounds(peers, agenda, effects::add);
+    table = new NameRequests(effects::add, rounds, limits);
     hosted = new HostedLeases(peers, agenda, records, rounds, table, resources, effects::add);
     replication =
         new LeaseReplication(

@@ -12,6 +12,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Offer;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.leases.internal.transfer.WorkWindow;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,6 +26,9 @@ import java.util.function.LongSupplier;
 final class HostedLeases {
   private static final int LEASES_MAX = 65_536;
 
+  /** The adoptions at a time, which is all of them that a renewal can wait behind. */
+  private static final int BIDS_MAX = 512;
+
   private final LeasePeers peers;
   private final LeaseAgenda agenda;
   private final LeaseRecords records;
@@ -34,6 +38,7 @@ final class HostedLeases {
   private final Consumer<ClientLeaseEffect> effects;
   private final Map<LeaseKey, HostedLease> byKey = new LinkedHashMap<>();
   private final Map<Pid, HostedLease> byProcess = new HashMap<>();
+  private final WorkWindow bids;
   private boolean isLeaving;
 
   HostedLeases(
@@ -51,6 +56,7 @@ final class HostedLeases {
     this.table = table;
     this.resources = resources;
     this.effects = effects;
+    bids = new WorkWindow(agenda.limits.of(BIDS_MAX, 2));
   }
 
   Optional<HostedLease> find(LeaseKey key) {
@@ -63,6 +69,10 @@ final class HostedLeases {
 
   boolean isEmpty() {
     return byKey.isEmpty();
+  }
+
+  boolean canBidNow() {
+    return bids.hasRoom();
   }
 
   boolean isLeaving() {
@@ -151,7 +161,7 @@ final class HostedLeases {
   void offered(Offer offer, Consumer<RegistryReply> reply) {
     Optional<LeaseRecord> known =
         records.live(offer.key()).filter(it -> it.promised.equals(offer.term()));
-    if (known.isEmpty()) {
+    if (known.isEmpty() || byKey.containsKey(offer.key())) {
       reply.accept(LeaseReplies.NOT_HERE);
       return;
     }
@@ -181,7 +191,7 @@ final class HostedLeases {
     return Optional.empty();
   }
 
-  /** The first round collects the latest record, and the second stores it under the new term. */
+  /** Renewals wait for the bid, and the bid for its turn. */
   private void bid(
       LeaseRecord record,
       Pid process,
@@ -189,22 +199,45 @@ final class HostedLeases {
       LongSupplier remainingNanos,
       Consumer<RegistryReply> reply) {
     HostedLease lease = host(record, after.next(process));
+    LeaseTerm rival = record.promised;
+    bids.request(
+        () -> {
+          if (!mayBid(lease) || record.promised.isAfter(rival.vacated())) {
+            resign(lease);
+            reply.accept(LeaseReplies.NOT_HERE);
+          } else {
+            lease.writer.bid(after);
+            confirmBid(lease, remainingNanos, reply);
+          }
+          return false;
+        });
+  }
+
+  /** The first round collects the latest record, and the second stores it under the new term. */
+  private void confirmBid(
+      HostedLease lease, LongSupplier remainingNanos, Consumer<RegistryReply> reply) {
+    bids.take(1);
+    // These rounds wait for no transfer of names, so large leases cannot hold the window.
+    rounds.confirm(_ -> rounds.confirm(_ -> bids.giveBack(1)));
     Runnable serve =
         () -> {
           lease.activate();
-          lease.names.whenRestored(() -> reply.accept(new Opened("", process)));
+          lease.names.whenRestored(() -> reply.accept(new Opened("", lease.writer.term.process())));
         };
-    lease.writer.bid(after);
     afterRound(
         lease,
         reply,
         () -> {
           if (peers.isStrict()) {
-            record.beginIdle(agenda.now());
+            lease.writer.record.beginIdle(agenda.now());
           }
           lease.begin(remainingNanos.getAsLong());
           afterRound(lease, reply, serve);
         });
+  }
+
+  private boolean mayBid(HostedLease lease) {
+    return !lease.writer.isOver() && !isLeaving && peers.holdsQuorum();
   }
 
   private void afterRound(HostedLease lease, Consumer<RegistryReply> onFailure, Runnable next) {
@@ -212,7 +245,7 @@ final class HostedLeases {
         outcome -> {
           if (outcome != LeaseRounds.Outcome.FAILED) {
             next.run();
-          } else if (lease.writer.isOver() || isLeaving || !peers.holdsQuorum()) {
+          } else if (!mayBid(lease)) {
             resign(lease);
             onFailure.accept(LeaseReplies.UNCONFIRMED);
           } else {

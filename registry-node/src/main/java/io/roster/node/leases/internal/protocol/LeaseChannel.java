@@ -41,7 +41,7 @@ final class LeaseChannel {
   private static final int BATCH_BYTES = 128 << 10;
   private static final int WINDOW_BYTES = 1 << 20;
   private static final int SLICES_MAX = 2;
-  private static final int PART_NAMES = 32;
+  private static final int PART_NAMES = 8;
   private static final int HEADS_PROTOCOL = 7;
 
   /** What may wait beyond the records of a new session. Whole copies need four times as much. */

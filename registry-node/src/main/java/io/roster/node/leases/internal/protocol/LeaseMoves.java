@@ -30,6 +30,9 @@ final class LeaseMoves {
    */
   private static final int WINDOW = LeaseNames.NAMES_MAX + 1;
 
+  /** A lease counts as so many names. It is not renewed while its offer waits. */
+  private static final int LEASE_WEIGHT = 20;
+
   private static final long DRAIN_NANOS = 5_000_000L;
 
   private final LeasePeers peers;
@@ -98,7 +101,7 @@ final class LeaseMoves {
       this.lease = lease;
       record = lease.writer.record;
       term = lease.writer.term;
-      weight = 1 + record.names.size();
+      weight = LEASE_WEIGHT + record.names.size();
     }
 
     void drain() {

@@ -2,6 +2,7 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.pace.Doubling;
 import io.roster.core.naming.Registration;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -31,8 +33,9 @@ import java.util.function.Consumer;
 final class LeaseNames {
   static final int NAMES_MAX = 10_000;
   private static final int DEFERRED_MAX = 1_024;
-  private static final int RESTORING_MAX = 256;
+
   private static final long RETRY_NANOS = 100_000_000L;
+  private static final long RETRY_NANOS_MAX = 16 * RETRY_NANOS;
 
   /** For the list of locks. */
   private static final Map<String, String> LOCK_OWNER = Map.of("owner", "lease");
@@ -55,9 +58,11 @@ final class LeaseNames {
   private final Map<ProcessName, List<Runnable>> busy = new HashMap<>();
 
   private final List<Runnable> awaitingRestore = new ArrayList<>();
+  private final BooleanSupplier restorer = this::restoreNext;
   private int deferred;
   private int acquiring;
-  private int restoring;
+  private int failedRestores;
+  private boolean isBackingOff;
 
   private record Missing(Mode mode, long token, Map<String, String> metadata) {}
 
@@ -125,6 +130,7 @@ final class LeaseNames {
     if (held != null && isClaimed(name)) {
       repeat(held, metadata, reply);
     } else if (held != null || isClaimed(name) || missing.containsKey(name)) {
+      Optional.ofNullable(missing.get(name)).ifPresent(it -> restore(name, it)); // out of turn
       reply.accept(LeaseReplies.NOT_HERE); // until it is restored
     } else if (claimed.size() + missing.size() + acquiring >= NAMES_MAX) {
       reply.accept(LeaseReplies.limit(NAMES_MAX, "names and locks of a lease"));
@@ -296,22 +302,42 @@ final class LeaseNames {
       awaitingRestore.clear();
       tasks.forEach(Runnable::run);
     }
-    if (missing.isEmpty() || restoring > agenda.limits.of(RESTORING_MAX, 2) / 2) {
-      return;
+    if (!missing.isEmpty()) {
+      table.restoreInTurn(restorer);
     }
-    for (var entry : missing.entrySet()) {
-      if (restoring == agenda.limits.of(RESTORING_MAX, 2)) {
-        break;
-      }
-      ProcessName name = entry.getKey();
-      if (!busy.containsKey(name)) {
-        restoring++;
-        register(
-            name,
-            entry.getValue().metadata,
-            entry.getValue().mode,
-            result -> restored(name, result));
-      }
+  }
+
+  private boolean restoreNext() {
+    if (isBackingOff) {
+      return false;
+    }
+    var next = missing.entrySet().stream().filter(it -> !busy.containsKey(it.getKey())).findFirst();
+    next.ifPresent(it -> restore(it.getKey(), it.getValue()));
+    return next.isPresent();
+  }
+
+  private void restore(ProcessName name, Missing wanted) {
+    Runnable done = table.startRestoring(LeasedName.bytes(name.value(), wanted.metadata));
+    register(
+        name,
+        wanted.metadata,
+        wanted.mode,
+        result -> {
+          restored(name, result);
+          done.run();
+        });
+  }
+
+  private void backOff() {
+    if (!isBackingOff) {
+      isBackingOff = true;
+      var _ =
+          agenda.after(
+              Doubling.delay(RETRY_NANOS, RETRY_NANOS_MAX, failedRestores++),
+              () -> {
+                isBackingOff = false;
+                restoreMore();
+              });
     }
   }
 
@@ -321,6 +347,7 @@ final class LeaseNames {
     if (wanted == null) {
       table.unregister(name, process);
     } else if (claim.isPresent()) {
+      failedRestores = 0;
       missing.remove(name);
       claimed.add(name.value());
       if (!isInRecord(wanted)) {
@@ -338,8 +365,11 @@ final class LeaseNames {
     } else if (isLost(wanted, result)) {
       missing.remove(name);
       onLost.accept(name);
+    } else {
+      missing.remove(name);
+      missing.put(name, wanted); // behind the others
+      backOff();
     }
-    restoring--;
   }
 
   private static boolean isLost(Missing wanted, ClientLeaseInput.Registered result) {
@@ -365,11 +395,7 @@ final class LeaseNames {
           busy.remove(name);
           deferred -= waiting.size();
           waiting.forEach(Runnable::run);
-          if (missing.containsKey(name)) {
-            var _ = agenda.after(RETRY_NANOS, this::restoreMore);
-          } else {
-            restoreMore();
-          }
+          restoreMore();
         });
   }
 

@@ -86,6 +86,7 @@ final class LeaseOrphans {
   private void handle(LeaseRecord record, long nanos) {
     if (peers.isStrict()) {
       if (nanos >= TURN_NANOS * (1 + Math.min(peers.rank(record.key), TURNS_MAX))
+          && hosted.canBidNow()
           && rounds.isInTouch()) {
         hosted.adopt(record);
       }

@@ -188,10 +188,14 @@ final class LeaseWriter {
     isOver = true;
   }
 
-  /** Call it after {@link #close}. Invites the others to adopt the lease. */
+  /**
+   * Call it after {@link #close}. Invites the others to adopt the lease, if they know this term.
+   */
   void resign() {
-    records.promise(record, term.vacated());
-    peers.broadcast(new Promised(record.key, record.promised));
+    if (record.promised.equals(term)) {
+      records.promise(record, term.vacated());
+      peers.broadcast(new Promised(record.key, record.promised));
+    }
   }
 
   /**

@@ -2,20 +2,32 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.leases.internal.transfer.WorkWindow;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesInput.Mode;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** The requests of leases to this node's name table. */
 final class NameRequests {
+  /** What all leases of a node restore at a time. Reservations stand in for the rest. */
+  private static final int RESTORING_BYTES = 128 << 10;
+
+  private static final int RESTORING_NAMES = 256;
+
+  private final WorkWindow restoring;
+  private final LeaseRounds rounds;
   private final Consumer<ClientLeaseEffect> effects;
   private final Map<Long, Consumer<ClientLeaseInput.Registered>> pending = new HashMap<>();
   private long lastTicket;
 
-  NameRequests(Consumer<ClientLeaseEffect> effects) {
+  NameRequests(Consumer<ClientLeaseEffect> effects, LeaseRounds rounds, ProtocolLimits limits) {
+    restoring = new WorkWindow(limits.of(RESTORING_BYTES, 1_024));
+    this.rounds = rounds;
     this.effects = effects;
   }
 
@@ -27,6 +39,21 @@ final class NameRequests {
       Consumer<ClientLeaseInput.Registered> then) {
     pending.put(++lastTicket, then);
     effects.accept(new ClientLeaseEffect.Register(lastTicket, name, process, metadata, mode));
+  }
+
+  /** Runs {@code step} whenever it may restore a name, until it returns false. */
+  void restoreInTurn(BooleanSupplier step) {
+    restoring.request(step);
+  }
+
+  /**
+   * Counts a name that is being restored, until a round after the result has run. The new claims
+   * share the links with the rounds, so they are made no faster than the links carry them.
+   */
+  Runnable startRestoring(int bytes) {
+    int weight = Math.max(bytes, RESTORING_BYTES / RESTORING_NAMES);
+    restoring.take(weight);
+    return () -> rounds.confirm(_ -> restoring.giveBack(weight));
   }
 
   /** Needs no reply, because it precedes every later request and question. */

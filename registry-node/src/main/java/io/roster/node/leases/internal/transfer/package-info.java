@@ -1,4 +1,4 @@
-/** Copies the names that another node lacks of the record of a lease. */
+/** Moves the bulk of a recovery in small steps: names to other nodes, and work through windows. */
 @NullMarked
 package io.roster.node.leases.internal.transfer;
 

@@ -1,0 +1,221 @@
+package io.roster.testkit.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Comparators;
+import io.roster.core.identity.ProcessName;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Done;
+import io.roster.net.wire.RegistryReply.Granted;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.Release;
+import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.node.leases.internal.protocol.ClientLeaseInput;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The recovery of large and of many leases on a slow network. A whole copy takes 8 s. */
+class LeaseRecoveryTest {
+  private static final int NAMES = 2_000;
+  private static final long BYTES = NAMES * 1_000L;
+  private static final long BITS_PER_SECOND = BYTES;
+  private static final Map<String, String> METADATA = Map.of("k", "x".repeat(1_000));
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  @SuppressWarnings("NullAway.Init") // each test starts it
+  private LeaseScript script;
+
+  @ParameterizedTest(name = "{0} voters")
+  @ValueSource(ints = {0, 3})
+  void an_adoption_between_equal_records_sends_no_names(int voters) {
+    start(voters);
+    fill(0, NAMES);
+    crashHost();
+
+    var _ = script.renew(1, "large");
+
+    assertThat(script.cluster.sentBytes()).isLessThan(BYTES / 20);
+    assertThat(slowestRenewalUntil(() -> claimsOn(1) == NAMES)).isLessThan(SECOND);
+    assertThat(script.cluster.sentBytes()).as("with each new claim once").isLessThan(BYTES * 3 / 2);
+  }
+
+  @ParameterizedTest(name = "adopted by node {0}")
+  @ValueSource(ints = {1, 2})
+  void an_adoption_between_unequal_records_sends_the_difference(int adopter) {
+    start(3);
+    fill(0, NAMES - 10);
+    keepChangesFromLastNode();
+    script.send(0, new Release("large", "large", false, 0), _ -> {});
+    fill(NAMES - 10, NAMES);
+    crashHost();
+
+    var _ = script.renew(adopter, "large");
+
+    assertThat(script.cluster.sentBytes()).isLessThan(BYTES / 20);
+    assertThat(reservationsOn(2)).isEqualTo(NAMES);
+    assertThat(script.cluster.nodes.get(2).table.reservation(new ProcessName("large"))).isEmpty();
+  }
+
+  @ParameterizedTest(name = "{0} voters")
+  @ValueSource(ints = {0, 3})
+  void a_peer_without_the_record_counts_for_other_leases_at_once_and_for_that_one_when_it_has_it(
+      int voters) {
+    startWithMissingRecord(voters);
+    var replies = new ArrayList<RegistryReply>();
+
+    Duration slowest =
+        slowestRenewalUntil(
+            () -> {
+              script.send(1, new Renew("large"), replies::add);
+              return replies.contains(new Done());
+            });
+
+    assertThat(reservationsOn(2)).isEqualTo(NAMES);
+    assertThat(slowest).isLessThan(SECOND);
+    assertThat(script.cluster.sentBytes()).isLessThan(BYTES * 3 / 2);
+  }
+
+  @Test
+  void a_transfer_goes_on_where_a_broken_link_has_stopped_it() {
+    startWithMissingRecord(3);
+    script.send(1, new Renew("large"), _ -> {});
+    runUntil(() -> script.cluster.sentBytes() > BYTES * 3 / 4);
+
+    for (boolean isUp : List.of(false, true)) {
+      script.cluster.nodes.get(1).setLink(script.cluster.nodes.get(2).id, isUp);
+      script.cluster.nodes.get(2).setLink(script.cluster.nodes.get(1).id, isUp);
+      script.run(500);
+    }
+
+    runUntil(() -> reservationsOn(2) == NAMES);
+    assertThat(script.cluster.sentBytes()).isLessThan(BYTES * 3 / 2);
+  }
+
+  @Test
+  void a_new_link_carries_no_names_of_a_large_lease_that_both_nodes_have() {
+    start(3);
+    fill(0, NAMES);
+    Runnable heal = script.cluster.cut(1, 2);
+    script.run(5_000);
+    script.cluster.setBandwidth(BITS_PER_SECOND);
+
+    heal.run();
+
+    script.run(3_000);
+    assertThat(script.cluster.sentBytes()).isLessThan(BYTES / 20);
+  }
+
+  @Test
+  void a_requested_name_and_a_small_lease_are_restored_before_the_rest() {
+    start(3);
+    fill(0, NAMES);
+    script.open(0, "late");
+    crashHost();
+    var _ = script.renew(1, "large");
+    runUntil(() -> claimsOn(1) > 0);
+
+    var _ = script.register(1, "large", "n" + (NAMES - 1));
+    var _ = script.register(1, "large", "n" + NAMES / 2);
+    runUntil(
+        () ->
+            script
+                .cluster
+                .nodes
+                .get(1)
+                .table
+                .winner(new ProcessName("late"))
+                .filter(it -> QuorumSim.index(it.owner().node()) != 0)
+                .isPresent());
+
+    assertThat(claimsOn(1)).isLessThan(NAMES / 2);
+  }
+
+  @Test
+  void renewals_do_not_queue_behind_the_adoptions_of_many_leases() {
+    start(3);
+    var ids = IntStream.range(0, NAMES).mapToObj(it -> "n" + it).toList();
+    ids.forEach(id -> script.open(0, id));
+    crashHost();
+
+    ids.forEach(id -> script.send(1, new Renew(id), _ -> {}));
+
+    assertThat(slowestRenewalUntil(() -> claimsOn(1) + claimsOn(2) >= NAMES)).isLessThan(SECOND);
+  }
+
+  private void start(int voters) {
+    script = new LeaseScript(voters);
+    script.open(0, "large");
+    script.open(1, "small");
+  }
+
+  private void startWithMissingRecord(int voters) {
+    script = new LeaseScript(voters);
+    script.open(1, "small");
+    keepChangesFromLastNode();
+    script.open(0, "large");
+    fill(0, NAMES);
+    crashHost();
+  }
+
+  private void keepChangesFromLastNode() {
+    var nodes = script.cluster.nodes;
+    nodes.getFirst().clients.send(new ClientLeaseInput.LinkDown(nodes.getLast().id));
+  }
+
+  private void fill(int from, int to) {
+    var replies = new ArrayList<RegistryReply>();
+    for (int i = from; i < to; i++) {
+      script.send(0, new Acquire("large", "n" + i, false, METADATA, 0, 0), replies::add);
+    }
+    runUntil(() -> replies.size() == to - from);
+    assertThat(replies).hasOnlyElementsOfType(Granted.class);
+  }
+
+  private void crashHost() {
+    script.cluster.crash(0);
+    List.of(1, 2).forEach(node -> script.cluster.cut(node, 0)); // so that it counts no bytes
+    script.cluster.setBandwidth(BITS_PER_SECOND);
+  }
+
+  /** Renews the small lease through a node that is not its host. */
+  private Duration slowestRenewalUntil(BooleanSupplier isDone) {
+    Duration slowest = Duration.ZERO;
+    for (int i = 0; !isDone.getAsBoolean(); i++) {
+      assertThat(i).as("renewals before the recovery").isLessThan(200);
+      slowest = Comparators.max(slowest, script.renew(2, "small"));
+      script.run(200);
+    }
+    return slowest;
+  }
+
+  private void runUntil(BooleanSupplier isDone) {
+    for (int i = 0; !isDone.getAsBoolean(); i++) {
+      assertThat(i).as("tenths of a second").isLessThan(600);
+      script.run(100);
+    }
+  }
+
+  private long claimsOn(int node) {
+    return names()
+        .flatMap(it -> script.cluster.nodes.get(node).table.localOwner(it).stream())
+        .count();
+  }
+
+  private long reservationsOn(int node) {
+    return names()
+        .flatMap(it -> script.cluster.nodes.get(node).table.reservation(it).stream())
+        .count();
+  }
+
+  private static Stream<ProcessName> names() {
+    return IntStream.range(0, NAMES).mapToObj(it -> new ProcessName("n" + it));
+  }
+}
