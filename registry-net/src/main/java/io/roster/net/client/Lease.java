@@ -51,9 +51,6 @@ public final class Lease implements AutoCloseable {
   /** The delay before a renewal or revocation is repeated, by then often through another node. */
   private static final Duration REPEAT = Duration.ofMillis(250);
 
-  /** A longer wait is a series of requests. */
-  private static final Duration WAIT_MAX = Duration.ofSeconds(10);
-
   private final RegistryCalls calls;
   private final Ticker ticker;
   private final Duration ttl;
@@ -152,9 +149,8 @@ public final class Lease implements AutoCloseable {
    * <p>The lock can be lost before this program learns of it. Pass the token to the protected
    * resource, which must refuse lower ones.
    *
-   * @param wait how long to wait for another holder; may be zero
-   * @return the fencing token, or empty if others held the lock throughout or {@link #unlock} ended
-   *     the wait
+   * @param wait how long to wait for the holder and for those who came earlier; may be zero
+   * @return the fencing token, or empty if its turn did not come or {@link #unlock} ended the wait
    */
   public OptionalLong lock(String name, Duration wait) {
     checkArgument(!wait.isNegative(), "expected a wait of zero or more, got: %s", wait);
@@ -409,9 +405,12 @@ public final class Lease implements AutoCloseable {
         result.complete(new Failed(Problem.ENDED, ended.join()));
         return;
       }
+      Duration left = wait.minus(spent());
       Change request =
           withWaitMillis.apply(
-              Math.max(0, Comparators.min(wait.minus(spent()), WAIT_MAX).toMillis()));
+              left.compareTo(Duration.ofMillis(Acquire.SERIES_MILLIS + 1)) > 0
+                  ? Acquire.SERIES_MILLIS
+                  : Math.clamp(left.toMillis(), 0, Acquire.SERIES_MILLIS - 1));
       // After the generation is read, so that a wait never has that of the release that ended it.
       if (!result.isDone()) {
         var unused =

@@ -94,7 +94,17 @@ public sealed interface RegistryRequest {
       Map<String, String> metadata,
       long waitMillis,
       long generation)
-      implements Change {}
+      implements Change {
+
+    /** A longer wait is a series of requests, and all but the last wait exactly this long. */
+    public static final long SERIES_MILLIS = 10_000;
+
+    /**
+     * The wait of a request between nodes that is not its sender's turn. It gets the usual reply,
+     * except that a free name counts as taken. An older node makes an ordinary attempt.
+     */
+    public static final long OUT_OF_TURN = -1;
+  }
 
   /** Replies {@code Done}, also if the lease does not own the name. */
   record Release(String lease, String name, boolean isLock, long generation) implements Change {}

@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Delays this node's next attempt at a lock that it has just released. It sees its own release
- * first, and would otherwise always win. Thread-safe.
+ * first, and would otherwise always win where no line decides: without a wait, and beside older
+ * nodes. Thread-safe.
  */
 final class HeadStarts {
 

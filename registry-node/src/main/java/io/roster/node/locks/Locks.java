@@ -1,24 +1,21 @@
 package io.roster.node.locks;
 
 import com.google.common.base.Ascii;
-import com.google.common.cache.CacheBuilder;
-import com.google.common.cache.CacheLoader;
-import com.google.common.cache.LoadingCache;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
-import io.roster.node.common.internal.Inline;
 import io.roster.node.locks.internal.LockHolder;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.locks.internal.LockHolders.Owned;
 import io.roster.node.names.GlobalNames;
-import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.gate.NameGate;
 import io.roster.node.names.internal.start.StartGate;
+import io.roster.node.names.internal.turns.LineHost;
+import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.quorum.Quorum;
 import io.roster.node.quorum.internal.QuorumLease;
 import java.time.Duration;
@@ -26,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -61,8 +59,8 @@ public final class Locks {
 
   private static final String STOPPING = "this node is stopping";
 
-  /** The delay between attempts while this node does not know the holder. */
-  private static final Duration RETRY = Duration.ofMillis(20);
+  /** How often a waiter checks whether its node is stopping. */
+  private static final long CHECK_NANOS = 1_000_000_000L;
 
   private final ProcessSystem system;
   private final GlobalNames names;
@@ -71,9 +69,10 @@ public final class Locks {
   private final LockHolders held;
   private final HeadStarts headStarts = new HeadStarts();
 
-  /** Callers of this node queue here, so that only one of them competes with other nodes. */
-  private final LoadingCache<ProcessName, Semaphore> queues =
-      CacheBuilder.newBuilder().weakValues().build(CacheLoader.from(() -> new Semaphore(1, true)));
+  private final LineHost lines;
+
+  /** Wakes each waiter. */
+  private final Set<Semaphore> alarms = ConcurrentHashMap.newKeySet();
 
   /** A held lock. {@code owner} describes the process or thread. */
   public record Info(String name, NodeName node, String owner, long token) {}
@@ -90,6 +89,8 @@ public final class Locks {
     leases = QuorumLease.of(system);
     gate = StartGate.of(system);
     held = LockHolders.of(system);
+    lines = LineHost.of(system);
+    var _ = leases.onChange(() -> alarms.forEach(Semaphore::release));
   }
 
   /** Takes the lock if it is free. Waits for the name store, but not for another holder. */
@@ -97,7 +98,10 @@ public final class Locks {
     return lock(name, Duration.ZERO);
   }
 
-  /** Takes the lock, waiting at most {@code timeout}. Zero means {@link #tryLock}. */
+  /**
+   * Takes the lock, waiting at most {@code timeout} behind those who came earlier. Zero means
+   * {@link #tryLock}.
+   */
   public LockResult<HeldLock> lock(String name, Duration timeout) {
     var wanted =
         new Owned(
@@ -171,7 +175,7 @@ public final class Locks {
 
   private LockResult<HeldLock> tryOnce(Owned wanted, long deadline) throws InterruptedException {
     if (headStarts.isOverdue(wanted.name())) {
-      if (queues.getUnchecked(wanted.name()).availablePermits() == 0) {
+      if (lines.table.hasWaiterOn(system.node(), wanted.name())) {
         return new LockResult.Busy<>();
       }
       headStarts.give(wanted.name(), deadline);
@@ -181,36 +185,55 @@ public final class Locks {
 
   private LockResult<HeldLock> await(Owned wanted, long deadline) throws InterruptedException {
     LockResult<HeldLock> result = new LockResult.Busy<>();
-    Semaphore queue = queues.getUnchecked(wanted.name());
-    if (!queue.tryAcquire(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
-      return result;
+    if (lines.table.isOpen(wanted.name())) {
+      if (lines.hasOlderPeers()) {
+        headStarts.give(wanted.name(), deadline);
+      }
+      result = attempt(wanted, deadline - System.nanoTime());
     }
-    var changes = new Semaphore(0);
-    try (var _ = names.watch(wanted.name(), (NameEvent.Listener & Inline) _ -> changes.release());
-        Quorum.Subscription _ = leases.onChange(changes::release)::run) {
-      do {
-        changes.drainPermits();
+    return result instanceof LockResult.Acquired ? result : awaitTurn(wanted, deadline, result);
+  }
+
+  private LockResult<HeldLock> awaitTurn(Owned wanted, long deadline, LockResult<HeldLock> soFar)
+      throws InterruptedException {
+    LockResult<HeldLock> result = soFar;
+    var alarm = new Semaphore(0);
+    var hasTurn = new AtomicBoolean();
+    alarms.add(alarm);
+    long id =
+        lines.join(
+            wanted.name(),
+            describe(wanted),
+            () -> {
+              hasTurn.set(true);
+              alarm.release();
+            });
+    try {
+      for (long left = deadline - System.nanoTime();
+          left > 0;
+          left = deadline - System.nanoTime()) {
         if (!leases.isHeld()) {
           return new LockResult.Unavailable<>(NameGate.NO_QUORUM);
         }
         if (held.refuses(wanted)) {
           return new LockResult.Unavailable<>(STOPPING);
         }
-        headStarts.give(wanted.name(), deadline);
-        boolean isTaken = names.whereis(wanted.name()).isPresent();
-        result = isTaken ? new LockResult.Busy<>() : attempt(wanted, deadline - System.nanoTime());
-        if (result instanceof LockResult.Acquired
-            || (result instanceof LockResult.Unavailable && lacksRoom(wanted))) {
-          break;
+        if (hasTurn.getAndSet(false)) {
+          result = attempt(wanted, left);
+          if (result instanceof LockResult.Acquired
+              || (result instanceof LockResult.Unavailable && lacksRoom(wanted))) {
+            return result;
+          }
+          lines.send(new LineInput.Missed(id));
+        } else {
+          var _ = alarm.tryAcquire(Math.min(left, CHECK_NANOS), TimeUnit.NANOSECONDS);
+          result = names.whereis(wanted.name()).isPresent() ? new LockResult.Busy<>() : result;
         }
-        long left = deadline - System.nanoTime();
-        var _ =
-            changes.tryAcquire(
-                isTaken ? left : Math.min(left, RETRY.toNanos()), TimeUnit.NANOSECONDS);
-      } while (deadline - System.nanoTime() > 0);
+      }
       return result;
     } finally {
-      queue.release();
+      lines.quit(id);
+      alarms.remove(alarm);
     }
   }
 
@@ -221,7 +244,11 @@ public final class Locks {
   }
 
   private static Map<String, String> metadataOf(Owned wanted) {
-    return Map.of(OWNER, Ascii.truncate(wanted.owner().toString(), OWNER_CHARS_MAX, "…"));
+    return Map.of(OWNER, describe(wanted));
+  }
+
+  private static String describe(Owned wanted) {
+    return Ascii.truncate(wanted.owner().toString(), OWNER_CHARS_MAX, "…");
   }
 
   private LockResult<HeldLock> attempt(Owned wanted, long nanos) throws InterruptedException {

@@ -24,6 +24,7 @@ import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.internal.start.StartGate;
+import io.roster.node.names.internal.turns.LineHost;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,6 +93,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     part.start();
     var _ = system.extension(LeasedNames.class, () -> part.new ForLeases());
     var _ = system.extension(OwnerSearch.class, () -> part.search);
+    var _ = system.extension(LineHost.class, () -> part.lines);
     return new GlobalNames(part);
   }
 

@@ -23,6 +23,7 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
+import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.LeasedNames;
@@ -44,6 +45,9 @@ import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.names.internal.table.Replica;
 import io.roster.node.names.internal.table.WorkerNames;
+import io.roster.node.names.internal.turns.LineHost;
+import io.roster.node.names.internal.turns.LineInput;
+import io.roster.node.names.internal.turns.LineTable;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.internal.QuorumLease;
@@ -87,6 +91,7 @@ final class NamesPart {
   final NamesOptions options;
   final Part searchPart;
   final OwnerSearch search;
+  final LineHost lines;
   private final Transport transport;
   private final Membership membership;
   private final NameStore store;
@@ -134,6 +139,7 @@ final class NamesPart {
     replica = new Replica(table.table(), WorkerNames.of(system));
     budget = NameBudget.of(system);
     budget.watch(replica.table);
+    lines = new LineHost(transport, new LineTable(replica::whereis), part);
     leases = QuorumLease.of(system);
     gate = StartGate.of(system);
     searchPart = Part.start(system, "lookups");
@@ -159,6 +165,7 @@ final class NamesPart {
   }
 
   void start() {
+    lines.start(SickNodes.of(system));
     Consumer<NodeId> linkUp = peer -> host.send(new NamesInput.LinkUp(peer));
     transport.onFrames(
         Feature.NAMES, quorum.map(it -> it.start(this::receive)).orElse(this::receive));
@@ -360,6 +367,7 @@ final class NamesPart {
     if (!replica.isRegistered(event.name())) {
       watches.changed(
           event.name(), Optional.ofNullable(event.before()), Optional.ofNullable(event.now()));
+      var _ = lines.ownerChanged(event.name());
     }
   }
 
@@ -408,6 +416,7 @@ final class NamesPart {
       }
       case UnregisterRequest(long id, var name, var pid) ->
           serve(from, pid, () -> unregister(name, pid), held -> new UnregisterAnswer(id, held));
+      case NamesMessage.Waiters news -> lines.send(new LineInput.Received(from, news));
       // Replies queue behind the change that they report.
       case TransferAnswer(long id, var result) ->
           part.execute(() -> registrations.complete(id, result));
@@ -477,6 +486,9 @@ final class NamesPart {
       case NamesEffect.Publish(var name, var before, var now) -> {
         now.ifPresent(claim -> clock.observe(claim.since()));
         now.ifPresent(_ -> search.onClaim(name));
+        if (lines.ownerChanged(name)) {
+          host.handle(new NamesInput.Flush()); // the next in line must not wait for a batch
+        }
         watches.changed(name, before.map(Claim::owner), now.map(Claim::owner));
         if (before.isPresent() && now.isPresent()) {
           watches.changedMetadata(before.get(), now.get());

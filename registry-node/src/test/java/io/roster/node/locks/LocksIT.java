@@ -11,6 +11,8 @@ import io.roster.junit.internal.InMemoryNameStore;
 import io.roster.node.names.NamesCluster;
 import io.roster.node.names.NamesCluster.NamesNode;
 import io.roster.node.names.NamesOptions;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.turns.LineHost;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -73,6 +77,40 @@ class LocksIT {
     assertThat(List.copyOf(seen)).isSorted();
     assertThat(Set.copyOf(seen)).hasSize(200);
     await().atMost(TIMEOUT).until(() -> a.system().processes().size() == systemProcesses);
+  }
+
+  @Test
+  void waiters_of_all_nodes_get_the_lock_in_the_order_of_their_arrival() {
+    var name = new ProcessName(Claim.LOCK_PREFIX + "l");
+    IntConsumer awaitLine =
+        size ->
+            await()
+                .pollInterval(Duration.ofMillis(2))
+                .atMost(TIMEOUT)
+                .until(
+                    () ->
+                        Stream.of(a, b)
+                            .allMatch(it -> LineHost.of(it.system()).table.count(name) == size));
+    var order = new ConcurrentLinkedQueue<Integer>();
+    var first = onA.tryLock("l").orElseThrow();
+    var waiters = new ArrayList<Pid>();
+    for (int i = 0; i < 7; i++) {
+      int number = i;
+      var locks = i % 3 == 0 ? onB : onA;
+      waiters.add(
+          (i % 3 == 0 ? b : a)
+              .system()
+              .spawn(_ -> locks.withLock("l", TIMEOUT, _ -> order.add(number)).orElseThrow()));
+      awaitLine.accept(i + 1);
+    }
+    a.system().exit(waiters.get(2), ExitReason.killed());
+    awaitLine.accept(6);
+
+    first.close();
+    onA.withLock("l", TIMEOUT, _ -> order.add(7)).orElseThrow();
+
+    assertThat(order).containsExactly(0, 1, 3, 4, 5, 6, 7);
+    awaitLine.accept(0);
   }
 
   @Test

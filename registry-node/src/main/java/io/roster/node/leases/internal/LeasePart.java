@@ -31,7 +31,6 @@ import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
-import io.roster.node.common.internal.Inline;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
@@ -41,17 +40,16 @@ import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.node.leases.internal.protocol.ClientLeases;
 import io.roster.node.leases.internal.protocol.LeaseResources;
 import io.roster.node.leases.wire.LeaseCodec;
-import io.roster.node.names.GlobalNames;
-import io.roster.node.names.NameEvent;
 import io.roster.node.names.internal.LeasedNames;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.budget.NameBudget;
+import io.roster.node.names.internal.turns.LineHost;
+import io.roster.node.names.internal.turns.LineInput;
+import io.roster.node.names.internal.turns.LineTable;
 import io.roster.node.quorum.internal.QuorumLease;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -70,7 +68,7 @@ final class LeasePart {
   private final ProcessSystem system;
   private final Transport transport;
   private final Membership membership;
-  private final GlobalNames names;
+  private final LineHost lines;
   private final LeasedNames table;
   private final QuorumLease quorum;
   private final NameBudget budget;
@@ -83,9 +81,6 @@ final class LeasePart {
   /** Confined to the part. */
   private final ClientLeases machine;
 
-  /** Confined to the part. */
-  private final Map<ProcessName, NameEvent.Subscription> watches = new HashMap<>();
-
   /** From then on, the exit of a lease's process must not end the lease. */
   private volatile boolean isStopping;
 
@@ -95,7 +90,7 @@ final class LeasePart {
     system = ports.system();
     transport = ports.transport();
     membership = ports.membership();
-    names = ports.names();
+    lines = LineHost.of(system);
     table = ports.table();
     quorum = ports.quorum();
     budget = NameBudget.of(system);
@@ -113,6 +108,7 @@ final class LeasePart {
         Transport.LinkListener.of(
             peer -> host.send(new ClientLeaseInput.LinkUp(peer, transport.protocol(peer.name()))),
             peer -> host.send(new ClientLeaseInput.LinkDown(peer))));
+    lines.onTurnOfLease(ticket -> host.send(new ClientLeaseInput.Turn(ticket)));
     membership.subscribe(this::memberEvent);
     SickNodes sick = SickNodes.of(system);
     sick.onChange(() -> host.send(new ClientLeaseInput.Aside(sick.aside())));
@@ -246,7 +242,7 @@ final class LeasePart {
                   host.send(new ClientLeaseInput.Registered(ticket, result, holder)));
       case ClientLeaseEffect.Stop(Pid process, ExitReason reason) ->
           SignalGateway.of(system).terminate(process, reason);
-      case ClientLeaseEffect.Watch(ProcessName name, boolean isOn) -> watch(name, isOn);
+      case ClientLeaseEffect.ToLines(LineInput input) -> lines.send(input);
       case ClientLeaseEffect.Left(int refused) -> {
         if (refused > 0) {
           LOG.warn("{}: no node took over {} leases of clients", system.node(), refused);
@@ -260,22 +256,12 @@ final class LeasePart {
     var _ = transport.send(to.name(), lane, new Frame(Feature.CLIENT, payload));
   }
 
-  private void watch(ProcessName name, boolean isOn) {
-    if (!isOn) {
-      Objects.requireNonNull(watches.remove(name)).close();
-      return;
-    }
-    NameEvent.Listener listener =
-        (NameEvent.Listener & Inline)
-            event -> {
-              if (event instanceof NameEvent.Unregistered) {
-                host.send(new ClientLeaseInput.Freed(name));
-              }
-            };
-    watches.put(name, names.watch(name, listener));
-  }
-
   private final class Resources implements LeaseResources {
+
+    @Override
+    public LineTable lines() {
+      return lines.table;
+    }
 
     @Override
     public Optional<Pid> startProcess() {

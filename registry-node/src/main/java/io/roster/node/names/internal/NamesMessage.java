@@ -81,6 +81,23 @@ public sealed interface NamesMessage {
 
   record UnregisterAnswer(long request, boolean held) implements NamesMessage {}
 
+  /**
+   * Changes among those who wait on the sender.
+   *
+   * @param replacesAll the receiver first forgets the sender's waiters
+   * @param wantsAll asks for all waiters of the receiver
+   */
+  record Waiters(List<LineChange> changes, boolean replacesAll, boolean wantsAll)
+      implements NamesMessage {}
+
+  sealed interface LineChange {}
+
+  /** The lowest ticket goes first. {@code who} is a process, a thread or the key of a lease. */
+  record Joined(long id, ProcessName name, long ticket, String who, boolean isLease)
+      implements LineChange {}
+
+  record Left(long id, boolean mayReturn) implements LineChange {}
+
   record Registered(ProcessName name, RegistrationId id) {}
 
   record Dispute(Claim claim, RegistrationId rival) {}

@@ -11,6 +11,7 @@ import io.roster.node.names.internal.NamesMessage;
 import io.roster.node.names.internal.NamesMessage.Change;
 import io.roster.proto.names.NamesFrame;
 import io.roster.proto.names.TransferAnswer;
+import java.util.ArrayList;
 import java.util.Optional;
 
 /** Encodes and decodes the messages between name tables. */
@@ -80,6 +81,7 @@ public final class NamesCodec {
         var out = frame.getTransferRequestBuilder().setRequest(request).setName(name.value());
         out.setFrom(ClaimCodec.encode(from)).setTo(ClaimCodec.encode(to));
       }
+      case NamesMessage.Waiters news -> encode(news, frame);
       case NamesMessage.TransferAnswer answer -> frame.setTransferAnswer(encode(answer));
       case NamesMessage.UnregisterRequest(long request, ProcessName name, var pid) ->
           frame
@@ -91,6 +93,36 @@ public final class NamesCodec {
           frame.getUnregisterAnswerBuilder().setRequest(request).setHeld(held);
     }
     return frame.build().toByteString();
+  }
+
+  private static void encode(NamesMessage.Waiters news, NamesFrame.Builder frame) {
+    var out =
+        frame.getWaitersBuilder().setReplacesAll(news.replacesAll()).setWantsAll(news.wantsAll());
+    for (var change : news.changes()) {
+      var one = out.addChangesBuilder();
+      switch (change) {
+        case NamesMessage.Joined(long id, var name, long ticket, var who, boolean isLease) ->
+            one.setId(id).setName(name.value()).setTicket(ticket).setWho(who).setIsLease(isLease);
+        case NamesMessage.Left(long id, boolean mayReturn) -> one.setId(id).setMayReturn(mayReturn);
+      }
+    }
+  }
+
+  private static NamesMessage decodeWaiters(NamesFrame frame) {
+    var in = frame.getWaiters();
+    var changes = new ArrayList<NamesMessage.LineChange>();
+    for (var one : in.getChangesList()) {
+      changes.add(
+          one.getName().isEmpty()
+              ? new NamesMessage.Left(one.getId(), one.getMayReturn())
+              : new NamesMessage.Joined(
+                  one.getId(),
+                  new ProcessName(one.getName()),
+                  one.getTicket(),
+                  one.getWho(),
+                  one.getIsLease()));
+    }
+    return new NamesMessage.Waiters(changes, in.getReplacesAll(), in.getWantsAll());
   }
 
   public static NamesMessage decode(ByteString bytes) throws MalformedNamesException {
@@ -163,6 +195,7 @@ public final class NamesCodec {
         yield new NamesMessage.TransferRequest(
             in.getRequest(), name, ClaimCodec.decode(in.getFrom()), ClaimCodec.decode(in.getTo()));
       }
+      case WAITERS -> decodeWaiters(frame);
       case TRANSFER_ANSWER -> decode(frame.getTransferAnswer());
       case UNREGISTER_REQUEST -> {
         var request = frame.getUnregisterRequest();

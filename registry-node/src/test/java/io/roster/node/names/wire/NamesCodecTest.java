@@ -75,6 +75,12 @@ class NamesCodecTest {
             9, SampleClaims.NAME, CLAIM.owner(), Map.of("zone", "south")),
         new NamesMessage.TransferRequest(9, SampleClaims.NAME, CLAIM.owner(), SUCCESSOR.owner()),
         new NamesMessage.UnregisterRequest(9, SampleClaims.NAME, CLAIM.owner()),
+        new NamesMessage.Waiters(
+            List.of(
+                new NamesMessage.Joined(-3, SampleClaims.NAME, 9, "who", true),
+                new NamesMessage.Left(4, true)),
+            true,
+            true),
         new NamesMessage.UnregisterAnswer(9, true),
         answer(new Registration.Registered(SampleClaims.NAME, CLAIM.owner())),
         answer(new Registration.AlreadyRegistered(SampleClaims.NAME, CLAIM.owner())),

@@ -16,6 +16,8 @@ import io.roster.node.leases.wire.LeaseCodec;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.names.internal.turns.LineInput;
+import io.roster.node.names.internal.turns.LineTable;
 import io.roster.testkit.sim.SimScheduler;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -108,7 +110,7 @@ final class SimClientLeases implements LeaseResources {
       case ClientLeaseEffect.ToNames(NamesInput input) -> node.sendToNames(input);
       case ClientLeaseEffect.Register register -> register(register);
       case ClientLeaseEffect.Stop(Pid process, ExitReason reason) -> exit(process, reason);
-      case ClientLeaseEffect.Watch _ -> {} // the waits poll
+      case ClientLeaseEffect.ToLines(LineInput input) -> node.lines.host.send(input);
       case ClientLeaseEffect.Left _ -> onLeft.run();
     }
   }
@@ -122,6 +124,11 @@ final class SimClientLeases implements LeaseResources {
     } else {
       registered(request, new Registration.NotAlive(register.name(), register.process()));
     }
+  }
+
+  @Override
+  public LineTable lines() {
+    return node.lines.table;
   }
 
   @Override

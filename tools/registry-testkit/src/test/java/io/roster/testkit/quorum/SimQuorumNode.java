@@ -16,6 +16,7 @@ import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.gate.NameGate;
+import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.internal.protocol.GateEffect;
 import io.roster.node.quorum.internal.protocol.GateInput;
@@ -60,6 +61,7 @@ final class SimQuorumNode {
   private final DriftingScheduler quorumThread;
   private final DriftingScheduler namesThread;
   final NameTable table;
+  final SimLines lines;
   final SimClientLeases clients;
   private final Host<LeaseInput, LeaseEffect> leases;
   private final Host<NamesInput, NamesEffect> names;
@@ -87,6 +89,7 @@ final class SimQuorumNode {
     table = new NameTable(id, Resolver.KEEP_OLDER, now, cluster.limits);
     var machine = voters.isEmpty() ? table : new NameGate(id, voters, table, now);
     names = new Host<>(machine, namesThread, this::performForNames);
+    lines = new SimLines(cluster, this, namesThread);
     clients = new SimClientLeases(cluster, this, threads.get());
     leases = new Host<>(new LeaseMachine(id, voters, now), quorumThread, this::performForLeases);
     if (!voters.isEmpty()) {
@@ -156,6 +159,8 @@ final class SimQuorumNode {
         isUp
             ? new ClientLeaseInput.LinkUp(peer, Integer.MAX_VALUE)
             : new ClientLeaseInput.LinkDown(peer));
+    lines.host.send(
+        isUp ? new LineInput.LinkUp(peer, Integer.MAX_VALUE) : new LineInput.LinkDown(peer));
     names.send(isUp ? new NamesInput.LinkUp(peer) : new NamesInput.LinkDown(peer));
   }
 
@@ -271,7 +276,11 @@ final class SimQuorumNode {
       }
       case NamesEffect.Submit(long ticket, var operation) ->
           cluster.submit(this, operation, reply -> deliver(new NamesInput.Stored(ticket, reply)));
-      case NamesEffect.Publish(_, Optional<Claim> before, Optional<Claim> now) -> {
+      case NamesEffect.Publish(var name, Optional<Claim> before, Optional<Claim> now) -> {
+        if (lines.table.hasLine(name)) {
+          lines.host.handle(new LineInput.Changed(name));
+          names.handle(new NamesInput.Flush());
+        }
         now.map(claim -> alive.get(claim.owner())).ifPresent(cluster.owners::claimed);
         now.filter(claim -> before.filter(it -> it.since() == claim.since()).isEmpty())
             .ifPresent(claim -> cluster.onShown.accept(this, claim));

@@ -46,6 +46,9 @@ public final class LockCommand implements RosterCommand {
   /** Like the HTTP port, it has the token as a string, which no JSON parser rounds. */
   private record Locked(String event, String name, String fencingToken) {}
 
+  /** After this time, the command says that it waits. */
+  private static final Duration QUIET_WAIT = Duration.ofMillis(20);
+
   @Mixin private ClientConsole console;
   @Mixin private ChildCommand child;
 
@@ -97,12 +100,14 @@ public final class LockCommand implements RosterCommand {
   /** Returns empty if the lease or the time ends first. */
   private OptionalLong awaitLock(Lease lease, Duration time) {
     try {
-      OptionalLong token = lease.lock(name, Duration.ZERO);
-      if (token.isPresent() || !time.isPositive()) {
+      // An attempt without a wait could overtake those who wait.
+      Duration quiet = time.isPositive() ? Comparators.min(time, QUIET_WAIT) : Duration.ZERO;
+      OptionalLong token = lease.lock(name, quiet);
+      if (token.isPresent() || time.compareTo(quiet) <= 0) {
         return token;
       }
       console.note("waiting for the holder of " + name);
-      return lease.lock(name, time);
+      return lease.lock(name, time.minus(quiet));
     } catch (IllegalStateException e) {
       if (lease.isAlive() || Thread.currentThread().isInterrupted()) {
         throw e;

@@ -9,6 +9,7 @@ import io.roster.net.wire.RegistryWire;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.turns.LineInput;
 import java.util.Map;
 
 /** An effect of {@link ClientLeases}. Safety depends on their order. */
@@ -30,8 +31,8 @@ public sealed interface ClientLeaseEffect {
 
   record Stop(Pid process, ExitReason reason) implements ClientLeaseEffect {}
 
-  /** Starts or ends the reports of {@link ClientLeaseInput.Freed}. */
-  record Watch(ProcessName name, boolean isOn) implements ClientLeaseEffect {}
+  /** Queues an input for the lines of waiters, where a wait has its ticket as its id. */
+  record ToLines(LineInput input) implements ClientLeaseEffect {}
 
   /** The leave is over. No node has taken {@code refused} leases. */
   record Left(int refused) implements ClientLeaseEffect {}

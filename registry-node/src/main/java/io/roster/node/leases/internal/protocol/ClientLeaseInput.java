@@ -3,7 +3,6 @@ package io.roster.node.leases.internal.protocol;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
-import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryRequest.OfLease;
@@ -56,8 +55,8 @@ public sealed interface ClientLeaseInput {
 
   record Exited(Pid process, ExitReason reason) implements ClientLeaseInput {}
 
-  /** A name that is {@linkplain ClientLeaseEffect.Watch watched} has become free. */
-  record Freed(ProcessName name) implements ClientLeaseInput {}
+  /** The name of a wait is free, and the wait is the first in its line. */
+  record Turn(long ticket) implements ClientLeaseInput {}
 
   /** Ends the waits, and offers this node's leases to the others, last to the {@code unfit}. */
   record Leave(Set<NodeId> unfit) implements ClientLeaseInput {}

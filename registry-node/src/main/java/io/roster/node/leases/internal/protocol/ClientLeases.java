@@ -111,7 +111,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     calls = new LeaseCalls(peers, effects::add);
     router = new LeaseRouter(peers, agenda, records, replication, rounds, hosted, calls);
     orphans = new LeaseOrphans(peers, agenda, records, hosted, rounds);
-    waits = new NameWaits(agenda, records, router, effects::add);
+    waits = new NameWaits(peers, agenda, records, router, resources.lines(), effects::add);
     moves = new LeaseMoves(peers, agenda, hosted, calls, effects::add);
     records.listen(new RecordListener());
   }
@@ -224,7 +224,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
               .ifPresent(lease -> lease.lose(claim.name()));
       case ClientLeaseInput.Exited(Pid process, ExitReason reason) ->
           hosted.exited(process, reason);
-      case ClientLeaseInput.Freed(ProcessName name) -> waits.freed(name);
+      case ClientLeaseInput.Turn(long ticket) -> waits.turn(ticket);
       case ClientLeaseInput.EndWaits() -> waits.leave();
       case ClientLeaseInput.Leave(Set<NodeId> unfit) -> {
         waits.leave();
@@ -372,6 +372,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     public void ended(End end) {
       observer.ended(end.key(), end.reason());
       hosted.ended(end);
+      waits.ended(end.key());
     }
 
     @Override

@@ -116,6 +116,7 @@ final class LeaseNames {
         acquire(
             name,
             Claim.checkedMetadata(name, isPlainLock ? LOCK_OWNER : acquire.metadata()),
+            acquire.waitMillis() == Acquire.OUT_OF_TURN,
             reply);
       } else {
         release(name, false);
@@ -125,7 +126,10 @@ final class LeaseNames {
   }
 
   private void acquire(
-      ProcessName name, Map<String, String> metadata, Consumer<RegistryReply> reply) {
+      ProcessName name,
+      Map<String, String> metadata,
+      boolean isOutOfTurn,
+      Consumer<RegistryReply> reply) {
     LeasedName held = record.names.get(name);
     if (held != null && isClaimed(name)) {
       repeat(held, metadata, reply);
@@ -134,6 +138,8 @@ final class LeaseNames {
       reply.accept(LeaseReplies.NOT_HERE); // until it is restored
     } else if (claimed.size() + missing.size() + acquiring >= NAMES_MAX) {
       reply.accept(LeaseReplies.limit(NAMES_MAX, "names and locks of a lease"));
+    } else if (isOutOfTurn) {
+      writer.refuse(new Taken(process), reply); // the sender fills in the owner
     } else if (admit(name, metadata, reply)) {
       acquiring++;
       int pauses = writer.pauses();

@@ -2,6 +2,7 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.names.internal.turns.LineTable;
 import java.util.Map;
 import java.util.Optional;
 
@@ -9,6 +10,9 @@ import java.util.Optional;
 public interface LeaseResources {
   /** Starts a process, whose end is {@link ClientLeaseInput.Exited}. Empty at the limit. */
   Optional<Pid> startProcess();
+
+  /** Who waits for which name. It may lag behind {@link ClientLeaseEffect.ToLines}. */
+  LineTable lines();
 
   /** Why the cluster has no room for another lease. */
   default Optional<String> refusalOfLease() {

@@ -1,84 +1,105 @@
 package io.roster.node.leases.internal.protocol;
 
+import com.google.common.collect.ImmutableSetMultimap;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.pace.Doubling;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Granted;
 import io.roster.net.wire.RegistryReply.Taken;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.names.internal.turns.LineInput;
+import io.roster.node.names.internal.turns.LineTable;
+import io.roster.node.names.internal.turns.WaitingLines;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.SequencedSet;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats an {@code Acquire} until its name is free or its wait is over.
+ * Keeps an {@code Acquire} in the line for its name, until it is granted or its wait is over.
  *
- * <p>A wait is on the node that got the request, so it need not move with the lease. A release
- * wakes the oldest wait of each node. All try again each second, which also tells them of the end
- * of their lease.
+ * <p>A wait is on the node that got the request, so it need not move with the lease. Out of its
+ * turn, it still asks the lease's host at its start, each second and at its end. Only the host can
+ * say that the lease lacks the name and that no earlier copy of the request will get it.
  */
 final class NameWaits {
-  private static final long RETRY_NANOS = 1_000_000_000L;
 
-  /** After a release, which the host of the waiting lease may not have seen yet. */
-  private static final long FIRST_RETRY_NANOS = 20_000_000L;
+  private static final long CHECK_NANOS = 1_000_000_000L;
 
+  /** How long the line waits for the next request of a series. Later, it can be overtaken. */
+  private static final long SERIES_GAP_NANOS = 200_000_000L;
+
+  private final LeasePeers peers;
   private final LeaseAgenda agenda;
   private final LeaseRecords records;
   private final LeaseRouter router;
+  private final LineTable lines;
   private final Consumer<ClientLeaseEffect> effects;
-  private final Map<ProcessName, SequencedSet<Wait>> lines = new HashMap<>();
   private final Map<Long, Wait> byTicket = new LinkedHashMap<>();
+
+  /** Also has the waits that are over, and hold a place for the next of their series. */
+  private final Map<LeaseKey, SetMultimap<ProcessName, Wait>> byLease = new HashMap<>();
+
   private boolean isLeaving;
 
   NameWaits(
+      LeasePeers peers,
       LeaseAgenda agenda,
       LeaseRecords records,
       LeaseRouter router,
+      LineTable lines,
       Consumer<ClientLeaseEffect> effects) {
+    this.peers = peers;
     this.agenda = agenda;
     this.records = records;
     this.router = router;
+    this.lines = lines;
     this.effects = effects;
   }
 
   void start(long ticket, Acquire request) {
     var wait = new Wait(ticket, request);
-    if (!lines.containsKey(wait.name)) {
-      effects.accept(new ClientLeaseEffect.Watch(wait.name, true));
-    }
-    lines.computeIfAbsent(wait.name, _ -> new LinkedHashSet<>()).add(wait);
     byTicket.put(ticket, wait);
+    if (!lines.isOpen(wait.name)) {
+      wait.join();
+    }
+    // After the join, which inherits the place. So nobody gets in between.
+    waitsOf(wait.key).get(wait.name).stream()
+        .findFirst()
+        .filter(Wait::isOver)
+        .ifPresent(it -> it.quit(true));
+    byLease.computeIfAbsent(wait.key, _ -> LinkedHashMultimap.create(1, 1)).put(wait.name, wait);
     wait.attempt();
   }
 
-  void freed(ProcessName name) {
-    SequencedSet<Wait> line = lines.get(name);
-    if (line != null) {
-      line.getFirst().wake();
+  void turn(long ticket) {
+    Wait wait = byTicket.get(ticket);
+    if (wait != null) {
+      wait.takeTurn();
     }
   }
 
   /** The next attempt of the lease's waits fails, if the release came after their start. */
   void released(LeaseKey key, ProcessName name) {
-    SequencedSet<Wait> line = lines.get(name);
-    if (line != null) {
-      line.stream().filter(wait -> wait.key.equals(key)).forEach(Wait::wake);
-    }
+    List.copyOf(waitsOf(key).get(name)).forEach(Wait::wake);
+  }
+
+  void ended(LeaseKey key) {
+    List.copyOf(waitsOf(key).values()).forEach(Wait::wake);
   }
 
   void cancel(long ticket) {
     Wait wait = byTicket.get(ticket);
     if (wait != null) {
       wait.finish(LeaseReplies.CANCELLED);
+      wait.quit(true);
     }
   }
 
@@ -86,6 +107,14 @@ final class NameWaits {
   void leave() {
     isLeaving = true;
     byTicket.values().forEach(Wait::wake);
+  }
+
+  private SetMultimap<ProcessName, Wait> waitsOf(LeaseKey key) {
+    return byLease.getOrDefault(key, ImmutableSetMultimap.of());
+  }
+
+  private void toLines(LineInput input) {
+    effects.accept(new ClientLeaseEffect.ToLines(input));
   }
 
   private final class Wait {
@@ -99,8 +128,10 @@ final class NameWaits {
     private long since = LeaseRouter.ALWAYS;
 
     private RegistryReply lastReply = LeaseReplies.CANCELLED;
-    private long retryNanos = RETRY_NANOS;
+    private boolean isInLine;
+    private boolean hasTurn;
     private boolean isWoken;
+    private long attemptNanos;
 
     /** Null during an attempt. */
     private LeaseAgenda.@Nullable Timer timer;
@@ -113,55 +144,111 @@ final class NameWaits {
       deadlineNanos = agenda.now() + TimeUnit.MILLISECONDS.toNanos(request.waitMillis());
     }
 
+    boolean isOver() {
+      return !byTicket.containsKey(ticket);
+    }
+
+    void join() {
+      if (!isInLine) {
+        isInLine = true;
+        toLines(new LineInput.Join(ticket, name, key.shown(), true));
+      }
+    }
+
+    /** The leases of a silent host step out until it replies, or each would cost a second. */
+    void takeTurn() {
+      if (timer == null && agenda.now() - attemptNanos >= WaitingLines.SILENCE_NANOS) {
+        isInLine = false;
+        toLines(new LineInput.Quit(ticket, true));
+      } else {
+        hasTurn = true;
+        wake();
+      }
+    }
+
     void wake() {
       isWoken = true;
-      retryNanos = FIRST_RETRY_NANOS;
-      if (timer != null) {
+      if (isOver()) {
+        quit(false);
+      } else if (timer != null) {
         timer.cancel();
         timer = agenda.after(0, this::attempt);
       }
     }
 
     void attempt() {
+      boolean isTurn = hasTurn;
+      hasTurn = false;
+      attemptNanos = agenda.now();
       timer = null;
       isWoken = false;
       if (isLeaving) {
-        finish(LeaseReplies.LEAVING);
+        onReply(LeaseReplies.LEAVING, isTurn);
         return;
       }
       if (since == LeaseRouter.ALWAYS) {
         since = records.live(key).map(LeaseRecord::version).orElse(since);
       }
-      router.route(request, since, () -> byTicket.containsKey(ticket), this::onReply);
+      // A host without records must get the request as its holder has sent it.
+      boolean mayTake =
+          isTurn
+              || (peers.isMixed() && records.live(key).filter(it -> it.movedTo == null).isEmpty());
+      Optional<RegistryReply> refusal =
+          mayTake
+              ? Optional.empty()
+              : lines.ownerIfBehind(name, peers.self, ticket).map(Taken::new);
+      router.route(
+          refusal.isEmpty() ? request : outOfTurn(),
+          since,
+          () -> !isOver(),
+          reply -> onReply(reply instanceof Taken ? refusal.orElse(reply) : reply, isTurn));
     }
 
-    private void onReply(RegistryReply reply) {
+    private Acquire outOfTurn() {
+      return new Acquire(
+          request.lease(),
+          request.name(),
+          request.isLock(),
+          request.metadata(),
+          Acquire.OUT_OF_TURN,
+          request.generation());
+    }
+
+    private void onReply(RegistryReply reply, boolean wasTurn) {
+      if (isOver()) {
+        return;
+      }
       long nanos = deadlineNanos - agenda.now();
-      if (!(reply instanceof Taken) || nanos <= 0) {
-        finish(reply.equals(LeaseReplies.CANCELLED) ? lastReply : reply);
-      } else if (byTicket.containsKey(ticket)) {
+      if (reply instanceof Taken && nanos > 0) {
         lastReply = reply;
-        timer = agenda.after(isWoken ? 0 : Math.min(nanos, retryNanos), this::attempt);
-        retryNanos = Doubling.delay(retryNanos, RETRY_NANOS, 1);
+        join();
+        if (wasTurn) {
+          toLines(new LineInput.Missed(ticket));
+        }
+        timer = agenda.after(isWoken ? 0 : Math.min(nanos, CHECK_NANOS), this::attempt);
+      } else if (reply instanceof Taken && request.waitMillis() == Acquire.SERIES_MILLIS) {
+        finish(reply);
+        timer = agenda.after(SERIES_GAP_NANOS, () -> quit(true));
+      } else {
+        boolean isReleased = reply.equals(LeaseReplies.CANCELLED);
+        quit(!isReleased && !(reply instanceof Granted));
+        finish(isReleased ? lastReply : reply);
       }
     }
 
     void finish(RegistryReply reply) {
-      if (byTicket.remove(ticket) == null) {
-        return;
-      }
+      byTicket.remove(ticket);
+      effects.accept(new ClientLeaseEffect.Reply(ticket, reply));
+    }
+
+    void quit(boolean mayReturn) {
       if (timer != null) {
         timer.cancel();
       }
-      effects.accept(new ClientLeaseEffect.Reply(ticket, reply));
-      SequencedSet<Wait> line = Objects.requireNonNull(lines.get(name));
-      boolean wasFirst = line.getFirst().equals(this);
-      line.remove(this);
-      if (line.isEmpty()) {
-        lines.remove(name);
-        effects.accept(new ClientLeaseEffect.Watch(name, false));
-      } else if (wasFirst && !(reply instanceof Granted)) {
-        line.getFirst().wake(); // this wait may have used up the news of a release
+      byLease.computeIfPresent(
+          key, (_, all) -> all.remove(name, this) && all.isEmpty() ? null : all);
+      if (isInLine) {
+        toLines(new LineInput.Quit(ticket, mayReturn));
       }
     }
   }

@@ -2,6 +2,7 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
+import io.roster.node.names.internal.turns.LineTable;
 import java.util.Optional;
 
 final class UnlimitedResources implements LeaseResources {
@@ -10,6 +11,11 @@ final class UnlimitedResources implements LeaseResources {
 
   UnlimitedResources(NodeId node) {
     this.node = node;
+  }
+
+  @Override
+  public LineTable lines() {
+    return new LineTable(_ -> Optional.empty());
   }
 
   @Override

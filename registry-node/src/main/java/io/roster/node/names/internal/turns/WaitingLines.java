@@ -1,0 +1,322 @@
+package io.roster.node.names.internal.turns;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.pace.Doubling;
+import io.roster.core.machine.Machine;
+import io.roster.node.names.internal.NamesMessage.Joined;
+import io.roster.node.names.internal.NamesMessage.Left;
+import io.roster.node.names.internal.NamesMessage.LineChange;
+import io.roster.node.names.internal.NamesMessage.Waiters;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells this node's waiters when to try for a name. That is only advice: an attempt is an ordinary
+ * registration, so nodes that disagree about a line merely compete.
+ *
+ * <p>Each node announces its waiters to all others. When a name is free, the node of the first
+ * waiter sees that by itself, so a hand-over needs no message beyond the release.
+ */
+public final class WaitingLines implements Machine<LineInput, LineEffect> {
+
+  /** How long a free name waits for the first in its line. */
+  public static final long SILENCE_NANOS = 1_000_000_000L;
+
+  /** Attempts at a free name fail until all nodes have seen the release. Later ones back off. */
+  private static final int PROMPT_TURNS = 3;
+
+  private static final long RETRY_NANOS = 1_000_000L;
+
+  /** The waiters of older nodes are in no line, and would lose each race against a nearer one. */
+  private static final long HEAD_START_NANOS = 50_000_000L;
+
+  private static final long HEAD_START_GAP_NANOS = 5 * HEAD_START_NANOS;
+  private static final int BATCH_MAX = 100;
+
+  private final NodeId self;
+  private final LineTable table;
+  private final LinePeers peers = new LinePeers();
+  private final Map<Long, Waiter> waiters = new LinkedHashMap<>();
+  private final List<LineChange> unsent = new ArrayList<>();
+  private final List<LineEffect> effects = new ArrayList<>();
+  private final SequencedSet<WaitingLine> touched = new LinkedHashSet<>();
+
+  /** The lines whose name is free. The others need no timer. */
+  private final TreeSet<WaitingLine> timed =
+      new TreeSet<>(
+          Comparator.<WaitingLine>comparingLong(it -> it.reviewNanos).thenComparing(it -> it.name));
+
+  private long nowNanos;
+
+  private static final class Waiter {
+    final LineInput.Join request;
+
+    /** What the peers know of it. */
+    @Nullable Joined announced;
+
+    /** The start of its attempt, or {@code NEVER} between attempts. */
+    long turnNanos = NEVER;
+
+    boolean isSkipped;
+
+    Waiter(LineInput.Join request) {
+      this.request = request;
+    }
+  }
+
+  public WaitingLines(NodeId self, LineTable table) {
+    this.self = self;
+    this.table = table;
+  }
+
+  /** Whether a linked node has a release without lines. Thread-safe. */
+  boolean hasOlderPeers() {
+    return !peers.older().isEmpty();
+  }
+
+  @Override
+  public List<LineEffect> handle(LineInput input, long nowNanos) {
+    this.nowNanos = nowNanos;
+    switch (input) {
+      case LineInput.Join request -> enter(request);
+      case LineInput.Missed(long id) ->
+          Optional.ofNullable(waiters.get(id)).ifPresent(this::missed);
+      case LineInput.Quit(long id, boolean mayReturn) ->
+          Optional.ofNullable(waiters.remove(id)).ifPresent(it -> withdraw(it, mayReturn));
+      case LineInput.Changed(ProcessName name) -> table.line(name).ifPresent(this::ownerChanged);
+      case LineInput.Received(NodeId from, Waiters news) -> receive(from, news);
+      case LineInput.LinkUp(NodeId peer, int protocol) -> {
+        flush();
+        peers.linkUp(peer, protocol);
+        if (peers.current().contains(peer) && !waiters.isEmpty()) {
+          sendAll(peer);
+        }
+      }
+      case LineInput.LinkDown(NodeId peer) -> {
+        peers.linkDown(peer);
+        removeAll(peer);
+      }
+      case LineInput.Aside(Set<NodeName> nodes) -> {
+        peers.setAside(nodes);
+        touched.addAll(table.lines());
+      }
+    }
+    return settle();
+  }
+
+  @Override
+  public List<LineEffect> tick(long nowNanos) {
+    this.nowNanos = nowNanos;
+    table.expire(nowNanos);
+    while (!timed.isEmpty() && timed.first().reviewNanos <= nowNanos) {
+      touched.add(timed.removeFirst());
+    }
+    flush();
+    return settle();
+  }
+
+  @Override
+  public long wakeNanos() {
+    return unsent.isEmpty()
+        ? Math.min(table.expiryNanos(), timed.isEmpty() ? NEVER : timed.first().reviewNanos)
+        : nowNanos;
+  }
+
+  private void enter(LineInput.Join request) {
+    var waiter = new Waiter(request);
+    var joined =
+        new Joined(
+            request.id(),
+            request.name(),
+            table.ticketFor(request),
+            request.who(),
+            request.isLease());
+    waiters.put(request.id(), waiter);
+    if (table.hasRoom()) {
+      waiter.announced = joined;
+      unsent.add(joined);
+    }
+    touched.add(table.add(new Place(self, joined)));
+  }
+
+  private void withdraw(Waiter waiter, boolean mayReturn) {
+    var left = new Left(waiter.request.id(), mayReturn);
+    if (waiter.announced != null) {
+      waiter.announced = null;
+      unsent.add(left);
+    }
+    remove(self, left);
+  }
+
+  private void missed(Waiter waiter) {
+    if (waiter.isSkipped) {
+      enter(waiter.request);
+      return;
+    }
+    waiter.turnNanos = NEVER;
+    WaitingLine line = table.line(waiter.request.name()).orElseThrow();
+    if (line.turns >= PROMPT_TURNS) {
+      line.holdNanos =
+          nowNanos + Doubling.delay(RETRY_NANOS, SILENCE_NANOS / 10, line.turns - PROMPT_TURNS);
+    }
+    touched.add(line);
+  }
+
+  private void ownerChanged(WaitingLine line) {
+    Optional<NodeId> owner = table.owner(line.name).map(Pid::node);
+    Place head = line.head;
+    // Another node's second may have ended first. Without this, ours would never end.
+    if (head != null
+        && !head.node().equals(self)
+        && line.offeredNanos < nowNanos - SILENCE_NANOS / 2
+        && !owner.equals(Optional.of(head.node()))) {
+      skip(head);
+    }
+    line.offeredNanos = NEVER;
+    line.holdNanos = Long.MIN_VALUE;
+    line.turns = 0;
+    if (hasOlderPeers()
+        && nowNanos >= line.headStartNanos
+        && owner.isEmpty()
+        && !peers.older().contains(line.lastOwner.node())) {
+      line.holdNanos = nowNanos + HEAD_START_NANOS;
+      line.headStartNanos = nowNanos + HEAD_START_GAP_NANOS;
+    }
+    touched.add(line);
+  }
+
+  private void receive(NodeId from, Waiters news) {
+    if (!peers.current().contains(from)) {
+      return;
+    }
+    if (news.replacesAll()) {
+      peers.replied(from);
+      removeAll(from);
+    }
+    for (LineChange change : news.changes()) {
+      switch (change) {
+        case Left left -> remove(from, left);
+        case Joined joined -> {
+          remove(from, new Left(joined.id(), false));
+          table.observe(joined.ticket());
+          if (table.hasRoom()) {
+            touched.add(table.add(new Place(from, joined)));
+          }
+        }
+      }
+    }
+    if (news.wantsAll()) {
+      flush();
+      sendAll(from);
+    }
+  }
+
+  private void remove(NodeId node, Left left) {
+    table.remove(node, left, nowNanos).ifPresent(touched::add);
+  }
+
+  private void removeAll(NodeId node) {
+    table.idsOf(node).forEach(id -> remove(node, new Left(id, true)));
+  }
+
+  private List<LineEffect> settle() {
+    while (!touched.isEmpty()) {
+      WaitingLine line = touched.removeFirst();
+      timed.remove(line);
+      line.reviewNanos = review(line);
+      if (line.reviewNanos != NEVER) {
+        timed.add(line);
+      }
+    }
+    var taken = List.copyOf(effects);
+    effects.clear();
+    return taken;
+  }
+
+  /** Gives the head its turn, or skips it. Returns when to look again. */
+  private long review(WaitingLine line) {
+    Optional<Pid> owner = table.owner(line.name);
+    owner.ifPresent(it -> line.lastOwner = it);
+    Place before = line.head;
+    Place head = line.first(node -> node.equals(self) || peers.isHeeded(node, nowNanos));
+    line.head = head;
+    if (head == null || owner.isPresent()) {
+      line.offeredNanos = NEVER;
+      return NEVER;
+    }
+    boolean isLocal = head.node().equals(self);
+    // The waiters of a peer share one second, however many of them fail in it.
+    boolean isSame =
+        before != null && (isLocal ? head.equals(before) : head.node().equals(before.node()));
+    line.offeredNanos = isSame ? Math.min(line.offeredNanos, nowNanos) : nowNanos;
+    Waiter waiter = isLocal ? waiters.get(head.waiter().id()) : null;
+    long skipNanos =
+        Math.min(line.offeredNanos, waiter == null ? NEVER : waiter.turnNanos) + SILENCE_NANOS;
+    if (nowNanos >= skipNanos) {
+      skip(head);
+      return NEVER;
+    }
+    if (waiter != null && waiter.turnNanos == NEVER) {
+      if (nowNanos < line.holdNanos) {
+        return Math.min(line.holdNanos, skipNanos);
+      }
+      waiter.turnNanos = nowNanos;
+      line.turns++;
+      effects.add(new LineEffect.Turn(head.waiter().id()));
+    }
+    return skipNanos;
+  }
+
+  /** A local waiter goes to the back, but only after its attempt, which could cost each round. */
+  private void skip(Place head) {
+    if (head.node().equals(self)) {
+      Waiter waiter = Objects.requireNonNull(waiters.get(head.waiter().id()));
+      withdraw(waiter, false);
+      waiter.isSkipped = true;
+      if (waiter.turnNanos == NEVER) {
+        enter(waiter.request);
+      }
+    } else {
+      peers.lapsed(head.node(), nowNanos);
+      effects.add(new LineEffect.Send(List.of(head.node()), new Waiters(List.of(), false, true)));
+      touched.addAll(table.lines());
+    }
+  }
+
+  private void flush() {
+    if (!unsent.isEmpty()) {
+      send(List.copyOf(peers.current()), unsent, false);
+      unsent.clear();
+    }
+  }
+
+  private void sendAll(NodeId peer) {
+    send(
+        List.of(peer),
+        waiters.values().stream()
+            .<LineChange>flatMap(it -> Stream.ofNullable(it.announced))
+            .toList(),
+        true);
+  }
+
+  private void send(List<NodeId> to, List<LineChange> changes, boolean replacesAll) {
+    for (int from = 0; from == 0 || from < changes.size(); from += BATCH_MAX) {
+      var batch = List.copyOf(changes.subList(from, Math.min(changes.size(), from + BATCH_MAX)));
+      effects.add(new LineEffect.Send(to, new Waiters(batch, replacesAll && from == 0, false)));
+    }
+  }
+}

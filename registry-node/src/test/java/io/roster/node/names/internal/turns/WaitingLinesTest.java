@@ -1,0 +1,205 @@
+package io.roster.node.names.internal.turns;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Machine;
+import io.roster.node.names.internal.NamesMessage.Joined;
+import io.roster.node.names.internal.NamesMessage.LineChange;
+import io.roster.node.names.internal.NamesMessage.Waiters;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class WaitingLinesTest {
+  private static final long SECOND = 1_000_000_000L;
+  private static final ProcessName NAME = new ProcessName("lock");
+  private static final NodeId SELF = new NodeId(new NodeName("a"), 1);
+  private static final NodeId PEER = new NodeId(new NodeName("b"), 1);
+
+  private Optional<Pid> owner = Optional.of(new Pid(SELF, 1));
+  private final LineTable table = new LineTable(_ -> owner);
+  private final WaitingLines lines = new WaitingLines(SELF, table);
+  private final ArrayDeque<Long> turns = new ArrayDeque<>();
+  private final List<Waiters> sent = new ArrayList<>();
+  private long lastId = 1_000;
+  private long now = -1_000 * SECOND;
+
+  @BeforeEach
+  void link() {
+    handle(new LineInput.LinkUp(PEER, 7));
+  }
+
+  @Test
+  void a_silent_node_costs_one_second_in_all_and_has_its_places_again_when_it_replies() {
+    peerHas(300);
+    assertThat(round()).isEqualTo(SECOND);
+    assertThat(sent).anyMatch(Waiters::wantsAll);
+    now += 3_600 * SECOND;
+    assertThat(round()).isZero();
+
+    peerHas(300);
+
+    assertThat(round()).isEqualTo(SECOND);
+  }
+
+  @Test
+  void a_node_that_replies_but_never_takes_its_turn_is_waited_for_ever_more_rarely() {
+    long lost = 0;
+    for (int i = 0; i < 240; i++) {
+      peerHas(3);
+      lost += round();
+      now += SECOND;
+    }
+
+    assertThat(lost).isEqualTo(6 * SECOND);
+  }
+
+  @Test
+  void the_waiters_of_a_node_that_is_set_aside_or_gone_cost_nothing() {
+    peerHas(300);
+    handle(new LineInput.Aside(Set.of(PEER.name())));
+    assertThat(round()).isZero();
+
+    handle(new LineInput.Aside(Set.of()));
+    handle(new LineInput.LinkDown(PEER));
+
+    assertThat(round()).isZero();
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void a_release_wakes_one_waiter_who_goes_to_the_back_after_a_second_of_silence() {
+    LongStream.of(1, 2, 3).forEach(this::join);
+    setOwner(Optional.empty());
+    assertThat(turns).containsExactly(1L);
+    turns.clear();
+
+    assertThat(awaitTurn()).isEqualTo(SECOND);
+    handle(new LineInput.Missed(1));
+
+    assertThat(turns).containsExactly(2L);
+    assertThat(table.inOrder(NAME).map(it -> it.waiter().id())).containsExactly(2L, 3L, 1L);
+  }
+
+  @Test
+  void failed_attempts_at_a_free_name_back_off() {
+    join(1);
+    setOwner(Optional.empty());
+    int attempts = 0;
+    for (long spent = 0; spent < SECOND && attempts < 100; spent += awaitTurn()) {
+      attempts++;
+      handle(new LineInput.Missed(turns.remove()));
+    }
+
+    assertThat(attempts).isBetween(10, 25);
+  }
+
+  @Test
+  void older_nodes_get_a_head_start_now_and_then() {
+    assertThat(round()).isZero();
+    handle(new LineInput.LinkUp(new NodeId(new NodeName("old"), 1), 6));
+    join(2); // the line lasts
+
+    assertThat(round()).isPositive();
+    assertThat(round()).isZero();
+    now += SECOND;
+    assertThat(round()).isPositive();
+  }
+
+  @Test
+  void a_new_link_gets_all_waiters() {
+    handle(new LineInput.LinkDown(PEER));
+    LongStream.range(0, 250).forEach(this::join);
+    link();
+
+    assertThat(sent).map(Waiters::replacesAll).containsExactly(true, false, false);
+    assertThat(sent).flatMap(Waiters::changes).hasSize(250);
+  }
+
+  @Test
+  void beyond_the_limit_a_waiter_is_not_announced_but_gets_its_turn() {
+    peerHas(30_000);
+    assertThat(table.count(NAME)).isBetween(20_000, 29_000);
+    assertThat(table.bytes()).isLessThan(LineTable.BYTES_MAX + 1_000);
+    join(1);
+    setOwner(Optional.empty());
+
+    peerHas(0);
+
+    assertThat(turns).containsExactly(1L);
+    handle(new LineInput.Quit(1, true));
+    assertNothingIsLeft();
+    assertThat(sent).isEmpty();
+  }
+
+  private void assertNothingIsLeft() {
+    now += LineTable.RETURN_NANOS;
+    perform(lines.tick(now));
+    assertThat(table.bytes()).isZero();
+    assertThat(table.lines()).isEmpty();
+    assertThat(lines.wakeNanos()).isEqualTo(Machine.NEVER);
+  }
+
+  /** A local waiter arrives, and the first gets the name. Returns how long that was free. */
+  private long round() {
+    join(++lastId);
+    setOwner(Optional.empty());
+    long nanos = awaitTurn();
+    setOwner(Optional.of(new Pid(SELF, 1)));
+    handle(new LineInput.Quit(turns.remove(), false));
+    return nanos;
+  }
+
+  private long awaitTurn() {
+    long start = now;
+    while (turns.isEmpty()) {
+      now = Math.max(now, lines.wakeNanos());
+      assertThat(now).isLessThan(start + 10 * SECOND);
+      perform(lines.tick(now));
+    }
+    return now - start;
+  }
+
+  private void peerHas(int count) {
+    var all =
+        IntStream.range(0, count)
+            .<LineChange>mapToObj(i -> new Joined(i, NAME, i, "remote" + i, true))
+            .toList();
+    handle(new LineInput.Received(PEER, new Waiters(all, true, false)));
+  }
+
+  private void join(long id) {
+    handle(new LineInput.Join(id, NAME, "local" + id, true));
+  }
+
+  private void setOwner(Optional<Pid> next) {
+    owner = next;
+    handle(new LineInput.Changed(NAME));
+  }
+
+  private void handle(LineInput input) {
+    perform(lines.handle(input, now));
+  }
+
+  private void perform(List<LineEffect> effects) {
+    for (LineEffect effect : effects) {
+      switch (effect) {
+        case LineEffect.Turn(long id) -> turns.add(id);
+        case LineEffect.Send(var to, var news) -> {
+          assertThat(to).isSubsetOf(PEER);
+          to.forEach(_ -> sent.add(news));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,192 @@
+package io.roster.testkit.quorum;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.ProcessName;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Granted;
+import io.roster.net.wire.RegistryReply.Taken;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryRequest.Release;
+import io.roster.net.wire.RegistryRequest.Revoke;
+import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.leases.internal.protocol.ClientLeaseInput;
+import io.roster.node.names.claim.Claim;
+import io.roster.testkit.sim.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Leases wait for one lock, on simulated nodes whose clocks disagree. */
+class WaitersTest {
+  private static final String LOCK = "turn";
+  private static final ProcessName NAME = new ProcessName(Claim.LOCK_PREFIX + LOCK);
+
+  private final Simulation simulation = new Simulation(1, false);
+  private final List<Program> grants = new ArrayList<>();
+  private int leases;
+
+  @SuppressWarnings("NullAway.Init") // each test starts it
+  private QuorumSim cluster;
+
+  /** Waits in a series of requests, like the Java client, and releases at once. */
+  private final class Program {
+    final String id = "lease" + leases++;
+    int node;
+    int turnsLeft = 1;
+    long waitMillis = Acquire.SERIES_MILLIS;
+    boolean roams;
+
+    Program(int node) {
+      this.node = node;
+      long ttl = Duration.ofHours(1).toNanos();
+      cluster
+          .nodes
+          .get(node)
+          .clients
+          .ask(ticket -> new ClientLeaseInput.Open(ticket, id, ttl, LeaseOrigin.UNKNOWN), _ -> {});
+    }
+
+    void send(OfLease request, Consumer<RegistryReply> then) {
+      cluster
+          .nodes
+          .get(node)
+          .clients
+          .ask(
+              ticket -> new ClientLeaseInput.Request(ticket, request),
+              reply -> cluster.after(5, () -> then.accept(reply)));
+    }
+
+    void lock() {
+      send(new Acquire(id, LOCK, true, Map.of(), waitMillis, 0), this::onReply);
+    }
+
+    private void onReply(RegistryReply reply) {
+      if (reply instanceof Granted && turnsLeft-- > 0) {
+        grants.add(this);
+        unlock();
+      } else if (reply instanceof Taken && (roams || waitMillis == Acquire.SERIES_MILLIS)) {
+        node = roams ? (node + 1) % 3 : node;
+        lock();
+      }
+    }
+
+    void unlock() {
+      send(
+          new Release(id, LOCK, true, 0),
+          _ -> {
+            if (turnsLeft > 0) {
+              lock();
+            }
+          });
+    }
+
+    @Override
+    public String toString() {
+      return id;
+    }
+  }
+
+  @ParameterizedTest(name = "{0} voters, {1} waiters")
+  @CsvSource({"0, 30", "3, 1000"})
+  void waiters_take_turns_in_the_order_of_their_arrival_and_then_go_to_the_back(
+      int voters, int count) {
+    Program holder = start(voters);
+    var all = queue(count, _ -> simulation.random().nextInt(3), it -> it.turnsLeft = 2);
+    simulation.runFor(Duration.ofSeconds(11));
+
+    holder.unlock();
+    awaitGrants(2 * count);
+
+    assertThat(grants.subList(0, count)).isEqualTo(all);
+    assertThat(grants.subList(count, 2 * count)).isEqualTo(all);
+    assertThat(cluster.nodes.stream().mapToInt(it -> it.lines.turns).sum())
+        .isBetween(2 * count, 2 * count * 11 / 10);
+    simulation.runFor(Duration.ofSeconds(1));
+    assertThat(cluster.nodes).noneMatch(it -> it.lines.table.hasLine(NAME));
+  }
+
+  @Test
+  void a_lease_keeps_its_place_when_each_request_goes_to_another_node() {
+    Program holder = start(3);
+    var all =
+        queue(
+            9,
+            i -> i % 3,
+            it -> {
+              it.roams = true;
+              it.waitMillis = it.node * 3_000L + 4_000;
+            });
+    simulation.runFor(Duration.ofSeconds(25));
+
+    holder.unlock();
+    awaitGrants(9);
+
+    assertThat(grants).isEqualTo(all);
+  }
+
+  @Test
+  void waiters_that_gave_up_or_whose_lease_ended_delay_nobody() {
+    Program holder = start(3);
+    var ended = queue(20, i -> i % 3, _ -> {});
+    var _ = queue(20, i -> i % 3, it -> it.waitMillis = 1_000);
+    var last = queue(1, _ -> 1, _ -> {});
+    simulation.runFor(Duration.ofSeconds(1));
+    ended.forEach(it -> it.send(new Revoke(it.id), _ -> {}));
+    simulation.runFor(Duration.ofMillis(100));
+    assertThat(cluster.nodes).allMatch(it -> it.lines.table.count(NAME) == 1);
+
+    holder.unlock();
+
+    assertThat(awaitGrants(1)).isLessThan(Duration.ofMillis(200));
+    assertThat(grants).isEqualTo(last);
+  }
+
+  @ParameterizedTest(name = "they wait on node {0}")
+  @ValueSource(ints = {2, 1})
+  void the_300_leases_of_a_paused_node_delay_the_others_once(int entry) {
+    Program holder = start(0);
+    var _ = queue(300, _ -> 2, it -> it.node = entry);
+    var healthy = queue(4, i -> i % 2, it -> it.turnsLeft = 10);
+    var _ = cluster.nodes.get(2).pause();
+
+    holder.unlock();
+
+    assertThat(awaitGrants(1)).isLessThan(Duration.ofSeconds(3));
+    assertThat(awaitGrants(40)).isLessThan(Duration.ofSeconds(3));
+    assertThat(grants).hasSameElementsAs(healthy);
+  }
+
+  /** Returns the holder of the lock. */
+  private Program start(int voters) {
+    cluster = new QuorumSim(simulation, 3, _ -> voters);
+    cluster.isStoreShared = true;
+    simulation.runFor(Duration.ofSeconds(11));
+    return queue(1, _ -> 0, it -> it.turnsLeft = 0).getFirst();
+  }
+
+  private List<Program> queue(int count, IntUnaryOperator host, Consumer<Program> setUp) {
+    var all = IntStream.range(0, count).map(host).mapToObj(Program::new).toList();
+    simulation.runFor(Duration.ofMillis(100));
+    for (Program program : all) {
+      setUp.accept(program);
+      program.lock();
+      simulation.runFor(Duration.ofMillis(10));
+    }
+    return all;
+  }
+
+  private Duration awaitGrants(int count) {
+    return simulation.runUntil(
+        count + " grants", Duration.ofMinutes(3), () -> grants.size() >= count);
+  }
+}
