@@ -22,7 +22,7 @@ const LISTS = {
   Links: ['nodes', 'node', 'route', 'protocol'],
   Groups: ['groups', 'scope', 'group', 'members', 'local'],
   Topics: ['topics', 'topic', 'subscribers:subscribers on this node'],
-  Locks: ['locks', 'lock', 'holder', 'lease', 'node', 'token'],
+  Locks: ['locks', 'lock', 'holder', 'lease', 'node', 'token', 'waiting'],
   [LEASES]: ['leases', 'key', 'holder', 'address', 'node', 'ageMs:age', 'ttlMs:time to live', 'owned:names and locks'],
   Functions: ['functions', 'function', 'argument', 'result'],
   'Process types': ['process-types', 'type', 'argument'],

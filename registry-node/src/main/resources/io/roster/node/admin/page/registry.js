@@ -1,6 +1,7 @@
 import { ask, byId, cell, cluster, duration, element, fill, fillTable, link, number, time } from './shared.js';
 import { openLease } from './details.js';
 
+const WAITERS_SHOWN = 10;
 const LEVELS = { registered: 'good', locked: 'good', opened: 'good', 'taken over': 'warn', expired: 'bad', ended: 'bad' };
 
 /** The last reply, with the `prefix` of its names. */
@@ -21,7 +22,13 @@ const NAMES = {
   holder: it => holder(it.holder, it.lease),
   metadata: it => tags(Object.entries(it.metadata).map(([key, text]) => tag('', soft(`${key} `), text))),
 };
-const LOCKS = { lock: it => name(it.lock), holder: it => holder(it.holder, it.lease), node: it => cell(it.node), 'fencing token': it => cell(it.token, 'soft') };
+const LOCKS = {
+  lock: it => name(it.lock),
+  holder: it => holder(it.holder, it.lease),
+  node: it => cell(it.node),
+  'fencing token': it => cell(it.token, 'soft'),
+  waiting: ({ waiting, waiters }) => tags(waiting ? [soft(`${number(waiting)} `), ...waiters.slice(0, WAITERS_SHOWN).map(it => tag('', it.holder || it.lease))] : []),
+};
 const LEASES = {
   holder: it => holder(it.holder, it.key),
   address: it => cell(it.address || '–'),

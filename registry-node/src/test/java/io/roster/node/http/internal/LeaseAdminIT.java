@@ -1,6 +1,7 @@
 package io.roster.node.http.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.roster.net.client.RosterClient;
@@ -22,8 +23,10 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -97,6 +100,28 @@ class LeaseAdminIT {
     assertThat(send(holder, "PUT /v1/lease").body()).contains("an operator ended it");
     assertThat(run("leases end " + key)).contains("no such lease");
     assertThat(metrics()).contains("roster_leases_ended_total{cause=\"operator\",node=\"a\"} 1.0");
+  }
+
+  @Test
+  void commands_show_who_waits_for_a_lock_in_order() throws Exception {
+    var holders = new ArrayList<PortUser>();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (String label : List.of("z", "y", "x", "w", "v")) {
+        PortUser holder = program.with("Roster-Lease", open(label));
+        var _ = threads.submit(() -> send(holder, "PUT /v1/locks/queue?waitMs=60000"));
+        String count = "\"waiting\":" + holders.size();
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .until(() -> run("locks --prefix queue --json").contains(count));
+        holders.add(holder);
+      }
+
+      assertThat(run("locks")).contains(" 4 y, x, w, ...");
+      assertThat(run("locks --json")).containsSubsequence("\"waiters\"", "\"y\"", "\"v\"");
+      for (PortUser holder : holders.reversed()) {
+        assertThat(send(holder, "DELETE /v1/lease").statusCode()).isEqualTo(200);
+      }
+    }
   }
 
   @Test

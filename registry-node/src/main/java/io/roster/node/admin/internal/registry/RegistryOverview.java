@@ -9,6 +9,8 @@ import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.names.internal.turns.LineHost;
+import io.roster.node.names.internal.turns.LineTable;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,6 +27,7 @@ public final class RegistryOverview {
   private final RegistryService registry;
   private final GlobalNames names;
   private final ClaimTable table;
+  private final LineTable lines;
   private final RegistryChanges changes;
   private final Supplier<Long> lockCount;
 
@@ -46,6 +49,7 @@ public final class RegistryOverview {
     registry = parts.services().registry();
     names = parts.names();
     table = parts.services().replica().table;
+    lines = LineHost.of(parts.system()).table;
     changes = new RegistryChanges(registry.leases(), parts.fleet().refs()::isWorker);
     lockCount = new CachedScan<>(() -> table.count(Claim.LOCK_PREFIX), Ticker.SYSTEM, 50);
   }
@@ -72,7 +76,7 @@ public final class RegistryOverview {
         table
             .claims(Claim.LOCK_PREFIX)
             .limit(ROWS_MAX)
-            .map(it -> ListedLock.of(it, table, leases))
+            .map(it -> ListedLock.of(it, table, leases, lines))
             .toList(),
         new LeaseAdminRoutes(registry).rows(first, NAMES_PER_LEASE),
         changes.newestFirst());

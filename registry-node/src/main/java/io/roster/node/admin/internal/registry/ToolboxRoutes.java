@@ -19,6 +19,7 @@ import io.roster.node.config.HostPort;
 import io.roster.node.groups.PublishResult;
 import io.roster.node.internal.NodeParts;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.turns.LineHost;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -93,11 +94,13 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
     var query = ListQuery.of(request);
     var replica = parts.services().replica();
     var leases = parts.services().registry().leases();
+    var lines = LineHost.of(parts.system()).table;
     String after = query.after().isEmpty() ? "" : Claim.LOCK_PREFIX + query.after();
     var claims = replica.claims(Claim.LOCK_PREFIX + query.prefix(), after);
     return new ListPager<>(ListedLock.class, ListedLock::lock)
         .answerSorted(
-            request, Iterators.transform(claims, it -> ListedLock.of(it, replica.table, leases)));
+            request,
+            Iterators.transform(claims, it -> ListedLock.of(it, replica.table, leases, lines)));
   }
 
   private Object connect(Request request) {

@@ -140,7 +140,8 @@ public final class AdminConsole {
     return RosterCommand.OK;
   }
 
-  private void printTable(JsonArray rows, String... columns) {
+  /** Prints rows with the columns of {@link #list(String, String, ListOptions, String...)}. */
+  public void printTable(JsonArray rows, String... columns) {
     var table =
         new Table(
             Stream.of(columns)

@@ -2,6 +2,9 @@ package io.roster.node.cli.internal.operate;
 
 import static io.roster.node.cli.internal.console.AdminClient.segment;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.NodeView;
@@ -12,6 +15,7 @@ import io.roster.node.cli.internal.workers.ExportCommand;
 import io.roster.node.common.internal.json.JsonMessages;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,6 +24,8 @@ import picocli.CommandLine.Parameters;
 
 /** Commands that send one request to an admin port. Each method is the command of that name. */
 public final class AdminCommands {
+
+  private static final int WAITERS_SHOWN = 3;
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private AdminCommands() {}
@@ -58,10 +64,31 @@ public final class AdminCommands {
         "processes", "/processes", options, "pid", "name", "kind", "status", "mailbox", "handled");
   }
 
-  @Command(description = "Shows the locks that are held, with their holders and fencing tokens.")
+  @Command(description = "Shows the locks that are held, with their holders, tokens and waiters.")
   static int locks(@Mixin AdminConsole admin, @Mixin ListOptions options) {
     return admin.list(
-        "locks", "/locks", options, "lock", "node", "owner", "token", "holder", "lease");
+        "locks",
+        options.select(admin.client(), "/locks"),
+        rows -> {
+          rows.forEach(row -> addNextWaiters(row.getAsJsonObject()));
+          admin.printTable(
+              rows, "lock", "node", "owner", "token", "holder", "lease", "waiting", "next");
+        });
+  }
+
+  private static void addNextWaiters(JsonObject lock) {
+    if (lock.get("waiters") instanceof JsonArray waiters) { // an older node has none
+      String next =
+          waiters.asList().stream()
+              .limit(WAITERS_SHOWN)
+              .map(JsonElement::getAsJsonObject)
+              .map(
+                  it ->
+                      it.get(it.get("holder").getAsString().isEmpty() ? "lease" : "holder")
+                          .getAsString())
+              .collect(Collectors.joining(", "));
+      lock.addProperty("next", waiters.size() > WAITERS_SHOWN ? next + ", ..." : next);
+    }
   }
 
   @Command(description = "Shows the process groups, or the members of one.")
