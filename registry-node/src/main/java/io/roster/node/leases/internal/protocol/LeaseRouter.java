@@ -183,6 +183,9 @@ final class LeaseRouter {
     /** Whether an older node that may have the lease has not denied it. */
     private boolean isIncomplete;
 
+    /** A member shows that it is older only when its link is up, which can be after this list. */
+    private List<NodeId> asked = List.of();
+
     private LeaseAgenda.@Nullable Timer timer;
 
     Route(OfLease request, long since, BooleanSupplier isWanted, Consumer<RegistryReply> reply) {
@@ -202,7 +205,8 @@ final class LeaseRouter {
       } else if (records.ended(key).filter(End::isFinal).isPresent()) {
         tellEnded();
       } else {
-        askOld(peers.oldHosts().iterator());
+        asked = peers.oldHosts();
+        askOld(asked.iterator());
       }
     }
 
@@ -360,7 +364,10 @@ final class LeaseRouter {
           key,
           outcome -> {
             endQuery.run();
-            boolean isCertain = outcome == LeaseRounds.Outcome.CONCLUSIVE && !isIncomplete;
+            boolean isCertain =
+                outcome == LeaseRounds.Outcome.CONCLUSIVE
+                    && !isIncomplete
+                    && asked.containsAll(peers.oldHosts());
             isIncomplete = false;
             if (records.live(key).isPresent() || !isCertain) {
               retry();
