@@ -2,36 +2,51 @@ package io.roster.testkit.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs holders and processes that compete for a few names, and checks the rules of leases. */
 final class LeaseChecker {
-  private static final List<String> SHARED = List.of("n1", "n2", "n3");
+  private static final int HOT_NAMES = 3;
   private static final int HOLDERS = 4;
 
   final List<SimHolder> holders = new ArrayList<>();
 
+  /** Holders that others operate, with names of their own. */
+  final List<SimHolder> bystanders = new ArrayList<>();
+
+  /** The nodes that new holders use. */
+  List<Integer> entries;
+
+  /** Whether new names keep coming up beside the hot ones. */
+  boolean hasManyNames;
+
   /** False while a split may give a name two owners, and may hide the end of a lease. */
   boolean isExclusive = true;
 
-  private final QuorumSim cluster;
+  private final SimCluster cluster;
+  private final Set<String> shared = new LinkedHashSet<>();
   private final Map<String, Long> lastTokens = new HashMap<>();
   private final Map<String, Long> lastShown = new HashMap<>();
 
   /** The first epoch of each tenure. A failover raises it, and a reservation shows the first. */
   private final Map<String, Long> tenures = new HashMap<>();
 
-  LeaseChecker(QuorumSim cluster) {
+  LeaseChecker(SimCluster cluster) {
     this.cluster = cluster;
+    entries = IntStream.range(0, cluster.nodes.size()).boxed().toList();
     cluster.onShown = this::shown;
     cluster.onRegistered =
         owner -> {
@@ -56,7 +71,11 @@ final class LeaseChecker {
     SimHolder holder =
         alive.isEmpty() ? holders.getLast() : alive.get(random.nextInt(alive.size()));
     SimHolder any = holders.get(random.nextInt(holders.size()));
-    String name = SHARED.get(random.nextInt(SHARED.size()));
+    String name =
+        hasManyNames && random.nextBoolean()
+            ? "m" + (cluster.simulation.now().toSeconds() / 2 + random.nextInt(2))
+            : "n" + (1 + random.nextInt(HOT_NAMES));
+    shared.add(name);
     switch (random.nextInt(40)) {
       case 0 -> holder.close();
       case 1 -> holder.stop();
@@ -86,11 +105,12 @@ final class LeaseChecker {
   /** A release on one side of a split does not reach a grant that only the other side knows. */
   void repeatReleases() {
     for (SimHolder holder : alive()) {
-      SHARED.stream().filter(name -> !holder.names.containsKey(name)).forEach(holder::release);
+      shared.stream().filter(name -> !holder.names.containsKey(name)).forEach(holder::release);
     }
   }
 
   void granted(SimHolder holder, String name, long token, SimHolder.@Nullable Held before) {
+    cluster.nodes.forEach(node -> node.hasChanged = true);
     if (!isExclusive) {
       return;
     }
@@ -115,6 +135,12 @@ final class LeaseChecker {
             other -> isExclusive && !other.equals(newOwner) && other.names.containsKey(name));
   }
 
+  void checkNoneLost() {
+    for (SimHolder holder : Iterables.concat(holders, bystanders)) {
+      assertThat(holder.isAlive() ? "" : holder.whyLost).as("why %s is lost", holder).isEmpty();
+    }
+  }
+
   void returned(SimHolder holder) {
     assertThat(isExclusive).as("%s was renewed after its end", holder).isFalse();
   }
@@ -133,8 +159,21 @@ final class LeaseChecker {
   /**
    * A node that has shown a name of a live holder keeps showing it, and undoes no confirmed update.
    */
+  void checkNoGaps(Predicate<SimQuorumNode> isHealthy) {
+    cluster.simulation.invariant(
+        "no gap",
+        () -> {
+          for (SimQuorumNode node : cluster.nodes) {
+            if (node.hasChanged && isHealthy.test(node)) {
+              node.hasChanged = false;
+              checkNoGap(node);
+            }
+          }
+        });
+  }
+
   void checkNoGap(SimQuorumNode node) {
-    for (SimHolder holder : holders) {
+    for (SimHolder holder : Iterables.concat(holders, bystanders)) {
       holder.names.forEach(
           (name, held) -> {
             if (isShown(node, name, holder)) {

@@ -1,13 +1,12 @@
 package io.roster.testkit.quorum;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.roster.testkit.sim.FaultSchedule;
 import io.roster.testkit.sim.SeedRange;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -38,7 +37,9 @@ class LeasesScheduleTest {
     BROKEN_LINK,
     ONE_WAY_CUT,
     SLOW_LINK,
-    STALL_NAMES
+    STALL_NAMES,
+    /** Some nodes set a healthy one aside. */
+    BLAME
   }
 
   static LongStream seeds() {
@@ -48,6 +49,12 @@ class LeasesScheduleTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void a_healthy_holder_keeps_its_lease_and_watchers_see_no_gap(long seed) {
+    // Restarts in turn move each lease often.
+    var schedule = seed % 4 == 1 ? restarts(seed, 5) : oneByOne(seed);
+    schedule.check(seed, LeasesScheduleTest::runOneByOne);
+  }
+
+  private static FaultSchedule<Fault> oneByOne(long seed) {
     var random = new SplittableRandom(seed);
     // The first three kinds fail one node.
     int kinds = shape(seed).voters == 0 ? 3 : 4;
@@ -62,37 +69,72 @@ class LeasesScheduleTest {
               random.nextInt(100),
               random.nextInt(100)));
     }
-    new FaultSchedule<>(faults).check(seed, LeasesScheduleTest::runOneByOne);
+    return new FaultSchedule<>(faults);
+  }
+
+  private static FaultSchedule<Fault> restarts(long seed, int count) {
+    int period = 1_000 + (shape(seed).voters == 0 ? 3_000 : CALM_MILLIS);
+    return new FaultSchedule<>(
+        IntStream.range(0, count)
+            .mapToObj(
+                it -> new FaultSchedule.Fault<>(Fault.LEAVE, 2_000 + it * period, 1_000, it, 0))
+            .toList());
   }
 
   private static void runOneByOne(Simulation simulation, FaultSchedule<Fault> schedule) {
-    var run = new Run(simulation, schedule);
-    simulation.invariant(
-        "no gap",
-        () -> run.cluster.nodes.stream().filter(run::isHealthy).forEach(run.checker::checkNoGap));
+    var run = new Run(simulation, schedule, 0);
+    run.checker.checkNoGaps(run::isHealthy);
 
     schedule.run(simulation, run::inject);
     run.finish();
 
-    assertThat(run.checker.holders)
-        .allSatisfy(holder -> assertThat(holder.whyLost).as(holder.id).isEmpty());
+    run.checker.checkNoneLost();
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void holders_never_overlap_with_a_quorum_and_every_heal_leaves_one_host(long seed) {
-    FaultSchedule.random(
-            new SplittableRandom(seed),
-            List.of(Fault.values()),
-            Duration.ofSeconds(20),
-            Duration.ofSeconds(5),
-            Duration.ofMillis(FAULT_MILLIS_MAX))
-        .check(seed, LeasesScheduleTest::runTogether);
+    overlapping(seed).check(seed, (simulation, schedule) -> runTogether(simulation, schedule, 0));
   }
 
-  private static void runTogether(Simulation simulation, FaultSchedule<Fault> schedule) {
-    var run = new Run(simulation, schedule);
-    run.checker.isExclusive = run.shape.voters > 0;
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void beside_nodes_without_records_every_heal_leaves_one_host(long seed) {
+    overlapping(seed)
+        .check(
+            seed,
+            (simulation, schedule) ->
+                runTogether(simulation, schedule, 1 + Math.floorMod(seed, 2)));
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void an_upgrade_from_nodes_without_records_ends_no_lease(long seed) {
+    int old = 1 + Math.floorMod(seed, 3);
+    restarts(seed, old)
+        .check(
+            seed,
+            (simulation, schedule) -> {
+              var run = new Run(simulation, schedule, old);
+              schedule.run(simulation, run::inject);
+              run.finish();
+
+              run.checker.checkNoneLost();
+            });
+  }
+
+  private static FaultSchedule<Fault> overlapping(long seed) {
+    return FaultSchedule.random(
+        new SplittableRandom(seed),
+        List.of(Fault.values()),
+        Duration.ofSeconds(20),
+        Duration.ofSeconds(5),
+        Duration.ofMillis(FAULT_MILLIS_MAX));
+  }
+
+  private static void runTogether(Simulation simulation, FaultSchedule<Fault> schedule, int old) {
+    var run = new Run(simulation, schedule, old);
+    run.checker.isExclusive = run.shape.voters > 0 && old == 0;
     // Voters keep the records in memory. So a minority stops, and returns when it reaches the rest.
     var restarts = new ArrayList<Runnable>();
 
@@ -126,12 +168,17 @@ class LeasesScheduleTest {
     /** For each node, from when its lookups count again. */
     private final long[] healthyNanos;
 
-    Run(Simulation simulation, FaultSchedule<Fault> schedule) {
+    /** The first {@code old} nodes keep no records until they restart. */
+    Run(Simulation simulation, FaultSchedule<Fault> schedule, int old) {
       this.simulation = simulation;
       shape = shape(simulation.seed());
-      cluster = new QuorumSim(simulation, shape.nodes, _ -> shape.voters);
+      cluster =
+          new QuorumSim(
+              simulation, shape.nodes, _ -> shape.voters, SimCluster.limitsOf(simulation.seed()));
       cluster.isStoreShared = true;
+      cluster.nodes.subList(0, old).forEach(node -> cluster.withoutRecords.add(node.id));
       checker = new LeaseChecker(cluster);
+      checker.hasManyNames = cluster.random.nextBoolean();
       healthyNanos = new long[shape.nodes];
       simulation.runFor(Duration.ofMillis(shape.voters == 0 ? 500 : 5_500));
       int endMillis =
@@ -184,6 +231,12 @@ class LeasesScheduleTest {
         case ONE_WAY_CUT -> cluster.cut(one, other);
         case SLOW_LINK -> cluster.delay(one, other, fault.other() % 3_000);
         case STALL_NAMES -> node.stallNames();
+        case BLAME -> {
+          cluster.nodes.stream()
+              .filter(_ -> cluster.random.nextInt(4) > 0)
+              .forEach(it -> it.setAside(Set.of(node.id.name())));
+          yield () -> cluster.nodes.forEach(it -> it.setAside(Set.of()));
+        }
       };
     }
 

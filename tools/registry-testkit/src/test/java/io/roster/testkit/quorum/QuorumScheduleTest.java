@@ -78,15 +78,22 @@ class QuorumScheduleTest {
 
   private static void run(Simulation simulation, FaultSchedule<Fault> schedule) {
     var shape = SHAPES.get(Math.floorMod(simulation.seed(), SHAPES.size()));
-    var cluster = new QuorumSim(simulation, shape.sides.size(), shape::votersOf);
+    var cluster =
+        new QuorumSim(
+            simulation,
+            shape.sides.size(),
+            shape::votersOf,
+            SimCluster.limitsOf(simulation.seed()));
     simulation.runUntil(
         "all holding the quorum",
         RECOVERY_MAX,
         () -> cluster.nodes.stream().allMatch(node -> node.status.isHeld()));
     int endMillis =
         schedule.faults().stream().mapToInt(it -> it.atMillis() + it.forMillis()).max().orElse(0);
+    boolean hasManyNames = cluster.random.nextInt(3) > 0;
     for (int at = 0; at < endMillis; at += cluster.random.nextInt(200)) {
-      cluster.after(at, () -> operate(cluster));
+      cluster.after(
+          at, () -> operate(cluster, hasManyNames ? oneOfMany(cluster) : cluster.any(NAMES)));
     }
     cluster.isStoreSlow = true;
     schedule.run(simulation, fault -> inject(cluster, shape, fault));
@@ -94,15 +101,27 @@ class QuorumScheduleTest {
     checkLastSplit(cluster, shape);
   }
 
-  private static void operate(QuorumSim cluster) {
+  /** Every node has asked for a hot name, so only a name that few have used lets one be skipped. */
+  private static ProcessName oneOfMany(QuorumSim cluster) {
+    long age = cluster.random.nextInt(cluster.random.nextBoolean() ? 2 : 40);
+    long number = cluster.simulation.now().toMillis() / 250 - age;
+    return new ProcessName((number % 3 == 0 ? Claim.LOCK_PREFIX : "") + "m" + number);
+  }
+
+  private static void operate(QuorumSim cluster, ProcessName name) {
     var random = cluster.random;
     var node = cluster.nodes.get(random.nextInt(cluster.nodes.size()));
-    var name = NAMES.get(random.nextInt(NAMES.size()));
+
     var owner = cluster.owners.of(name);
     switch (random.nextInt(Claim.isLock(name) ? 20 : 23)) {
       case 0 -> {
         owner.ifPresent(old -> old.node.kill(old.pid));
         cluster.nodes.forEach(rival -> rival.register(name, new Mode.Unique()));
+      }
+      case 1, 2, 3 -> {
+        node.register(name, new Mode.Unique());
+        cluster.after(
+            random.nextInt(8), () -> cluster.any(cluster.nodes).register(name, new Mode.Unique()));
       }
       case 20 -> node.register(name, new Mode.Replace());
       case 21 -> owner.ifPresent(from -> node.register(name, new Mode.Transfer(from.pid)));

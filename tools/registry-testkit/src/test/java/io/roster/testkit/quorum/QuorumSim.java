@@ -1,10 +1,8 @@
 package io.roster.testkit.quorum;
 
 import io.roster.core.identity.NodeId;
-import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.common.internal.ProtocolLimits;
-import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
@@ -18,28 +16,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.IntUnaryOperator;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Nodes named a, b, c and so on, of which the first ones vote. Links and gossip follow each fault
- * after random delays. Nothing relays around a broken link, so gossip is often wrong.
+ * A cluster for checks of safety. Links and gossip follow each fault after random delays. Nothing
+ * relays around a broken link, so gossip is often wrong.
  */
-final class QuorumSim {
-  private static final long MILLI = 1_000_000;
-
-  final Simulation simulation;
-  final RandomGenerator random;
-  final ProtocolLimits limits;
-  final Owners owners = new Owners();
-
-  /** The latest incarnation of each node, including crashed ones. */
-  final List<SimQuorumNode> nodes = new ArrayList<>();
+final class QuorumSim extends SimCluster {
 
   /** While above zero, each node has a name store of its own. */
   int storeSplits;
@@ -49,11 +36,6 @@ final class QuorumSim {
 
   /** Whether all nodes use one name store, which survives any crash. */
   boolean isStoreShared;
-
-  /** Called when the lookups of a node begin to show another tenure. */
-  BiConsumer<SimQuorumNode, Claim> onShown = (_, _) -> {};
-
-  Consumer<Owners.Candidate> onRegistered = _ -> {};
 
   private final Set<Integer> frozen = new HashSet<>();
   private final Route[][] routes;
@@ -74,33 +56,15 @@ final class QuorumSim {
   }
 
   QuorumSim(Simulation simulation, int size, IntUnaryOperator voters, ProtocolLimits limits) {
-    this.limits = limits;
-    this.simulation = simulation;
-    random = simulation.fork();
+    super(simulation, size, voters, limits);
     routes = new Route[size][size];
     for (int i = 0; i < size; i++) {
-      nodes.add(new SimQuorumNode(this, new NodeId(name(i), 1), firstNames(voters.applyAsInt(i))));
+
       for (int j = 0; j < size; j++) {
         routes[i][j] = new Route();
       }
     }
     updateRoutes();
-  }
-
-  private static NodeName name(int index) {
-    return new NodeName(Character.toString('a' + index));
-  }
-
-  private static Set<NodeName> firstNames(int count) {
-    return new LinkedHashSet<>(IntStream.range(0, count).mapToObj(QuorumSim::name).toList());
-  }
-
-  static int index(NodeId node) {
-    return node.name().value().charAt(0) - 'a';
-  }
-
-  void after(long millis, Runnable action) {
-    simulation.at(simulation.nowNanos() + millis * MILLI, action);
   }
 
   void crash(int index) {
@@ -118,6 +82,11 @@ final class QuorumSim {
       routes[index][other].members.clear();
       routes[index][other].wasOpen = false;
       routes[other][index].wasOpen = false;
+      // A join brings all members at once, which matters where only a lease's host knows it.
+      if (other != index && !withoutRecords.isEmpty() && isOpen(index, other)) {
+        routes[index][other].members.add(nodes.get(other).id);
+        nodes.get(index).setMember(nodes.get(other).id, true);
+      }
     }
     updateRoutes();
   }
@@ -195,6 +164,7 @@ final class QuorumSim {
     return Stream.of(routes).flatMap(Stream::of).map(it -> it.wire);
   }
 
+  @Override
   void send(SimQuorumNode sender, NodeId to, IntSupplier bytes, Consumer<SimQuorumNode> deliver) {
     var receiver = nodes.get(index(to));
     var route = routes[index(sender.id)][index(to)];
@@ -205,6 +175,7 @@ final class QuorumSim {
   }
 
   /** A node uses the store of the first node that it reaches. Stores never merge. */
+  @Override
   void submit(SimQuorumNode node, StoreOperation operation, Consumer<StoreAnswer> done) {
     int from = index(node.id);
     int host = storeSplits > 0 ? from : 0;

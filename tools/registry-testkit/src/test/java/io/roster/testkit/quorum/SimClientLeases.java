@@ -6,6 +6,7 @@ import io.roster.core.machine.Host;
 import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryWire;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.protocol.ClientLeaseEffect;
@@ -33,7 +34,7 @@ final class SimClientLeases implements LeaseResources {
   final SimScheduler thread;
   final Set<Pid> processes = new HashSet<>();
 
-  private final QuorumSim cluster;
+  private final SimCluster cluster;
   private final SimQuorumNode node;
   private final Host<ClientLeaseInput, ClientLeaseEffect> host;
   private final Map<Long, Consumer<RegistryReply>> pending = new HashMap<>();
@@ -41,7 +42,7 @@ final class SimClientLeases implements LeaseResources {
   private Runnable onLeft = () -> {};
   private long lastTicket;
 
-  SimClientLeases(QuorumSim cluster, SimQuorumNode node, DriftingScheduler scheduler) {
+  SimClientLeases(SimCluster cluster, SimQuorumNode node, DriftingScheduler scheduler) {
     this.cluster = cluster;
     this.node = node;
     thread = scheduler.thread();
@@ -94,19 +95,27 @@ final class SimClientLeases implements LeaseResources {
       case ClientLeaseEffect.Reply(long ticket, RegistryReply reply) ->
           Objects.requireNonNull(pending.remove(ticket), "a second reply").accept(reply);
       case ClientLeaseEffect.Send(NodeId to, LeaseBatch batch) -> {
-        batch.messages().stream()
-            .filter(
-                it ->
-                    !(it instanceof LeaseMessage.Mark
-                        || it instanceof LeaseMessage.Seen
-                        || it instanceof LeaseMessage.Call
-                        || it instanceof LeaseMessage.Answer))
-            .forEach(it -> cluster.simulation.note(() -> node.id + " to " + to + ": " + it));
+        for (LeaseMessage it : batch.messages()) {
+          if (!(it instanceof LeaseMessage.Mark
+              || it instanceof LeaseMessage.Seen
+              || it instanceof LeaseMessage.Call
+              || it instanceof LeaseMessage.Answer)) {
+            cluster.simulation.note(() -> node.id + " to " + to + ": " + it);
+          }
+        }
         var input = new ClientLeaseInput.Received(node.id, batch);
         cluster.send(
             node, to, () -> LeaseCodec.encode(batch).size(), peer -> peer.clients.send(input));
       }
-      case ClientLeaseEffect.SendToOld _ -> throw new AssertionError("no node is old");
+      case ClientLeaseEffect.SendToOld(NodeId to, var message) -> {
+        cluster.simulation.note(() -> node.id + " to " + to + ": " + message);
+        var input = new ClientLeaseInput.ReceivedFromOld(node.id, message);
+        cluster.send(
+            node,
+            to,
+            () -> RegistryWire.NODES.encode(message).size(),
+            peer -> peer.clients.send(input));
+      }
       case ClientLeaseEffect.ToNames(NamesInput input) -> node.sendToNames(input);
       case ClientLeaseEffect.Register register -> register(register);
       case ClientLeaseEffect.Stop(Pid process, ExitReason reason) -> exit(process, reason);

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -52,22 +53,32 @@ final class SimHolder {
   State state = State.OPENING;
   String whyLost = "";
 
+  /** Added to the metadata of its names. */
+  Map<String, String> labels = Map.of();
+
   /** When it was told that the lease has ended, or that its close was confirmed. */
   long endedNanos = Long.MAX_VALUE;
 
-  private final QuorumSim cluster;
+  private final SimCluster cluster;
   private final LeaseChecker checker;
+  private final List<Integer> entries;
   private final Set<String> changing = new HashSet<>();
   private long validUntilNanos;
   private long generation;
   private int node;
   private int revisions;
 
-  SimHolder(QuorumSim cluster, LeaseChecker checker, String id) {
+  SimHolder(SimCluster cluster, LeaseChecker checker, String id) {
+    this(cluster, checker, id, checker.entries);
+  }
+
+  /** {@code entries} are the nodes that it sends its requests to. */
+  SimHolder(SimCluster cluster, LeaseChecker checker, String id, List<Integer> entries) {
+    this.entries = entries;
     this.cluster = cluster;
     this.checker = checker;
     this.id = id;
-    node = cluster.random.nextInt(cluster.nodes.size());
+    node = cluster.any(entries);
     long sentNanos = now();
     send(
         ticket -> new ClientLeaseInput.Open(ticket, id, TTL.toNanos(), LeaseOrigin.UNKNOWN),
@@ -90,6 +101,10 @@ final class SimHolder {
     return changing.isEmpty();
   }
 
+  boolean isChanging(String name) {
+    return changing.contains(name);
+  }
+
   private void lose(String why) {
     cluster.simulation.note(id + " is lost: " + why);
     state = State.LOST;
@@ -102,7 +117,7 @@ final class SimHolder {
     if (!isAlive()) {
       return;
     }
-    node = cluster.random.nextInt(4) == 0 ? cluster.random.nextInt(cluster.nodes.size()) : node;
+    node = cluster.random.nextInt(4) == 0 ? cluster.any(entries) : node;
     long sentNanos = now();
     request(
         new RegistryRequest.Renew(id),
@@ -117,7 +132,7 @@ final class SimHolder {
   /** Renews a lease that its holder has given up, as a careless program might. */
   void probe() {
     long sentNanos = now();
-    node = cluster.random.nextInt(cluster.nodes.size());
+    node = cluster.any(entries);
     request(
         new RegistryRequest.Renew(id),
         CHANGE_TIMEOUT_MILLIS,
@@ -131,7 +146,9 @@ final class SimHolder {
   void acquire(String name, long waitMillis) {
     if (isAlive() && changing.add(name)) {
       int revision = cluster.random.nextBoolean() ? ++revisions : revisions;
-      var metadata = Map.of("by", id, "revision", Integer.toString(revision));
+      var metadata = new HashMap<>(labels);
+      metadata.put("by", id);
+      metadata.put("revision", Integer.toString(revision));
       change(
           () -> new RegistryRequest.Acquire(id, name, false, metadata, waitMillis, generation),
           reply -> {
@@ -221,12 +238,14 @@ final class SimHolder {
         reply -> {
           if (!isOver.getAndSet(true)) {
             if (reply instanceof RegistryReply.Failed && node == target) {
-              node = (node + 1) % cluster.nodes.size();
+              node = entries.get((entries.indexOf(node) + 1) % entries.size());
             }
             then.accept(reply);
           }
         };
-    cluster.nodes.get(target).clients.ask(input, once);
+    if (cluster.isReachable(target)) {
+      cluster.nodes.get(target).clients.ask(input, once);
+    }
     cluster.after(
         timeoutMillis,
         () -> once.accept(new RegistryReply.Failed(RegistryReply.Problem.UNKNOWN, "timeout")));

@@ -15,10 +15,10 @@ final class SimLines {
   final LineTable table;
   final Host<LineInput, LineEffect> host;
   int turns;
-  private final QuorumSim cluster;
+  private final SimCluster cluster;
   private final SimQuorumNode node;
 
-  SimLines(QuorumSim cluster, SimQuorumNode node, DriftingScheduler namesThread) {
+  SimLines(SimCluster cluster, SimQuorumNode node, DriftingScheduler namesThread) {
     this.cluster = cluster;
     this.node = node;
     table = new LineTable(name -> node.table.table().claim(name.value()).map(Claim::owner));

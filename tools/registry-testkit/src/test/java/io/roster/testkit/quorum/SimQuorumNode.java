@@ -57,7 +57,10 @@ final class SimQuorumNode {
   /** How long each input and each timer occupies its thread. */
   Duration taskTime = Duration.ZERO;
 
-  private final QuorumSim cluster;
+  /** Set when lookups show something else. */
+  boolean hasChanged;
+
+  private final SimCluster cluster;
   private final DriftingScheduler quorumThread;
   private final DriftingScheduler namesThread;
   final NameTable table;
@@ -73,7 +76,7 @@ final class SimQuorumNode {
   private int stalls;
   private long serial;
 
-  SimQuorumNode(QuorumSim cluster, NodeId id, Set<NodeName> voters) {
+  SimQuorumNode(SimCluster cluster, NodeId id, Set<NodeName> voters) {
     this.cluster = cluster;
     this.id = id;
     this.voters = voters;
@@ -155,18 +158,28 @@ final class SimQuorumNode {
     if (!voters.isEmpty()) {
       leases.send(isUp ? new LeaseInput.LinkUp(peer) : new LeaseInput.LinkDown(peer));
     }
+    boolean isOld = cluster.withoutRecords.contains(id) || cluster.withoutRecords.contains(peer);
+    int protocol = isOld ? 4 : Integer.MAX_VALUE;
     clients.send(
-        isUp
-            ? new ClientLeaseInput.LinkUp(peer, Integer.MAX_VALUE)
-            : new ClientLeaseInput.LinkDown(peer));
-    lines.host.send(
-        isUp ? new LineInput.LinkUp(peer, Integer.MAX_VALUE) : new LineInput.LinkDown(peer));
+        isUp ? new ClientLeaseInput.LinkUp(peer, protocol) : new ClientLeaseInput.LinkDown(peer));
+    lines.host.send(isUp ? new LineInput.LinkUp(peer, protocol) : new LineInput.LinkDown(peer));
     names.send(isUp ? new NamesInput.LinkUp(peer) : new NamesInput.LinkDown(peer));
   }
 
   void setMember(NodeId peer, boolean isUp) {
     deliver(isUp ? new NamesInput.MemberUp(peer) : new NamesInput.MemberDown(peer));
     clients.send(new ClientLeaseInput.Member(peer, isUp));
+  }
+
+  /** Whether lists and watches of this prefix are served now. */
+  boolean isCertain(String prefix) {
+    return voters.isEmpty()
+        || (status.isHeld() && status.otherHolders().stream().allMatch(table.table()::isComplete));
+  }
+
+  void setAside(Set<NodeName> aside) {
+    clients.send(new ClientLeaseInput.Aside(aside));
+    lines.host.send(new LineInput.Aside(aside));
   }
 
   void sendToNames(NamesInput input) {
@@ -276,11 +289,13 @@ final class SimQuorumNode {
       }
       case NamesEffect.Submit(long ticket, var operation) ->
           cluster.submit(this, operation, reply -> deliver(new NamesInput.Stored(ticket, reply)));
+
       case NamesEffect.Publish(var name, Optional<Claim> before, Optional<Claim> now) -> {
         if (lines.table.hasLine(name)) {
           lines.host.handle(new LineInput.Changed(name));
           names.handle(new NamesInput.Flush());
         }
+        hasChanged = true;
         now.map(claim -> alive.get(claim.owner())).ifPresent(cluster.owners::claimed);
         now.filter(claim -> before.filter(it -> it.since() == claim.since()).isEmpty())
             .ifPresent(claim -> cluster.onShown.accept(this, claim));

@@ -1,0 +1,104 @@
+package io.roster.testkit.quorum;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.net.internal.SplitMix;
+import io.roster.node.common.internal.ProtocolLimits;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
+import io.roster.testkit.sim.Simulation;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.function.IntUnaryOperator;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+
+/** Nodes named a, b, c and so on, of which the first ones vote. A subclass connects them. */
+abstract class SimCluster {
+  static final long MILLI = 1_000_000;
+
+  final Simulation simulation;
+  final RandomGenerator random;
+  final ProtocolLimits limits;
+  final Owners owners = new Owners();
+
+  /** The latest incarnation of each node, including crashed ones. */
+  final List<SimQuorumNode> nodes = new ArrayList<>();
+
+  /**
+   * These stand in for nodes of link protocol 4. All their links use it, so they have no records of
+   * the others' leases. Add a node before it has links.
+   */
+  final Set<NodeId> withoutRecords = new HashSet<>();
+
+  /** Called when the lookups of a node begin to show another tenure. */
+  BiConsumer<SimQuorumNode, Claim> onShown = (_, _) -> {};
+
+  Consumer<Owners.Candidate> onRegistered = _ -> {};
+
+  /** {@code voters} gives the number of voters that each node is configured with. */
+  SimCluster(Simulation simulation, int size, IntUnaryOperator voters, ProtocolLimits limits) {
+    this.simulation = simulation;
+    this.limits = limits;
+    random = simulation.fork();
+    for (int i = 0; i < size; i++) {
+      nodes.add(new SimQuorumNode(this, new NodeId(name(i), 1), firstNames(voters.applyAsInt(i))));
+    }
+  }
+
+  /** Two seeds of three shrink most limits, each to at most eight times its least size. */
+  static ProtocolLimits limitsOf(long seed) {
+    long mixed = SplitMix.next(seed);
+    return (usual, least) -> {
+      int doublings = Math.floorMod(SplitMix.next(mixed + 31L * usual + least), 5);
+      return mixed % 3 == 0 || doublings == 4 ? usual : Math.min(usual, least << doublings);
+    };
+  }
+
+  private static NodeName name(int index) {
+    return new NodeName(Character.toString('a' + index));
+  }
+
+  private static Set<NodeName> firstNames(int count) {
+    return new LinkedHashSet<>(IntStream.range(0, count).mapToObj(SimCluster::name).toList());
+  }
+
+  static int index(NodeId node) {
+    return index(node.name());
+  }
+
+  static int index(NodeName node) {
+    return node.value().charAt(0) - 'a';
+  }
+
+  void after(long millis, Runnable action) {
+    simulation.at(simulation.nowNanos() + millis * MILLI, action);
+  }
+
+  void every(long millis, Runnable action) {
+    action.run();
+    after(millis, () -> every(millis, action));
+  }
+
+  <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  /** Whether a request from outside the cluster gets through now. */
+  boolean isReachable(int node) {
+    return true;
+  }
+
+  /** Sends a frame over the link, if there is one. {@code bytes} is called only if it matters. */
+  abstract void send(
+      SimQuorumNode sender, NodeId to, IntSupplier bytes, Consumer<SimQuorumNode> deliver);
+
+  abstract void submit(SimQuorumNode node, StoreOperation operation, Consumer<StoreAnswer> done);
+}
