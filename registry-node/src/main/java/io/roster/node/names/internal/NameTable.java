@@ -144,6 +144,29 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return state.own.namesOf(local);
   }
 
+  /** Whether the table has exactly the claims of {@code node} that the digest stands for. */
+  public boolean matches(NodeId node, NamesMessage.Digest digest) {
+    return node.equals(state.self)
+        ? state.own.digest(false).sequence() == digest.sequence()
+        : state.peers.stream(node).filter(it -> it.matches(digest)).isPresent();
+  }
+
+  /** Adds a digest to the next tick. */
+  public void sendDigest(List<NodeId> peers) {
+    state.outbox.send(
+        peers.stream().filter(state.peers::isReachable).toList(), state.own.digest(false));
+  }
+
+  /** Reports each claim before it leaves the table, unless another of its node replaces it. */
+  public void onRemoval(Consumer<Claim> listener) {
+    state.index.onRemoval(listener);
+  }
+
+  /** A registration replaces such a claim in the store without asking the claim's node. */
+  public void skipVerifying(Predicate<Claim> hasEnded) {
+    registrations.hasEnded = hasEnded;
+  }
+
   public int localOwnerCount() {
     return state.own.ownerCount();
   }

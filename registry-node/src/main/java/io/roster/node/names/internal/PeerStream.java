@@ -99,12 +99,16 @@ final class PeerStream {
     }
   }
 
+  boolean matches(NamesMessage.Digest digest) {
+    return digest.sequence() == applied && digest.hash() == hash && !lacksParts;
+  }
+
   void compare(NamesMessage.Digest digest) {
     if (digest.answer()) {
       unsentParts = Collections.emptyIterator(); // the peer has discarded the earlier parts
     }
     firstDigest = Math.min(firstDigest, digest.sequence());
-    if (digest.sequence() == applied && digest.hash() == hash && !lacksParts) {
+    if (matches(digest)) {
       onComplete();
     } else if (digest.sequence() >= applied) {
       catchUpTo = Math.max(catchUpTo, digest.sequence());

@@ -16,6 +16,7 @@ import io.roster.proto.quorum.QuorumFrame;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Encodes and decodes the messages of the quorum. They share the feature of the names: a node
@@ -47,19 +48,27 @@ public final class QuorumCodec {
     switch (addressed.message()) {
       case QuorumMessage.Hello(var voters) ->
           frame.getHelloBuilder().addAllVoters(voters.stream().map(NodeName::value).toList());
-      case QuorumMessage.Renew(long round, int extensions) ->
-          frame.getRenewBuilder().setRound(round).setExtensions(extensions);
-      case QuorumMessage.Grant(long round, var holders) -> {
+      case QuorumMessage.Renew(long round, int extensions, boolean isSkippable) ->
+          frame
+              .getRenewBuilder()
+              .setRound(round)
+              .setExtensions(extensions)
+              .setSkippable(isSkippable);
+      case QuorumMessage.Grant(long round, var holders, var skippable) -> {
         var grant = frame.getGrantBuilder().setRound(round);
-        holders.forEach(node -> grant.addHolders(IdentityWire.toProto(node)));
+        holders.forEach(
+            node ->
+                grant
+                    .addHolders(IdentityWire.toProto(node))
+                    .addSkippable(skippable.contains(node)));
       }
       case QuorumMessage.Leave() -> frame.setLeave(true);
       case QuorumMessage.Ask(var questions) -> {
         var ask = frame.getAskBuilder();
         questions.forEach(question -> ask.addQuestions(encode(question)));
       }
-      case QuorumMessage.Tell(var ownerships) -> {
-        var tell = frame.getTellBuilder();
+      case QuorumMessage.Tell(var ownerships, long era) -> {
+        var tell = frame.getTellBuilder().setEra(era);
         ownerships.forEach(ownership -> tell.addOwnerships(encode(ownership)));
       }
     }
@@ -69,6 +78,8 @@ public final class QuorumCodec {
   private static io.roster.proto.quorum.Ownership encode(Ownership ownership) {
     var out = io.roster.proto.quorum.Ownership.newBuilder();
     ownership.owner().ifPresent(pid -> out.setOwner(IdentityWire.toProto(pid)));
+    out.setListsRivals(ownership.rivals().isPresent());
+    ownership.rivals().orElse(Set.of()).forEach(node -> out.addRivals(IdentityWire.toProto(node)));
     return out.setQuestion(encode(ownership.question())).setReserved(ownership.reserved()).build();
   }
 
@@ -100,15 +111,11 @@ public final class QuorumCodec {
       case RENEW -> {
         long extensions = Integer.toUnsignedLong(frame.getRenew().getExtensions());
         yield new QuorumMessage.Renew(
-            frame.getRenew().getRound(), Math.clamp(extensions, 0, LeaseTiming.EXTENSIONS_MAX));
+            frame.getRenew().getRound(),
+            Math.clamp(extensions, 0, LeaseTiming.EXTENSIONS_MAX),
+            frame.getRenew().getSkippable());
       }
-      case GRANT -> {
-        var holders = new LinkedHashSet<NodeId>();
-        for (var holder : frame.getGrant().getHoldersList()) {
-          holders.add(IdentityWire.fromProto(holder));
-        }
-        yield new QuorumMessage.Grant(frame.getGrant().getRound(), holders);
-      }
+      case GRANT -> decode(frame.getGrant());
       case LEAVE -> new QuorumMessage.Leave();
       case ASK -> {
         var questions = new ArrayList<Question>();
@@ -122,20 +129,38 @@ public final class QuorumCodec {
         for (var ownership : frame.getTell().getOwnershipsList()) {
           ownerships.add(decode(ownership));
         }
-        yield new QuorumMessage.Tell(ownerships);
+        yield new QuorumMessage.Tell(ownerships, frame.getTell().getEra());
       }
       case MESSAGE_NOT_SET ->
           throw new WireException("expected a message of the quorum, got: an unknown kind");
     };
   }
 
+  private static QuorumMessage decode(io.roster.proto.quorum.Grant grant) throws WireException {
+    var holders = new LinkedHashSet<NodeId>();
+    var skippable = new LinkedHashSet<NodeId>();
+    for (int i = 0; i < grant.getHoldersCount(); i++) {
+      NodeId holder = IdentityWire.fromProto(grant.getHolders(i));
+      holders.add(holder);
+      if (i < grant.getSkippableCount() && grant.getSkippable(i)) {
+        skippable.add(holder);
+      }
+    }
+    return new QuorumMessage.Grant(grant.getRound(), holders, skippable);
+  }
+
   private static Ownership decode(io.roster.proto.quorum.Ownership ownership) throws WireException {
+    var rivals = new LinkedHashSet<NodeId>();
+    for (var rival : ownership.getRivalsList()) {
+      rivals.add(IdentityWire.fromProto(rival));
+    }
     return new Ownership(
         decode(ownership.getQuestion()),
         ownership.hasOwner()
             ? Optional.of(IdentityWire.fromProto(ownership.getOwner()))
             : Optional.empty(),
-        ownership.getReserved());
+        ownership.getReserved(),
+        ownership.getListsRivals() ? Optional.of(rivals) : Optional.empty());
   }
 
   private static Question decode(io.roster.proto.quorum.Question question) throws WireException {

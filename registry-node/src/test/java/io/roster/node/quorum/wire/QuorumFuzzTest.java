@@ -28,14 +28,18 @@ class QuorumFuzzTest {
   private static final List<Addressed> SAMPLES =
       Stream.of(
               new QuorumMessage.Hello(Set.of(NODE.name())),
-              new QuorumMessage.Renew(-5, 2),
-              new QuorumMessage.Grant(5, Set.of(NODE)),
+              new QuorumMessage.Renew(-5, 2, true),
+              new QuorumMessage.Grant(5, Set.of(NODE), Set.of(NODE)),
+              new QuorumMessage.Grant(5, Set.of(NODE), Set.of()),
               new QuorumMessage.Leave(),
               new QuorumMessage.Ask(List.of(QUESTION)),
               new QuorumMessage.Tell(
                   List.of(
-                      new Ownership(QUESTION, Optional.empty(), 7),
-                      new Ownership(QUESTION, Optional.of(new Pid(NODE, 2)), 0))))
+                      new Ownership(QUESTION, Optional.empty(), 7, Optional.empty()),
+                      new Ownership(QUESTION, Optional.empty(), 0, Optional.of(Set.of())),
+                      new Ownership(
+                          QUESTION, Optional.of(new Pid(NODE, 2)), 0, Optional.of(Set.of(NODE)))),
+                  3))
           .map(message -> new Addressed(9, message))
           .toList();
 

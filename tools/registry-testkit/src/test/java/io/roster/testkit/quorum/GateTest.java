@@ -115,6 +115,7 @@ class GateTest {
 
   @Test
   void a_lost_question_is_repeated() {
+    var _ = c.stallNames();
     Runnable repair = cluster.cut(0, 1);
     var candidate = register(a);
     runFor(10);
@@ -126,8 +127,15 @@ class GateTest {
   }
 
   @Test
-  void a_node_with_a_lease_that_does_not_reply_blocks_new_names_until_their_deadline() {
+  void a_node_with_a_lease_that_does_not_reply_blocks_only_its_own_names() {
+    var released = granted(c.register(new ProcessName("released"), new Mode.Unique()), 400);
+    granted(register(c), 400);
+    c.kill(released.pid);
+    runFor(150);
     var _ = c.stallNames();
+    granted(a.register(released.name, new Mode.Unique()), 200);
+    granted(a.register(new ProcessName("new"), new Mode.Unique()), 200);
+
     var first = register(a);
     runFor(4_500);
     assertThat(first.outcome).isNull();
@@ -145,9 +153,12 @@ class GateTest {
   }
 
   @Test
-  void a_registration_continues_when_the_lease_of_a_crashed_node_expires_and_not_before() {
+  void only_the_names_of_a_crashed_node_wait_until_its_lease_expires() {
+    granted(register(c), 400);
     cluster.crash(2);
+    var other = a.register(new ProcessName("other"), new Mode.Unique());
     runFor(1_000);
+    assertThat(other.isOwner()).isTrue();
     var candidate = register(a);
 
     runFor(2_800);
@@ -166,6 +177,7 @@ class GateTest {
 
   @Test
   void a_process_that_exits_while_it_waits_gives_way_to_the_next() {
+    var _ = b.stallNames();
     Runnable resume = c.stallNames();
     var first = register(a);
     var second = register(a);

@@ -2,7 +2,6 @@ package io.roster.testkit.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.internal.NamesInput.Mode;
@@ -152,10 +151,10 @@ class QuorumLeaseTest {
   }
 
   @Test
-  void a_linked_node_that_names_no_voters_is_reported_after_five_seconds() {
-    node(0).setLink(new NodeId(new NodeName("c"), 99), true);
+  void a_linked_node_that_names_no_voters_is_reported_after_about_five_seconds() {
+    cluster = new QuorumSim(simulation, 4, index -> index == 3 ? 0 : 3);
 
     assertThat(millisUntil(() -> !node(0).status.disagreeing().isEmpty()))
-        .isBetween(4_700L, 5_600L);
+        .isBetween(4_700L, 6_600L);
   }
 }

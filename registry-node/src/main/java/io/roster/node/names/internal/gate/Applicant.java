@@ -21,20 +21,38 @@ final class Applicant {
   /** The nodes that have replied to the question with the current {@link #ticket}. */
   final Set<NodeId> replied = new HashSet<>(4);
 
-  /** The owners that they have reported. */
+  /** The nodes that were sent the question since it was last repeated. */
+  final Set<NodeId> asked = new HashSet<>(4);
+
+  final Votes votes;
+
+  /** The owners that were reported. */
   final Set<Pid> owners = new LinkedHashSet<>(2);
 
   /** The nodes that wait for the outcome of this registration, with their tickets. */
   final Map<NodeId, Long> deferred = new LinkedHashMap<>(2);
 
-  /** The highest token of the reservations that they have reported. */
+  /** The highest token of the reservations that were reported. */
   long reserved;
 
+  int pauses;
   Step step = Step.QUEUED;
   long ticket;
 
   /** When to repeat the question. */
   long retryNanos;
+
+  /** Whether a voter lists a node that is no known holder. It usually forgets that one at once. */
+  boolean awaitsStranger;
+
+  /** When a majority had voted on the current ticket. */
+  long votedNanos;
+
+  /** Listed nodes that a round has omitted before the current ticket was taken. */
+  Set<NodeId> omitted = Set.of();
+
+  /** Whether the votes may suffice with a new ticket. */
+  boolean hasStaleVote;
 
   /** Whether the lease was lost after the admission. */
   boolean isTooLate;
@@ -50,8 +68,20 @@ final class Applicant {
     DONE
   }
 
-  Applicant(NamesInput.Register request) {
+  Applicant(NamesInput.Register request, int voters) {
     this.request = request;
+    votes = new Votes(voters);
+  }
+
+  void begin(long nextTicket) {
+    step = Step.ASKING;
+    ticket = nextTicket;
+    replied.clear();
+    votes.clear();
+    votedNanos = Long.MAX_VALUE;
+    hasStaleVote = false;
+    owners.clear();
+    reserved = 0;
   }
 
   ProcessName name() {
@@ -89,8 +119,8 @@ final class Applicant {
         : new Registration.AlreadyRegistered(name(), owner);
   }
 
-  Registration timedOut(Set<NodeId> otherHolders) {
-    var silent = otherHolders.stream().filter(node -> !replied.contains(node)).findFirst();
+  Registration timedOut(Set<NodeId> missing) {
+    var silent = missing.stream().findFirst();
     String cause =
         switch (step) {
           case ASKING -> silent.map(node -> "node " + node.name()).orElse("the quorum");

@@ -39,8 +39,8 @@ final class GateOutbox {
     return questions.isEmpty() && ownerships.isEmpty();
   }
 
-  void flushTo(List<NamesEffect> effects) {
-    flush(ownerships, QuorumMessage.Tell::new, effects);
+  void flushTo(List<NamesEffect> effects, long era) {
+    flush(ownerships, batch -> new QuorumMessage.Tell(batch, era), effects);
     flush(questions, QuorumMessage.Ask::new, effects);
   }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
+import com.google.common.primitives.Longs;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -16,6 +17,7 @@ import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.NamesMessage.Digest;
 import io.roster.node.names.internal.gate.Applicant.Step;
 import io.roster.node.quorum.internal.protocol.GateEffect;
 import io.roster.node.quorum.internal.protocol.GateInput;
@@ -39,10 +41,11 @@ import org.jspecify.annotations.Nullable;
  * Wraps a {@link NameTable}, and passes it a registration only if no other process can own the
  * name, whatever gossip and the name store say.
  *
- * <p>It asks every node that may hold a lease, and waits for each reply or for the end of that
- * lease. If two nodes want a name, the one with the lower ticket delays its reply until it has the
- * outcome. That is the mutual exclusion of Ricart and Agrawala, for each name. It is enough that
- * one of the two knows the other, because a node that is asked learns of the asker first.
+ * <p>It asks the voters, and the nodes that may have or want the name ({@link Inquiries}). Of the
+ * latter, it waits for each reply or for the end of that lease. If two nodes want a name, the one
+ * with the lower ticket delays its reply until it has the outcome. That is the mutual exclusion of
+ * Ricart and Agrawala, for each name. It is enough that one of the two knows the other, because a
+ * node that is asked learns of the asker first.
  *
  * <p>It also hears a majority of the voters, because a client's lease keeps its names when its node
  * fails. A grant to a lease is confirmed only when a majority has its reservation, and while the
@@ -56,10 +59,18 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   private static final long REPEAT_NANOS = 500_000_000L;
   private static final int WAITING_MAX = 200_000;
 
+  /** Their delays double up to that of a scan. */
+  private static final int EARLY_RETRIES = 10;
+
+  /** A scan visits every applicant. */
+  private static final int EARLY_SCAN_MAX = 1_000;
+
   private final NodeId self;
   private final Set<NodeName> voters;
-  private final Set<NodeId> linkedVoters = new LinkedHashSet<>();
   private final NameTable table;
+  private final Interests interests;
+  private final Inquiries inquiries;
+  private final Checkpoints checkpoints;
   private final GateOutbox outbox = new GateOutbox();
   private final List<NamesEffect> effects = new ArrayList<>();
 
@@ -102,6 +113,11 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     this.voters = voters;
     mayReply = !voters.contains(self.name());
     this.table = table;
+    interests = new Interests(table.table());
+    inquiries = new Inquiries(self, voters, interests, outbox);
+    checkpoints = new Checkpoints(table);
+    table.onRemoval(this::removed);
+    table.skipVerifying(this::isLeftOver);
     this.nowNanos = nowNanos;
     scanNanos = nowNanos;
   }
@@ -118,8 +134,8 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
       }
       case NamesInput.ReservationsLoaded() -> mayReply = true;
       default -> {
-        followLinks(input);
         observe(table.handle(input, nowNanos));
+        follow(input);
       }
     }
     advance();
@@ -129,6 +145,10 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   @Override
   public List<NamesEffect> tick(long nowNanos) {
     this.nowNanos = nowNanos;
+    if (nowNanos >= checkpoints.dueNanos()) {
+      checkpoints.sent();
+      table.sendDigest(inquiries.linkedVoters());
+    }
     observe(table.tick(nowNanos));
     if (nowNanos >= scanNanos) {
       scanNanos = nowNanos + SCAN_NANOS;
@@ -139,7 +159,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
       observe(table.handle(new NamesInput.Flush(), nowNanos));
     }
     advance();
-    outbox.flushTo(effects);
+    outbox.flushTo(effects, interests.era());
     extendLease();
     return takeEffects();
   }
@@ -147,16 +167,45 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   @Override
   public long wakeNanos() {
     return outbox.isEmpty()
-        ? Math.min(table.wakeNanos(), queues.isEmpty() ? NEVER : scanNanos)
+        ? Longs.min(table.wakeNanos(), checkpoints.dueNanos(), queues.isEmpty() ? NEVER : scanNanos)
         : nowNanos;
   }
 
-  private void followLinks(NamesInput input) {
-    if (input instanceof NamesInput.LinkUp(NodeId peer) && voters.contains(peer.name())) {
-      linkedVoters.add(peer);
-    } else if (input instanceof NamesInput.LinkDown(NodeId peer)) {
-      linkedVoters.remove(peer);
+  /** Learns from an input that the table has handled. */
+  private void follow(NamesInput input) {
+    switch (input) {
+      case NamesInput.LinkUp(NodeId peer) -> inquiries.setLinked(peer, true);
+      case NamesInput.LinkDown(NodeId peer) -> inquiries.setLinked(peer, false);
+      case NamesInput.MemberDown(NodeId node) -> inquiries.memberDown(node);
+      case NamesInput.Unreserve(Claim reservation) -> checkpoints.unreserved(reservation.name());
+      case NamesInput.Received(NodeId from, Digest digest) -> digested(from, digest);
+      default -> {}
     }
+  }
+
+  private void digested(NodeId from, Digest digest) {
+    if (digest.checkpoint().isEmpty()) {
+      effects.add(
+          new NamesEffect.OfGate(new GateEffect.ToLeases(new LeaseInput.PlainDigest(from))));
+    } else if (table.matches(from, digest)) {
+      interests.settle(from, digest.checkpoint().get());
+      inquiries.followEra(self, interests.era(), lastTicket);
+    }
+  }
+
+  private void removed(Claim claim) {
+    if (claim.owner().node().equals(self)) {
+      checkpoints.released(claim.name(), nowNanos);
+    } else {
+      interests.removed(claim);
+    }
+  }
+
+  /** A checkpoint frees each name without a claim, so no owner may run without one. */
+  private Digest withCheckpoint(Digest digest) {
+    return !isEnding && losers.isEmpty() && table.matches(self, digest)
+        ? checkpoints.next(byPid.values(), lastTicket, nowNanos).map(digest::with).orElse(digest)
+        : digest;
   }
 
   private void extendLease() {
@@ -174,11 +223,17 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
       case GateInput.Lost() -> lost();
       case GateInput.Ended() -> {
         isEnding = false;
+        checkpoints.changed(nowNanos);
         postponed.forEach(this::apply);
         postponed.clear();
       }
       case GateInput.Asked(var by, var questions) -> questions.forEach(one -> asked(by, one));
-      case GateInput.Told(var by, var ownerships) -> ownerships.forEach(one -> told(by, one));
+      case GateInput.Told(var by, var tell, boolean isVote) -> {
+        if (isVote) {
+          inquiries.followEra(by, tell.era(), lastTicket);
+        }
+        tell.ownerships().forEach(one -> told(by, one, isVote));
+      }
     }
   }
 
@@ -186,7 +241,9 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     Set<NodeId> before = otherHolders();
     boolean wasInTime = isInTime();
     lease = next;
-    if (wasInTime && before.equals(next.otherHolders())) {
+    interests.follow(next.otherHolders());
+    inquiries.followEra(self, interests.era(), lastTicket);
+    if (!inquiries.follow(next) && wasInTime) {
       return;
     }
     releaseWithheld();
@@ -194,10 +251,9 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     for (var applicant : waiting()) {
       if (applicant.step == Step.ASKING && !applicant.replied.containsAll(expired)) {
         // The silent node may have granted the name to a lease after the voters replied.
-        pause(applicant);
-        start(applicant);
+        restart(applicant);
       } else if (applicant.step == Step.ASKING) {
-        ask(applicant, before);
+
         decide(applicant);
       }
     }
@@ -223,7 +279,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
           new NamesEffect.Reply(request.request(), new Registration.Refused(request.name(), why)));
       return;
     }
-    var applicant = new Applicant(request);
+    var applicant = new Applicant(request, voters.size());
     byPid.put(request.pid(), applicant);
     queues.computeIfAbsent(request.name(), _ -> new LinkedHashSet<>(2)).add(applicant);
     ready.add(request.name());
@@ -249,44 +305,38 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
       admit(applicant); // it gives the name no new owner
       return;
     }
-    applicant.step = Step.ASKING;
-    applicant.ticket = ++lastTicket;
-    applicant.replied.clear();
-    applicant.owners.clear();
-    applicant.reserved = 0;
-    decide(applicant);
-    if (applicant.step == Step.ASKING) {
-      repeat(applicant);
-    }
+    applicant.begin(++lastTicket);
+    repeat(applicant);
+  }
+
+  private void restart(Applicant applicant) {
+    pause(applicant);
+    start(applicant);
   }
 
   private void repeat(Applicant applicant) {
     applicant.retryNanos = nowNanos + REPEAT_NANOS;
-    ask(applicant, Set.of());
-  }
-
-  private void ask(Applicant applicant, Set<NodeId> except) {
-    var question = applicant.question();
-    for (NodeId node : Sets.union(otherHolders(), linkedVoters)) {
-      if (!except.contains(node) && !applicant.replied.contains(node)) {
-        outbox.ask(node, question);
-      }
+    applicant.asked.clear();
+    decide(applicant);
+    if (applicant.step == Step.ASKING) {
+      inquiries.askVoters(applicant);
     }
   }
 
   private void runTimers(Applicant applicant) {
     if (nowNanos >= applicant.request.deadlineNanos()) {
-      finish(applicant, applicant.timedOut(otherHolders()));
+      finish(applicant, applicant.timedOut(inquiries.missing(applicant)));
     } else if (applicant.step == Step.PAUSING) {
       start(applicant);
-    } else if (applicant.step == Step.ASKING && nowNanos >= applicant.retryNanos) {
+    } else if (applicant.step == Step.ASKING
+        && (nowNanos >= applicant.retryNanos || applicant.awaitsStranger)) {
       repeat(applicant);
-      decide(applicant);
     }
   }
 
   private void asked(NodeId by, Question question) {
     lastTicket = Math.max(lastTicket, question.ticket());
+    interests.asked(by, question);
     var rival = first(question.name()).filter(local -> local.precedes(by, question.ticket()));
     if (rival.isPresent()) {
       rival.get().deferred.merge(by, question.ticket(), Math::max);
@@ -294,17 +344,23 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
       postponed.add(new GateInput.Asked(by, List.of(question)));
     } else if (mayReply) {
       long reserved = table.reservation(question.name()).map(Claim::epoch).orElse(0L);
-      outbox.tell(by, new Ownership(question, localOwner(question.name()), reserved));
+      var rivals = interests.listed(question.name(), by);
+      outbox.tell(by, new Ownership(question, localOwner(question.name()), reserved, rivals));
     }
   }
 
-  private void told(NodeId by, Ownership ownership) {
+  private void told(NodeId by, Ownership ownership, boolean isVote) {
     var question = ownership.question();
     first(question.name())
         .filter(asker -> asker.step == Step.ASKING && asker.ticket == question.ticket())
         .ifPresent(
             asker -> {
               asker.replied.add(by);
+              if (isVote && inquiries.isStale(asker, by)) {
+                asker.hasStaleVote = true;
+              } else if (isVote) {
+                asker.votes.add(by.name(), ownership.rivals());
+              }
               asker.reserved = Math.max(asker.reserved, ownership.reserved());
               ownership.owner().ifPresent(asker.owners::add);
               decide(asker);
@@ -325,15 +381,28 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
       finish(applicant, applicant.heldBy(holder.get().owner()));
     } else if (reservation.isPresent()) {
       finish(applicant, applicant.heldBy(reservation.get().owner()));
-    } else if (isInTime()
-        && applicant.replied.containsAll(otherHolders())
-        && hasMajority(applicant)) {
+    } else if (inquiries.isStale(applicant, self)) {
+      restart(applicant);
+    } else if (inquiries.proceed(applicant, mayReply, nowNanos) && isInTime()) {
       if (owners.size() == (holder.isPresent() ? 1 : 0) && !mode.yieldsTo(applicant.reserved)) {
         admit(applicant);
       } else {
         pause(applicant);
+        retrySoon(applicant);
       }
+    } else if (applicant.hasStaleVote) {
+      restart(applicant);
     }
+  }
+
+  /** An admission without an owner shows that the claim has ended, even if its node is silent. */
+  private boolean isLeftOver(Claim stored) {
+    return inquiries.isGated(stored.owner().node())
+        && isInTime()
+        && table.claims(stored.name()).isEmpty()
+        && first(stored.name())
+            .filter(it -> it.request.mode() instanceof Mode.Unique && !it.isTooLate)
+            .isPresent();
   }
 
   private void admit(Applicant applicant) {
@@ -342,12 +411,12 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     observe(table.handle(applicant.request, nowNanos));
   }
 
-  private boolean hasMajority(Applicant applicant) {
-    int votes = mayReply && voters.contains(self.name()) ? 1 : 0;
-    for (NodeId node : applicant.replied) {
-      votes += voters.contains(node.name()) ? 1 : 0;
+  /** The reported owner has often just ended, as when a lock changes hands. */
+  private void retrySoon(Applicant applicant) {
+    if (applicant.pauses < EARLY_RETRIES && byPid.size() <= EARLY_SCAN_MAX) {
+      scanNanos =
+          Math.min(scanNanos, nowNanos + (SCAN_NANOS >> (EARLY_RETRIES - applicant.pauses++)));
     }
-    return 2 * votes > voters.size();
   }
 
   private void pause(Applicant applicant) {
@@ -368,6 +437,8 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     for (var effect : ofTable) {
       if (effect instanceof NamesEffect.Reply reply) {
         replied(reply);
+      } else if (effect instanceof NamesEffect.Send(var peers, Digest digest)) {
+        effects.add(new NamesEffect.Send(peers, withCheckpoint(digest)));
       } else {
         effects.add(effect);
       }
@@ -402,6 +473,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
 
   private void remove(Applicant applicant) {
     applicant.step = Step.DONE;
+    checkpoints.changed(nowNanos);
     byPid.remove(applicant.request.pid(), applicant);
     queues.computeIfPresent(
         applicant.name(), (_, queue) -> queue.remove(applicant) && queue.isEmpty() ? null : queue);

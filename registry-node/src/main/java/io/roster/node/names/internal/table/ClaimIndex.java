@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,6 +63,7 @@ public final class ClaimIndex {
   private final Map<RegistrationId, Replaced> replaced = new LinkedHashMap<>();
 
   private final Resolver resolver;
+  private @Nullable Consumer<Claim> onRemoval;
   private boolean faultReported;
   private boolean nondeterministic;
   private int checks;
@@ -73,6 +75,10 @@ public final class ClaimIndex {
     former = new FormerOwners(table.limits);
     this.listener = listener;
     this.resolver = resolver;
+  }
+
+  public void onRemoval(Consumer<Claim> listener) {
+    onRemoval = listener;
   }
 
   public List<Claim> of(ProcessName name) {
@@ -252,6 +258,13 @@ public final class ClaimIndex {
       former.ended(shown.get());
     }
     ClaimRow row = ClaimRow.of(claims, winner, before == null ? List.of() : before.reservations());
+    if (before != null && onRemoval != null) {
+      for (Claim claim : before.claims()) {
+        if (row == null || !row.hasClaimOf(claim.owner().node())) {
+          onRemoval.accept(claim);
+        }
+      }
+    }
     table.set(name.value(), before, row);
     boolean hasRivals =
         (before != null && before.mayHaveRivals()) || (row != null && row.mayHaveRivals());

@@ -6,8 +6,12 @@ import java.util.Set;
 
 /** What the {@link LeaseMachine} tells the gate of the names. */
 public sealed interface GateInput {
-  /** The lease has begun, or its end or the other possible holders have changed. */
-  record Held(long untilNanos, Set<NodeId> otherHolders) implements GateInput {}
+  /**
+   * The lease has begun, or its end or the other possible holders have changed. The {@code
+   * skippable} ones are known not to have an older release.
+   */
+  record Held(long untilNanos, Set<NodeId> otherHolders, Set<NodeId> skippable)
+      implements GateInput {}
 
   /** The lease has run out. The owners may run until {@link Ended}. */
   record Lost() implements GateInput {}
@@ -16,5 +20,6 @@ public sealed interface GateInput {
 
   record Asked(NodeId by, List<QuorumMessage.Question> questions) implements GateInput {}
 
-  record Told(NodeId by, List<QuorumMessage.Ownership> ownerships) implements GateInput {}
+  /** {@code isVote} if this run of a voter has granted a round, so that its silence is over. */
+  record Told(NodeId by, QuorumMessage.Tell tell, boolean isVote) implements GateInput {}
 }

@@ -1,6 +1,8 @@
 package io.roster.node.quorum.internal.protocol;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import java.util.Collection;
@@ -29,14 +31,18 @@ final class Grants {
   private final Set<NodeName> voters;
   private final int majority;
 
-  /** For each open round, the holders that each voter has listed. */
-  private final NavigableMap<Long, Map<NodeName, Set<NodeId>>> rounds = new TreeMap<>();
+  /** For each open round, the grant of each voter. */
+  private final NavigableMap<Long, Map<NodeName, QuorumMessage.Grant>> rounds = new TreeMap<>();
 
   private final Map<NodeName, Long> lastGrantedRound = new HashMap<>();
 
   /** The other possible holders, and when each last asked this node about a name. */
   private final Map<NodeId, Long> askedNanos = new HashMap<>();
 
+  /** The run of each voter that has last sent a grant. */
+  private final Map<NodeName, NodeId> grantors = new HashMap<>();
+
+  private Set<NodeId> skippable = Set.of();
   private SortedSet<NodeId> otherHolders = ImmutableSortedSet.of();
   private SortedSet<NodeName> reachableVoters = ImmutableSortedSet.of();
 
@@ -48,6 +54,14 @@ final class Grants {
 
   SortedSet<NodeId> otherHolders() {
     return otherHolders;
+  }
+
+  Set<NodeId> skippable() {
+    return skippable;
+  }
+
+  boolean hasGranted(NodeId node) {
+    return node.equals(grantors.get(node.name()));
   }
 
   SortedSet<NodeName> reachableVoters() {
@@ -63,11 +77,13 @@ final class Grants {
   }
 
   /** Returns whether a majority has granted this round in time, and no later round. */
-  boolean add(NodeName voter, QuorumMessage.Grant grant, long nowNanos) {
+  boolean add(NodeId from, QuorumMessage.Grant grant, long nowNanos) {
+    NodeName voter = from.name();
     long round = grant.round();
     if (!voters.contains(voter) || nowNanos - round > REPLY_NANOS) {
       return false;
     }
+    grantors.put(voter, from);
     if (lastGrantedRound.put(voter, round) == null) {
       reachableVoters = ImmutableSortedSet.copyOf(lastGrantedRound.keySet());
     }
@@ -75,7 +91,7 @@ final class Grants {
     if (lists == null) {
       return false;
     }
-    lists.put(voter, grant.holders());
+    lists.put(voter, grant);
     if (lists.size() < majority) {
       return false;
     }
@@ -96,13 +112,13 @@ final class Grants {
     holdersChanged();
   }
 
-  private void review(long round, Collection<Set<NodeId>> lists) {
+  private void review(long round, Collection<QuorumMessage.Grant> lists) {
     boolean isChanged =
         askedNanos
             .entrySet()
             .removeIf(known -> known.getValue() < round && isExpired(known.getKey(), lists));
     for (var listed : lists) {
-      for (NodeId node : listed) {
+      for (NodeId node : listed.holders()) {
         if (!askedNanos.containsKey(node) && !node.equals(self) && !isExpired(node, lists)) {
           askedNanos.put(node, NEVER_ASKED);
           isChanged = true;
@@ -112,12 +128,19 @@ final class Grants {
     if (isChanged) {
       holdersChanged();
     }
+    if (!skippable.equals(otherHolders)) {
+      skippable = ImmutableSet.copyOf(Sets.filter(otherHolders, node -> isSkippable(node, lists)));
+    }
   }
 
-  private boolean isExpired(NodeId node, Collection<Set<NodeId>> lists) {
+  private boolean isSkippable(NodeId node, Collection<QuorumMessage.Grant> lists) {
+    return skippable.contains(node) || lists.stream().anyMatch(it -> it.skippable().contains(node));
+  }
+
+  private boolean isExpired(NodeId node, Collection<QuorumMessage.Grant> lists) {
     int omissions = 0;
     for (var listed : lists) {
-      omissions += listed.contains(node) ? 0 : 1;
+      omissions += listed.holders().contains(node) ? 0 : 1;
     }
     return omissions >= majority;
   }

@@ -12,6 +12,9 @@ public sealed interface LeaseInput {
 
   record Received(NodeId from, QuorumMessage message) implements LeaseInput {}
 
+  /** A digest of names has arrived that may be from a node without the quorum. */
+  record PlainDigest(NodeId from) implements LeaseInput {}
+
   /** The number of owners now needs so many {@linkplain LeaseTiming#EXTENSION extensions}. */
   record Extend(int extensions) implements LeaseInput {}
 

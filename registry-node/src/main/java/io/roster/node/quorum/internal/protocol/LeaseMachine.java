@@ -1,6 +1,8 @@
 package io.roster.node.quorum.internal.protocol;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
+import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.machine.Machine;
@@ -24,16 +26,19 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
   private static final long GRACE_NANOS = LeaseTiming.GRACE.toNanos();
   private static final long HELLO_NANOS = 2_000_000_000L;
 
-  /** A linked node that sends no Hello for this long has no quorum option. */
-  private static final long HELLO_TIMEOUT_NANOS = 5_000_000_000L;
+  /**
+   * A node that sends so many digests of its names, about one a second, but no Hello, has no quorum
+   * option. A timeout would also blame a node whose link is stuck.
+   */
+  private static final int DIGESTS_WITHOUT_HELLO = 7;
 
   private final NodeId self;
   private final Set<NodeName> voters;
   private final Voter voter;
   private final Grants grants;
 
-  /** The linked nodes, and from when each counts as disagreeing. */
-  private final Map<NodeId, Long> disagreesFromNanos = new LinkedHashMap<>();
+  /** The linked nodes, and after how many more digests each counts as disagreeing. */
+  private final Map<NodeId, Long> linked = new LinkedHashMap<>();
 
   private final List<LeaseEffect> effects = new ArrayList<>();
   private Phase phase = Phase.WAITING;
@@ -70,11 +75,12 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
     switch (input) {
       case LeaseInput.Start() -> {}
       case LeaseInput.LinkUp(var peer) -> {
-        disagreesFromNanos.putIfAbsent(peer, nowNanos + HELLO_TIMEOUT_NANOS);
+        linked.putIfAbsent(peer, (long) DIGESTS_WITHOUT_HELLO);
         effects.add(new LeaseEffect.Send(peer, new QuorumMessage.Hello(voters)));
       }
-      case LeaseInput.LinkDown(var peer) -> disagreesFromNanos.remove(peer);
+      case LeaseInput.LinkDown(var peer) -> linked.remove(peer);
       case LeaseInput.Received(var from, var message) -> receive(from, message, nowNanos);
+      case LeaseInput.PlainDigest(var from) -> linked.computeIfPresent(from, (_, left) -> left - 1);
       case LeaseInput.Extend(int needed) -> extensions = needed;
       case LeaseInput.Leave() -> leave(nowNanos);
     }
@@ -90,7 +96,7 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
     }
     if (nowNanos >= renewNanos) {
       renewNanos = nowNanos + RENEW_NANOS;
-      findDisagreeing(nowNanos);
+      findDisagreeing();
       // A voter that is ready must grant too, because a rolling restart then stops the next one.
       if (!isLeaving && !(voters.contains(self.name()) && voter.isSilent(nowNanos))) {
         renew(nowNanos);
@@ -106,8 +112,8 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
 
   private void renew(long nowNanos) {
     grants.open(nowNanos);
-    var request = new QuorumMessage.Renew(nowNanos, extensions);
-    for (NodeId peer : disagreesFromNanos.keySet()) {
+    var request = new QuorumMessage.Renew(nowNanos, extensions, true);
+    for (NodeId peer : linked.keySet()) {
       if (voters.contains(peer.name())) {
         send(peer, request, nowNanos);
       }
@@ -126,19 +132,17 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
   }
 
   private void sendToAll(QuorumMessage message) {
-    disagreesFromNanos.keySet().forEach(peer -> effects.add(new LeaseEffect.Send(peer, message)));
+    linked.keySet().forEach(peer -> effects.add(new LeaseEffect.Send(peer, message)));
   }
 
   private void receive(NodeId from, QuorumMessage message, long nowNanos) {
     switch (message) {
       case QuorumMessage.Hello(var theirs) ->
-          disagreesFromNanos.replace(from, theirs.equals(voters) ? NEVER : nowNanos);
-      case QuorumMessage.Renew(long round, int wanted) ->
-          voter
-              .grant(from, wanted, nowNanos)
-              .ifPresent(holders -> send(from, new QuorumMessage.Grant(round, holders), nowNanos));
+          linked.replace(from, theirs.equals(voters) ? Long.MAX_VALUE : 0);
+      case QuorumMessage.Renew request ->
+          voter.grant(from, request, nowNanos).ifPresent(grant -> send(from, grant, nowNanos));
       case QuorumMessage.Grant grant -> {
-        if (grants.add(from.name(), grant, nowNanos) && phase != Phase.ENDING && !isLeaving) {
+        if (grants.add(from, grant, nowNanos) && phase != Phase.ENDING && !isLeaving) {
           hold(grant.round() + HOLD_NANOS);
         }
       }
@@ -152,7 +156,8 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
         tellGateOfHolders();
         toGate(new GateInput.Asked(from, questions));
       }
-      case QuorumMessage.Tell(var ownerships) -> toGate(new GateInput.Told(from, ownerships));
+      case QuorumMessage.Tell tell ->
+          toGate(new GateInput.Told(from, tell, grants.hasGranted(from)));
     }
   }
 
@@ -162,14 +167,22 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
     } else {
       phase = Phase.HELD;
       untilNanos = nextUntilNanos;
-      toGate(new GateInput.Held(untilNanos, grants.otherHolders()));
+      toGate(new GateInput.Held(untilNanos, grants.otherHolders(), skippable()));
     }
   }
 
   private void tellGateOfHolders() {
     if (phase == Phase.HELD && !grants.otherHolders().equals(published.otherHolders())) {
-      toGate(new GateInput.Held(untilNanos, grants.otherHolders()));
+      toGate(new GateInput.Held(untilNanos, grants.otherHolders(), skippable()));
     }
+  }
+
+  /** A node with other voters may ask none of the majority that would clear it. */
+  private Set<NodeId> skippable() {
+    return disagreeing.isEmpty()
+        ? grants.skippable()
+        : ImmutableSet.copyOf(
+            Sets.filter(grants.skippable(), it -> !disagreeing.contains(it.name())));
   }
 
   private void leave(long nowNanos) {
@@ -208,11 +221,11 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
     effects.add(new LeaseEffect.Left());
   }
 
-  private void findDisagreeing(long nowNanos) {
+  private void findDisagreeing() {
     var names = new ArrayList<NodeName>();
-    disagreesFromNanos.forEach(
-        (peer, fromNanos) -> {
-          if (fromNanos <= nowNanos) {
+    linked.forEach(
+        (peer, digestsLeft) -> {
+          if (digestsLeft <= 0) {
             names.add(peer.name());
           }
         });

@@ -18,11 +18,12 @@ public sealed interface QuorumMessage {
    *
    * @param round the time of sending, on the sender's clock
    * @param extensions see {@link LeaseTiming#EXTENSION}
+   * @param isSkippable false from an older release, which every registration must ask
    */
-  record Renew(long round, int extensions) implements QuorumMessage {}
+  record Renew(long round, int extensions, boolean isSkippable) implements QuorumMessage {}
 
   /** Grants a lease, and lists all nodes whose leases the voter counts as running. */
-  record Grant(long round, Set<NodeId> holders) implements QuorumMessage {}
+  record Grant(long round, Set<NodeId> holders, Set<NodeId> skippable) implements QuorumMessage {}
 
   /** The sender's owners have ended, and it never holds a lease again. */
   record Leave() implements QuorumMessage {}
@@ -30,12 +31,18 @@ public sealed interface QuorumMessage {
   /** Asks whether a process of the receiver owns these names. */
   record Ask(List<Question> questions) implements QuorumMessage {}
 
-  /** Replies to questions of one or more {@link Ask} messages. */
-  record Tell(List<Ownership> ownerships) implements QuorumMessage {}
+  /** Replies to questions of one or more {@link Ask} messages, none of them after {@code era}. */
+  record Tell(List<Ownership> ownerships, long era) implements QuorumMessage {}
 
   /** {@code ticket} is a Lamport time: of two nodes that want a name, the lower goes first. */
   record Question(ProcessName name, long ticket) {}
 
-  /** {@code reserved} is the token of a client's lease that has reserved the name, or zero. */
-  record Ownership(Question question, Optional<Pid> owner, long reserved) {}
+  /**
+   * What the sender knows of a name.
+   *
+   * @param reserved the token of a client's lease that has reserved it, or zero
+   * @param rivals the third nodes that may have or want it; absent if any may
+   */
+  record Ownership(
+      Question question, Optional<Pid> owner, long reserved, Optional<Set<NodeId>> rivals) {}
 }

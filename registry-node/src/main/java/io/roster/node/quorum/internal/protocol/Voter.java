@@ -1,6 +1,7 @@
 package io.roster.node.quorum.internal.protocol;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,6 +20,7 @@ final class Voter {
 
   private final Map<NodeId, Long> expiryNanos = new LinkedHashMap<>();
   private Set<NodeId> holders = Set.of();
+  private Set<NodeId> skippable = Set.of();
 
   Voter(long nowNanos) {
     silentUntilNanos = nowNanos + EXPIRY_NANOS;
@@ -28,17 +30,21 @@ final class Voter {
     return nowNanos < silentUntilNanos;
   }
 
-  /** Grants a lease and returns all nodes that have one, or does nothing shortly after a start. */
-  Optional<Set<NodeId>> grant(NodeId to, int extensions, long nowNanos) {
+  /** Grants a lease, or does nothing shortly after a start. */
+  Optional<QuorumMessage.Grant> grant(NodeId to, QuorumMessage.Renew request, long nowNanos) {
     if (isSilent(nowNanos)) {
       return Optional.empty();
     }
-    long extraNanos = extensions * LeaseTiming.EXTENSION.toNanos();
+    long extraNanos = request.extensions() * LeaseTiming.EXTENSION.toNanos();
     boolean isNew = expiryNanos.put(to, nowNanos + EXPIRY_NANOS + extraNanos) == null;
     if (expiryNanos.values().removeIf(expiry -> expiry <= nowNanos) || isNew) {
       holders = ImmutableSet.copyOf(expiryNanos.keySet());
+      skippable =
+          ImmutableSet.copyOf(
+              Sets.filter(
+                  holders, it -> it.equals(to) ? request.isSkippable() : skippable.contains(it)));
     }
-    return Optional.of(holders);
+    return Optional.of(new QuorumMessage.Grant(request.round(), holders, skippable));
   }
 
   void forget(NodeId node) {

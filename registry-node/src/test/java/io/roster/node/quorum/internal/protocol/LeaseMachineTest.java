@@ -29,16 +29,16 @@ class LeaseMachineTest {
   void a_restarted_voter_neither_grants_nor_holds_until_its_earlier_grants_have_expired() {
     machine = new LeaseMachine(A, VOTERS, 0);
     long early = tick(LeaseTiming.EXPIRY.minus(LeaseTiming.RENEW));
-    receive(OTHER, new QuorumMessage.Renew(1, 0));
+    receive(OTHER, new QuorumMessage.Renew(1, 0, false));
     grant(B, early);
     grant(C, early);
     assertThat(sent).isEmpty();
     assertThat(status.isHeld()).isFalse();
 
     grant(B, tick(LeaseTiming.RENEW));
-    receive(OTHER, new QuorumMessage.Renew(2, 0));
+    receive(OTHER, new QuorumMessage.Renew(2, 0, false));
 
-    assertThat(sent).containsExactly(new QuorumMessage.Grant(2, Set.of(A, OTHER)));
+    assertThat(sent).containsExactly(new QuorumMessage.Grant(2, Set.of(A, OTHER), Set.of(A)));
     assertThat(status.isHeld()).isTrue();
   }
 
@@ -120,7 +120,7 @@ class LeaseMachineTest {
 
     assertThat(toGate)
         .containsExactly(
-            new GateInput.Held(LeaseTiming.HOLD.toNanos(), Set.of(OTHER)),
+            new GateInput.Held(LeaseTiming.HOLD.toNanos(), Set.of(OTHER), Set.of()),
             new GateInput.Asked(OTHER, List.of()));
   }
 
@@ -134,8 +134,8 @@ class LeaseMachineTest {
     long untilNanos = round + LeaseTiming.HOLD.toNanos();
     assertThat(toGate)
         .containsExactly(
-            new GateInput.Held(untilNanos, Set.of(OTHER)),
-            new GateInput.Held(untilNanos, Set.of()));
+            new GateInput.Held(untilNanos, Set.of(OTHER), Set.of()),
+            new GateInput.Held(untilNanos, Set.of(), Set.of()));
   }
 
   @Test
@@ -160,23 +160,64 @@ class LeaseMachineTest {
     long second = tick(LeaseTiming.RENEW);
 
     assertThat(sent)
-        .contains(new QuorumMessage.Renew(first, 4), new QuorumMessage.Renew(second, 4));
+        .contains(
+            new QuorumMessage.Renew(first, 4, true), new QuorumMessage.Renew(second, 4, true));
   }
 
   @Test
   void a_voter_lists_a_holder_until_its_lease_and_its_extensions_have_expired() {
     machine = new LeaseMachine(A, VOTERS, 0);
     nowNanos += LeaseTiming.EXPIRY.toNanos();
-    receive(OTHER, new QuorumMessage.Renew(1, 4));
+    receive(OTHER, new QuorumMessage.Renew(1, 4, false));
 
     nowNanos += LeaseTiming.EXPIRY.plus(LeaseTiming.EXTENSION.multipliedBy(4)).toNanos() - 1;
-    receive(B, new QuorumMessage.Renew(2, 0));
+    receive(B, new QuorumMessage.Renew(2, 0, false));
     nowNanos++;
-    receive(B, new QuorumMessage.Renew(3, 0));
+    receive(B, new QuorumMessage.Renew(3, 0, false));
 
     assertThat(sent)
         .endsWith(
-            new QuorumMessage.Grant(2, Set.of(OTHER, B)), new QuorumMessage.Grant(3, Set.of(B)));
+            new QuorumMessage.Grant(2, Set.of(OTHER, B), Set.of()),
+            new QuorumMessage.Grant(3, Set.of(B), Set.of()));
+  }
+
+  @Test
+  void a_reply_is_a_vote_only_from_a_run_of_a_voter_that_has_granted() {
+    hold();
+    var tell = new QuorumMessage.Tell(List.of(), 0);
+
+    List.of(A, new NodeId(A.name(), 2), C, OTHER).forEach(node -> receive(node, tell));
+
+    assertThat(toGate)
+        .map(it -> ((GateInput.Told) it).isVote())
+        .containsExactly(true, false, false, false);
+  }
+
+  @Test
+  void a_holder_is_skippable_only_if_a_voter_says_so_and_it_has_no_other_voters() {
+    record(machine.handle(new LeaseInput.LinkUp(B), 0));
+    receive(B, new QuorumMessage.Hello(Set.of()));
+    long round = tick(Duration.ZERO);
+    receive(A, new QuorumMessage.Grant(round, Set.of(B, C, OTHER), Set.of(B, C)));
+    grant(B, round, C, OTHER);
+
+    assertThat(toGate)
+        .containsExactly(
+            new GateInput.Held(LeaseTiming.HOLD.toNanos(), Set.of(B, C, OTHER), Set.of(C)));
+  }
+
+  @Test
+  void a_node_without_a_hello_disagrees_only_if_its_other_messages_arrive() {
+    List.of(A, B, OTHER).forEach(it -> record(machine.handle(new LeaseInput.LinkUp(it), 0)));
+    receive(B, new QuorumMessage.Hello(VOTERS));
+
+    for (int second = 0; second < 60; second++) {
+      record(machine.handle(new LeaseInput.PlainDigest(B), nowNanos));
+      record(machine.handle(new LeaseInput.PlainDigest(OTHER), nowNanos));
+      var _ = tick(Duration.ofSeconds(1));
+    }
+
+    assertThat(status.disagreeing()).containsExactly(OTHER.name());
   }
 
   /** Takes a lease that no other node shares, and forgets what the gate was told about it. */
@@ -196,7 +237,7 @@ class LeaseMachineTest {
   }
 
   private void grant(NodeId voter, long round, NodeId... others) {
-    receive(voter, new QuorumMessage.Grant(round, Set.of(others)));
+    receive(voter, new QuorumMessage.Grant(round, Set.of(others), Set.of()));
   }
 
   private void receive(NodeId from, QuorumMessage message) {
