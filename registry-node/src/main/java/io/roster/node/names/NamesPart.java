@@ -23,6 +23,8 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
+import io.roster.node.common.internal.EndedShare;
+import io.roster.node.common.internal.RecentMap;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
@@ -53,12 +55,10 @@ import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.internal.QuorumLease;
 import io.roster.node.quorum.internal.QuorumPart;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
@@ -110,7 +110,14 @@ final class NamesPart {
   private final PendingRequests<NodeId, Boolean> removals = new PendingRequests<>();
 
   /** Indexed by the losing registration. Guarded by this. */
-  private final SequencedMap<RegistrationId, Conflict> conflicts = new LinkedHashMap<>();
+  private final RecentMap<RegistrationId, Conflict> conflicts =
+      new RecentMap<>(
+          EndedShare.CONFLICTS.bytes(),
+          (_, it) ->
+              Math.max(
+                  Math.ceilDiv(EndedShare.CONFLICTS.bytes(), CONFLICTS_MAX),
+                  EndedShare.bytesOf(it.name(), it.loser().metadata())
+                      + EndedShare.bytesOf(it.name(), it.winner().metadata())));
 
   private volatile Consumer<Claim> onDisplaced = _ -> {};
   private volatile boolean closed;
@@ -530,14 +537,13 @@ final class NamesPart {
   }
 
   private synchronized void record(Conflict conflict) {
-    conflicts.putIfAbsent(conflict.loser().id(), conflict);
-    if (conflicts.size() > CONFLICTS_MAX) {
-      conflicts.pollFirstEntry();
+    if (conflicts.get(conflict.loser().id()) == null) {
+      conflicts.put(conflict.loser().id(), conflict);
     }
   }
 
   synchronized List<Conflict> conflicts() {
-    return List.copyOf(conflicts.values());
+    return List.copyOf(conflicts.view().values());
   }
 
   final class ForLeases implements LeasedNames {

@@ -2,6 +2,8 @@ package io.roster.node.names.internal;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.common.internal.EndedShare;
+import io.roster.node.common.internal.RecentMap;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage.Dispute;
@@ -29,7 +31,6 @@ final class Disputes {
 
   private static final long RETRY_NANOS = 500_000_000L;
   private static final long RETIRE_NANOS = 500_000_000L;
-  private static final int LOSSES_MAX = 10_000;
 
   /** More open contests would wait longer than it takes to repeat them. */
   private static final int CONTESTED_MAX = 2_000;
@@ -52,7 +53,7 @@ final class Disputes {
   /** When each local name got a rival claim, oldest first. */
   private final Map<ProcessName, Long> conflictSinceNanos = new LinkedHashMap<>();
 
-  private final SequencedMap<RegistrationId, Claim> losses = new LinkedHashMap<>();
+  private final RecentMap<RegistrationId, Claim> losses;
 
   private long progressNanos;
 
@@ -60,6 +61,10 @@ final class Disputes {
     progressNanos = state.nowNanos - TIMEOUT_NANOS;
     this.state = state;
     this.store = store;
+    losses =
+        new RecentMap<>(
+            state.limits.of(EndedShare.LOST_CLAIMS.bytes(), 1_024),
+            (_, lost) -> EndedShare.bytesOf(lost.name(), lost.metadata()));
   }
 
   boolean isIdle() {
@@ -253,9 +258,6 @@ final class Disputes {
     noteProgress(lost.name());
     contested.remove(lost.name());
     losses.put(lost.id(), lost);
-    if (losses.size() > state.limits.of(LOSSES_MAX, 2)) {
-      losses.pollFirstEntry();
-    }
     state.lose(lost, winner);
     store.releaseLater(lost.name(), lost.id());
   }

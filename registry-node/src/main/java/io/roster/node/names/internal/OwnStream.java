@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.internal.SplitMix;
+import io.roster.node.common.internal.EndedShare;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage.Change;
@@ -37,6 +38,7 @@ public final class OwnStream {
 
   private final ArrayDeque<Change> log = new ArrayDeque<>();
   private final List<Change> unsent = new ArrayList<>();
+  private long logBytes;
   private long sequence;
   private long hash;
   private int count;
@@ -168,10 +170,21 @@ public final class OwnStream {
   private void append(Change change) {
     sequence++;
     log.addLast(change);
-    if (log.size() > table.limits.of(LOG_MAX, 1)) {
-      log.removeFirst();
+    logBytes += bytes(change);
+    while (log.size() > table.limits.of(LOG_MAX, 1) || logBytes > EndedShare.NAME_CHANGES.bytes()) {
+      logBytes -= bytes(log.removeFirst());
     }
     unsent.add(change);
+  }
+
+  private static int bytes(Change change) {
+    return switch (change) {
+      case Change.Hold(var claim) -> EndedShare.bytesOf(claim.name(), claim.metadata());
+      case Change.Drop(var name, _) -> EndedShare.bytesOf(name);
+      case Change.Lost(var lost, var winner) ->
+          EndedShare.bytesOf(lost.name(), lost.metadata())
+              + EndedShare.bytesOf(winner.name(), winner.metadata());
+    };
   }
 
   /** The same on every node. A digest carries the sum over all claims. */

@@ -5,6 +5,7 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.StoredName.Freed;
 import io.roster.node.names.internal.StoredName.Held;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -14,6 +15,11 @@ public sealed interface StoreOperation {
   ProcessName name();
 
   Applied apply(Optional<StoredName> present);
+
+  /** The operation for a store that has dropped tombstones with epochs up to {@code floor}. */
+  default StoreOperation withFloor(long floor) {
+    return this;
+  }
 
   /** {@code next} is empty if the record is unchanged. */
   record Applied(Optional<StoredName> next, StoreAnswer answer) {
@@ -56,6 +62,17 @@ public sealed interface StoreOperation {
         case Held held -> Applied.grant(above(held.epoch()));
         case Freed freed -> Applied.grant(above(freed.epoch()));
       };
+    }
+
+    /** A tenure that goes on is not raised, or a stale lock could beat a later one in a heal. */
+    @Override
+    public StoreOperation withFloor(long floor) {
+      if (candidate.epoch() > floor) {
+        return this;
+      }
+      Claim first =
+          Claim.first(name(), candidate.since(), candidate.owner(), candidate.id(), Map.of());
+      return candidate.epoch() == first.epoch() ? new Take(above(floor), over) : this;
     }
 
     private Claim above(long epoch) {

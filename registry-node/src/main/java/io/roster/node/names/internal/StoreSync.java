@@ -38,9 +38,6 @@ final class StoreSync {
   private static final int ROUTINE_ROWS = 100;
   private static final long ROUTINE_NANOS = 60_000_000_000L;
 
-  /** So many releases cause a scan, which limits the tombstones, before the routine does. */
-  private static final int SCAN_RELEASES = 20_000;
-
   private static final int REPAIRS_MAX = 100;
   private static final long PAUSE_NANOS = 500_000_000L;
   private static final int RELEASE_ATTEMPTS_MAX = 60;
@@ -59,7 +56,7 @@ final class StoreSync {
   private final List<Predicate<ProcessName>> repairs = new ArrayList<>();
   private Iterator<ClaimRow> routineRows = Collections.emptyIterator();
   private long lastScanNanos;
-  private long releasesSinceScan;
+
   private long lastTicket;
   private int writing;
   private long pausedUntilNanos;
@@ -134,15 +131,13 @@ final class StoreSync {
    * every minute, but a large table takes longer, so that the load does not grow with it.
    */
   void stepRoutine() {
-    boolean isDue =
-        !routineRows.hasNext() || releasesSinceScan >= state.limits.of(SCAN_RELEASES, 8);
-    if (isDue && state.nowNanos - lastScanNanos >= ROUTINE_NANOS && !state.isBusy()) {
+    if (!routineRows.hasNext()
+        && state.nowNanos - lastScanNanos >= ROUTINE_NANOS
+        && !state.isBusy()) {
       lastScanNanos = state.nowNanos;
-      releasesSinceScan = 0;
+
       state.outbox.effect(new NamesEffect.Scan());
-      if (!routineRows.hasNext()) {
-        routineRows = state.index.table.rows().iterator();
-      }
+      routineRows = state.index.table.rows().iterator();
     }
     writeBack(routineRows, state.limits.of(ROUTINE_ROWS, 1), _ -> true);
   }
@@ -304,7 +299,7 @@ final class StoreSync {
   }
 
   private void release(Registered registered, int attempt, Runnable done) {
-    releasesSinceScan++;
+
     submit(
         new StoreOperation.Release(registered.name(), registered.id()),
         answer -> {

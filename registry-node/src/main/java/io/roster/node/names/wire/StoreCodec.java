@@ -1,6 +1,7 @@
 package io.roster.node.names.wire;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.WireFormat;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
@@ -33,6 +34,13 @@ public final class StoreCodec {
                   .setId(ClaimCodec.encode(id)));
     }
     return builder.build().toByteArray();
+  }
+
+  /** Reads only the tag of a record's one field. */
+  public static boolean isFreed(byte[] stored) {
+    return stored.length > 0
+        && WireFormat.getTagFieldNumber(stored[0])
+            == io.roster.proto.names.StoredName.FREED_FIELD_NUMBER;
   }
 
   public static StoredName decodeStored(byte[] bytes) throws MalformedNamesException {

@@ -88,6 +88,31 @@ class HealTest {
   }
 
   @Test
+  void a_released_name_stays_free_if_the_merge_restores_its_record_for_want_of_a_tombstone() {
+    var cluster = cluster(Resolver.KEEP_OLDER, "a", "b", "c");
+    var pid = cluster.on("a").spawn();
+    cluster.on("a").register(ORDERS, pid);
+    cluster.runFor(1_000);
+    var held = cluster.store.read("a", ORDERS).orElseThrow();
+    cluster.split(Set.of("a"));
+    cluster.runFor(3_000);
+    cluster.on("a").unregister(ORDERS, pid);
+    cluster.runFor(5_000);
+    cluster.store.records("a").clear();
+    cluster.store.records("b").put(ORDERS, held);
+
+    cluster.heal();
+    cluster.runFor(5_000);
+
+    assertThat(cluster.store.read("a", ORDERS)).contains(held);
+    cluster.nodes().forEach(node -> assertThat(node.published).doesNotContainKey(ORDERS));
+    var next = cluster.on("b").spawn();
+    cluster.on("b").register(ORDERS, next);
+    cluster.runFor(500);
+    assertThat(cluster.store.read("a", ORDERS).orElseThrow().id().node()).isEqualTo(next.node());
+  }
+
+  @Test
   void one_owner_known_on_both_sides_is_no_conflict() {
     var cluster = cluster(Resolver.KEEP_OLDER, "a", "b", "c");
     var pid = cluster.on("a").spawn();

@@ -1,10 +1,14 @@
 package io.roster.node.hazelcast.internal.names;
 
+import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
+import com.hazelcast.map.impl.proxy.MapProxyImpl;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
+import io.roster.node.common.internal.EndedShare;
+import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.MapBatches;
 import io.roster.node.hazelcast.internal.MapSchema;
 import io.roster.node.hazelcast.internal.TypeIds;
@@ -14,16 +18,12 @@ import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
 import io.roster.node.names.wire.StoreCodec;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedSet;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -61,7 +61,6 @@ public final class HazelcastNameStore implements NameStore {
   /** Without a pause after each batch, the scan of a large table takes all processors. */
   private static final long SCAN_PAUSE_NANOS = 50_000_000L;
 
-  private static final int TOMBSTONES_MAX = 100_000;
   private static final long POLL_NANOS = 20_000_000L;
 
   private final String mapName;
@@ -70,13 +69,20 @@ public final class HazelcastNameStore implements NameStore {
 
   private final Semaphore scanning = new Semaphore(1);
 
-  /** The encoded local tombstones in the order in which scans found them. Guarded by scanning. */
-  private final SequencedSet<ByteBuffer> tombstones = new LinkedHashSet<>();
+  private final int tombstoneBytes;
+
+  /** Guarded by this. */
+  private @Nullable Thread sweep;
 
   private volatile @Nullable HazelcastInstance instance;
   private volatile BooleanSupplier isBusy = () -> false;
 
   public HazelcastNameStore(String mapName, Supplier<@Nullable String> guard) {
+    this(mapName, guard, EndedShare.TOMBSTONES.bytes());
+  }
+
+  HazelcastNameStore(String mapName, Supplier<@Nullable String> guard, int tombstoneBytes) {
+    this.tombstoneBytes = tombstoneBytes;
     this.guard = guard;
     this.mapName = mapName;
     this.map = new NameBatches(mapName, guard);
@@ -85,8 +91,20 @@ public final class HazelcastNameStore implements NameStore {
   public void use(@Nullable HazelcastInstance instance) {
     this.instance = instance;
     map.use(instance);
+    sweep(instance);
     if (instance != null) {
       map.repaired();
+    }
+  }
+
+  private synchronized void sweep(@Nullable HazelcastInstance member) {
+    if (sweep != null) {
+      sweep.interrupt();
+      sweep = null;
+    }
+    if (member != null) {
+      var task = new TombstoneSweep(new HazelcastInternals(member), mapName, tombstoneBytes);
+      sweep = Thread.ofPlatform().daemon().name("name-tombstones").start(task);
     }
   }
 
@@ -139,45 +157,46 @@ public final class HazelcastNameStore implements NameStore {
 
   @Override
   public void scan(Consumer<List<StoredName.Held>> found) {
-    Thread.ofPlatform().daemon().name("name-scan").start(() -> scanNow(found, TOMBSTONES_MAX));
+    Thread.ofPlatform().daemon().name("name-scan").start(() -> scanNow(found));
   }
 
-  /** Reports the held names, then removes the oldest tombstones above the limit. Blocks. */
-  void scanNow(Consumer<List<StoredName.Held>> found, int tombstonesMax) {
+  /** Reports the held names. Blocks. */
+  void scanNow(Consumer<List<StoredName.Held>> found) {
     var current = instance;
     if (current == null || !scanning.tryAcquire()) {
       return;
     }
     try {
-      IMap<String, byte[]> entries = current.getMap(mapName);
-      var freed = new HashSet<ByteBuffer>();
-      for (var keys : Lists.partition(List.copyOf(entries.localKeySet()), SCAN_BATCH)) {
+      for (var batches = Iterators.partition(ownEntries(current), SCAN_BATCH);
+          batches.hasNext(); ) {
         awaitTurn(SCAN_YIELD);
-        found.accept(held(entries.getAll(new HashSet<>(keys)), freed));
+        found.accept(held(Lists.transform(batches.next(), Map.Entry::getValue)));
         LockSupport.parkNanos(SCAN_PAUSE_NANOS);
       }
-      tombstones.retainAll(freed);
-      tombstones.addAll(freed);
-      while (tombstones.size() > tombstonesMax) {
-        byte[] oldest = tombstones.removeFirst().array();
-        // Conditional, because the name may have been registered again.
-        entries.remove(SCHEMA.values().decode(oldest).name().value(), oldest);
-      }
-    } catch (IOException | RuntimeException e) {
+    } catch (RuntimeException e) {
       LOG.debug("name store: scan failed", e);
     } finally {
       scanning.release();
     }
   }
 
-  /** Returns the held names and adds the tombstones to {@code freed}. */
-  private static List<StoredName.Held> held(Map<String, byte[]> entries, Set<ByteBuffer> freed) {
+  /** Fetches them in parts, because a copy of all keys may not fit into the heap. */
+  private Iterator<Map.Entry<String, byte[]>> ownEntries(HazelcastInstance member) {
+    var entries = (MapProxyImpl<String, byte[]>) member.<String, byte[]>getMap(mapName);
+    return Iterators.concat(
+        member.getPartitionService().getPartitions().stream()
+            .filter(it -> member.getCluster().getLocalMember().equals(it.getOwner()))
+            .map(it -> entries.iterator(SCAN_BATCH, it.getPartitionId(), true))
+            .iterator());
+  }
+
+  private static List<StoredName.Held> held(List<byte[]> values) {
     var held = new ArrayList<StoredName.Held>();
-    for (byte[] bytes : entries.values()) {
+    for (byte[] bytes : values) {
       try {
         switch (SCHEMA.values().decode(bytes)) {
           case StoredName.Held one -> held.add(one);
-          case StoredName.Freed _ -> freed.add(ByteBuffer.wrap(bytes));
+          case StoredName.Freed _ -> {}
         }
       } catch (IOException e) {
         LOG.warn("name store: {}", e.getMessage());

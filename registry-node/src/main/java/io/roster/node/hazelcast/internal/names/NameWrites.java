@@ -51,8 +51,9 @@ public final class NameWrites extends MapOperation
     entries.clear(); // a local operation is retried as the same object
     answers = new ArrayList<>(operations.size());
     try {
+      long floor = new Tombstones(recordStore).floor();
       for (StoreOperation operation : operations) {
-        answers.add(apply(operation));
+        answers.add(apply(operation.withFloor(floor)));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

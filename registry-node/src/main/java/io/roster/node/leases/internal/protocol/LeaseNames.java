@@ -101,7 +101,7 @@ final class LeaseNames {
       reply.accept(LeaseReplies.NOT_HERE);
     } else if (change.generation() < record.generation) {
       reply.accept(new Failed(Problem.UNAVAILABLE, "a later request came first"));
-    } else if (record.isReleasedAfter(name, since)) {
+    } else if (writer.isReleasedAfter(name, since)) {
       reply.accept(LeaseReplies.CANCELLED);
     } else if (waiting != null && deferred >= DEFERRED_MAX) {
       reply.accept(LeaseReplies.limit(DEFERRED_MAX, "queued requests of a lease"));

@@ -13,18 +13,15 @@ import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeaseVersion;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.RecordedNames;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What every node knows of a live lease. */
 final class LeaseRecord {
 
-  private static final int RELEASES_MAX = 64;
   private static final long NOT_IDLE = Long.MAX_VALUE;
 
   final LeaseKey key;
@@ -55,9 +52,6 @@ final class LeaseRecord {
   private long idleSinceNanos = NOT_IDLE;
 
   private LeaseHistory history;
-
-  /** The latest releases, which cancel the waits that began before them. */
-  private final SequencedMap<ProcessName, Long> releases = new LinkedHashMap<>();
 
   private final ProtocolLimits limits;
 
@@ -156,17 +150,6 @@ final class LeaseRecord {
     names.put(
         name.name(),
         version.term().equals(term()) ? name.at(new LeaseVersion(term(), version.number())) : name);
-  }
-
-  void released(ProcessName name, long version) {
-    releases.putLast(name, version);
-    if (releases.size() > limits.of(RELEASES_MAX, 1)) {
-      releases.pollFirstEntry();
-    }
-  }
-
-  boolean isReleasedAfter(ProcessName name, long version) {
-    return releases.getOrDefault(name, Long.MIN_VALUE) > version;
   }
 
   /** Whether {@link #replaceWith} or {@link #join} would change it. */

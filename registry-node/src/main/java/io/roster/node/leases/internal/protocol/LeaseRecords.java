@@ -3,6 +3,8 @@ package io.roster.node.leases.internal.protocol;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.common.internal.EndedShare;
+import io.roster.node.common.internal.RecentMap;
 import io.roster.node.leases.internal.message.LeaseHistory;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
@@ -36,7 +38,16 @@ final class LeaseRecords {
   private final Consumer<ClientLeaseEffect> effects;
   private final Map<LeaseKey, LeaseRecord> live = new LinkedHashMap<>();
   private final LeaseEnds ends;
+
+  /** The versions of the latest releases, which cancel the attempts that are still on their way. */
+  private final RecentMap<Released, Long> releases;
+
+  /** Those of names that the lease did not have, which ordinary traffic must not displace. */
+  private final RecentMap<Released, Long> cancellations;
+
   private Listener listener = new Listener() {};
+
+  private record Released(LeaseKey lease, ProcessName name) {}
 
   /** Called after a change. */
   interface Listener {
@@ -54,6 +65,9 @@ final class LeaseRecords {
     this.peers = peers;
     this.agenda = agenda;
     this.effects = effects;
+    int bytes = agenda.limits.of(EndedShare.LEASE_RELEASES.bytes() / 2, 2_048);
+    releases = new RecentMap<>(bytes, (it, _) -> 32 + EndedShare.bytesOf(it.name));
+    cancellations = new RecentMap<>(bytes, (it, _) -> 32 + EndedShare.bytesOf(it.name));
     ends = new LeaseEnds(agenda.limits, process -> tell(process, Standing.FORGOTTEN));
   }
 
@@ -174,12 +188,19 @@ final class LeaseRecords {
   void apply(LeaseRecord record, Drop drop) {
     LeasedName before = record.names.remove(drop.name());
     record.changed(drop.version(), drop.generation());
-    record.released(drop.name(), drop.version().number());
+    (before == null ? cancellations : releases)
+        .put(new Released(record.key, drop.name()), drop.version().number());
     record.lost = drop.isLost() ? drop.name().value() : record.lost;
     if (before != null) {
       unreserveUnlessKept(before, null, record.term().process());
     }
     listener.released(record.key, drop.name());
+  }
+
+  boolean isReleasedAfter(LeaseKey key, ProcessName name, long version) {
+    var released = new Released(key, name);
+    return releases.view().getOrDefault(released, Long.MIN_VALUE) > version
+        || cancellations.view().getOrDefault(released, Long.MIN_VALUE) > version;
   }
 
   void apply(End end) {

@@ -107,6 +107,10 @@ final class LeaseWriter {
         .toList();
   }
 
+  boolean isReleasedAfter(ProcessName name, long version) {
+    return records.isReleasedAfter(record.key, name, version);
+  }
+
   int pauses() {
     return pauses;
   }

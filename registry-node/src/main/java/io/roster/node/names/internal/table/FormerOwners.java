@@ -1,14 +1,15 @@
 package io.roster.node.names.internal.table;
 
 import io.roster.core.identity.ProcessName;
+import io.roster.node.common.internal.EndedShare;
 import io.roster.node.common.internal.ProtocolLimits;
+import io.roster.node.common.internal.RecentMap;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 
 /**
  * Keeps lookups from going back to an earlier owner. The streams of two nodes have no common order,
@@ -17,25 +18,26 @@ import java.util.SequencedMap;
  * node confirms it, as it does after a heal.
  */
 public final class FormerOwners {
-  private static final int REMEMBERED_MAX = 16_384;
+
   private static final int DOUBTED_MAX = 4_096;
 
   /** The last epoch of the names that have most recently lost their owner. */
-  private final SequencedMap<ProcessName, Long> last = new LinkedHashMap<>();
+  private final RecentMap<ProcessName, Long> last;
 
   private final Map<RegistrationId, Claim> doubted = new LinkedHashMap<>();
   private final ProtocolLimits limits;
 
   FormerOwners(ProtocolLimits limits) {
     this.limits = limits;
+    last =
+        new RecentMap<>(
+            limits.of(EndedShare.FORMER_OWNERS.bytes(), 1_024),
+            (name, _) -> EndedShare.bytesOf(name));
   }
 
   /** Call it when lookups stop showing {@code claim}. */
   void ended(Claim claim) {
-    last.putLast(claim.name(), claim.epoch());
-    if (last.size() > limits.of(REMEMBERED_MAX, 4)) {
-      last.pollFirstEntry();
-    }
+    last.put(claim.name(), claim.epoch());
   }
 
   /** Whether {@code claim} is older than what lookups show or have shown. */

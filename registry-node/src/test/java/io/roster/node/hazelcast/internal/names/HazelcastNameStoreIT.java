@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.map.impl.MapService;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.Ticker;
+import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.HazelcastMembers;
 import io.roster.node.hazelcast.HazelcastOptions;
@@ -167,22 +169,51 @@ public class HazelcastNameStoreIT implements NameStoreContract {
   }
 
   @Test
-  void a_scan_removes_the_oldest_tombstones_above_the_limit() {
-    var member = HazelcastMembers.memberOf("a#1");
-    try (var store = new HazelcastNameStore("trimmed", () -> null)) {
-      store.use(member);
-      var claims = localClaims(member);
-      claims.forEach(claim -> ask(store, take(claim)));
+  void each_member_limits_its_tombstones_with_the_backups_and_tokens_still_grow() {
+    var small = HazelcastMembers.memberOf("a#1");
+    var large = HazelcastMembers.memberOf("b#1");
+    try (var store = new HazelcastNameStore("trimmed", () -> null, 100_000);
+        var other = new HazelcastNameStore("trimmed", () -> null, 300_000)) {
+      store.use(small);
+      other.use(large);
+      var held = localClaims(small);
+      held.forEach(claim -> ask(store, take(claim)));
+      var orders = IntStream.range(0, 1_000).mapToObj(i -> order(i, 60_000)).toList();
+      orders.forEach(claim -> store.submit(take(claim), _ -> {}));
+      orders.forEach(claim -> ask(store, new StoreOperation.Release(claim.name(), claim.id())));
 
-      for (var claim : claims.subList(0, 4)) {
-        ask(store, new StoreOperation.Release(claim.name(), claim.id()));
-        store.scanNow(_ -> {}, 2);
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> bytes(small) < 100_000 && bytes(large) < 300_000);
+
+      held.forEach(
+          claim ->
+              assertThat(ask(store, new StoreOperation.Find(claim.name())))
+                  .isEqualTo(new StoreAnswer.Taken(claim)));
+      for (int i = 0; i < orders.size(); i += 10) {
+        var behind = (StoreAnswer.Granted) ask(other, take(order(i, 30_000)));
+        assertThat(behind.claim().epoch()).isGreaterThan(orders.get(i).epoch());
       }
-
-      assertThat(member.getMap("trimmed").keySet())
-          .containsExactlyInAnyOrderElementsOf(
-              claims.stream().skip(2).map(claim -> claim.name().value()).toList());
     }
+  }
+
+  private static Claim order(int number, long millis) {
+    var template = SampleClaims.claim("a", millis, 1);
+    var name = new ProcessName("x".repeat(250) + number);
+    return Claim.first(name, millis << 16, template.owner(), template.id(), Map.of());
+  }
+
+  /** Hazelcast's own estimate, for all replicas of a member. */
+  private static long bytes(HazelcastInstance member) {
+    MapService maps =
+        new HazelcastInternals(member).node().getNodeEngine().getService(MapService.SERVICE_NAME);
+    return IntStream.range(0, MemoryPartitions.COUNT)
+        .mapToLong(
+            it -> {
+              var replica = maps.getMapServiceContext().getExistingRecordStore(it, "trimmed");
+              return replica == null ? 0 : replica.getOwnedEntryCost();
+            })
+        .sum();
   }
 
   @Test
@@ -198,7 +229,7 @@ public class HazelcastNameStoreIT implements NameStoreContract {
             return false;
           });
 
-      store.scanNow(held -> steps.add("read " + held.size()), 2);
+      store.scanNow(held -> steps.add("read " + held.size()));
 
       assertThat(steps).containsExactly("asked", "read 5");
     }

@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.common.internal.EndedShare;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseTerm;
@@ -131,6 +132,25 @@ class LeaseAgeTest {
 
     assertThat(IntStream.range(0, 100)).allMatch(i -> ends.find(new LeaseKey(0, i)).isPresent());
     assertThat(ends.all()).hasSizeLessThan(40).hasSize(2_000 - forgotten.size());
+  }
+
+  @Test
+  void a_cancelled_wait_stays_cancelled_however_many_locks_are_released() {
+    LeaseRecord record = open();
+    drop(record, NAME);
+    for (int i = 0; i < EndedShare.LEASE_RELEASES.bytes() / 500; i++) {
+      var order = new ProcessName("x".repeat(200) + i);
+      grant(record, order);
+      drop(record, order);
+    }
+
+    assertThat(records.isReleasedAfter(record.key, NAME, 0)).isTrue();
+    assertThat(records.isReleasedAfter(record.key, new ProcessName("x".repeat(200) + 0), 0))
+        .isFalse();
+  }
+
+  private void drop(LeaseRecord record, ProcessName name) {
+    records.apply(record, new LeaseMessage.Drop(record.key, 0, name, record.nextVersion(), false));
   }
 
   private LeaseRecords records(Set<NodeName> voters) {
