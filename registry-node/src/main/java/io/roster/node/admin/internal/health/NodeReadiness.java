@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Evaluates the readiness checks. A node that was ready can become not ready. Thread-safe. */
 public final class NodeReadiness {
@@ -75,15 +76,21 @@ public final class NodeReadiness {
     return readiness;
   }
 
+  /** A node that is set aside must not take the healthy ones out of service. */
+  private Stream<NodeId> needed() {
+    return parts.membership().members().stream()
+        .filter(Member::isUp)
+        .map(Member::id)
+        .filter(id -> !parts.sickNodes().isAside(id.name()));
+  }
+
   private List<NodeId> peersWithMissingNames() {
     var transport = parts.transport();
     var workers = parts.services().replica().workers;
     // Nodes without shards register their workers like other processes.
     Predicate<NodeId> hasWorkersOf =
         peer -> workers.hasListOf(peer) || transport.protocol(peer.name()) < StandIn.PROTOCOL;
-    return parts.membership().members().stream()
-        .filter(Member::isUp)
-        .map(Member::id)
+    return needed()
         .filter(transport::isLinked)
         .filter(peer -> !parts.names().hasClaimsOf(peer) || !hasWorkersOf.test(peer))
         .toList();
@@ -134,12 +141,7 @@ public final class NodeReadiness {
   private Check linked() {
     var self = parts.system().node();
     var linked = parts.transport().peers();
-    var missing =
-        parts.membership().members().stream()
-            .filter(Member::isUp)
-            .map(Member::id)
-            .filter(id -> !id.equals(self) && !linked.contains(id))
-            .toList();
+    var missing = needed().filter(id -> !id.equals(self) && !linked.contains(id)).toList();
     if (missing.isEmpty()) {
       return new Check("linked", true, linked.size() + " links are up" + relays());
     }
