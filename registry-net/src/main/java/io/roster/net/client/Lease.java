@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Comparators;
 import io.roster.core.time.Ticker;
+import io.roster.net.internal.lease.SharedRenewals.Renewal;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryReply.Failed;
@@ -15,7 +16,6 @@ import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.net.wire.RegistryRequest.Open;
 import io.roster.net.wire.RegistryRequest.Release;
-import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import java.time.Duration;
 import java.util.Collections;
@@ -261,10 +261,11 @@ public final class Lease implements AutoCloseable {
 
   private void scheduleRenewal() {
     Duration delay = Collections.min(List.of(RENEWAL_GAP_MAX, ttl.dividedBy(4), untilExpiry()));
-    calls.timers.after(Comparators.max(delay, Duration.ZERO), this::onRenewalDue);
+    calls.renewals.within(
+        ticker.nowNanos(), Comparators.max(delay, Duration.ZERO), this::onRenewalDue);
   }
 
-  private void onRenewalDue() {
+  private void onRenewalDue(List<Renewal> batch) {
     if (!isAlive()) {
       return;
     }
@@ -274,39 +275,39 @@ public final class Lease implements AutoCloseable {
       calls.moveOn();
       repeatRenewal();
     }
-    renew();
+    batch.add(renewal());
     scheduleRenewal();
   }
 
-  private void renew() {
+  private Renewal renewal() {
     long sentNanos = ticker.nowNanos();
-    var unused =
-        calls
-            .send(new Renew(id), Comparators.min(ttl, RegistryCalls.TIMEOUT))
-            .thenAccept(
-                reply -> {
-                  if (reply instanceof Failed failed) {
-                    lastFailure = " (" + failed.detail() + ")";
-                    endIfTold(failed);
-                  } else {
-                    lastFailure = "";
-                    unconfirmed.set(0);
-                    renewedNanos.updateAndGet(last -> sentNanos - last > 0 ? sentNanos : last);
-                  }
-                  if (RegistryCalls.isTemporary(reply)) {
-                    repeatRenewal();
-                  }
-                });
+    return new Renewal(
+        id,
+        Comparators.min(ttl, RegistryCalls.TIMEOUT),
+        reply -> {
+          if (reply instanceof Failed failed) {
+            lastFailure = " (" + failed.detail() + ")";
+            endIfTold(failed);
+          } else {
+            lastFailure = "";
+            unconfirmed.set(0);
+            renewedNanos.updateAndGet(last -> sentNanos - last > 0 ? sentNanos : last);
+          }
+          if (RegistryCalls.isTemporary(reply)) {
+            repeatRenewal();
+          }
+        });
   }
 
   private void repeatRenewal() {
     if (!ended.isDone() && isRepeatDue.compareAndSet(false, true)) {
-      calls.timers.after(
+      calls.renewals.within(
+          ticker.nowNanos(),
           REPEAT,
-          () -> {
+          batch -> {
             isRepeatDue.set(false);
             if (isAlive()) {
-              renew();
+              batch.add(renewal());
             }
           });
     }

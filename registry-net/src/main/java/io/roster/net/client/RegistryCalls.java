@@ -2,10 +2,13 @@ package io.roster.net.client;
 
 import com.google.common.base.Stopwatch;
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Timers;
 import io.roster.net.internal.Waits;
 import io.roster.net.internal.call.InNodeLink;
+import io.roster.net.internal.lease.ChangeWindow;
+import io.roster.net.internal.lease.SharedRenewals;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Result;
 import io.roster.net.wire.RegistryReply;
@@ -35,6 +38,7 @@ final class RegistryCalls {
 
   final Timers timers;
   final boolean isInNode;
+  final SharedRenewals renewals;
   final WatchPolls polls = new WatchPolls(request -> send(request, TIMEOUT));
   final WatchRestarts restarts = new WatchRestarts();
 
@@ -45,6 +49,7 @@ final class RegistryCalls {
   private final Supplier<Optional<String>> refusal;
   private final Supplier<Runnable> departure;
   private final BooleanSupplier isOnIoThread;
+  private final ChangeWindow changes = new ChangeWindow();
   private final AtomicLong watches = new AtomicLong();
   private volatile boolean isClosed;
 
@@ -60,6 +65,7 @@ final class RegistryCalls {
     this.timers = timers;
     this.isOnIoThread = isOnIoThread;
     isInNode = false;
+    renewals = new SharedRenewals(timers, this::send);
   }
 
   RegistryCalls(InNodeLink link) {
@@ -69,6 +75,7 @@ final class RegistryCalls {
     timers = link.timers();
     isOnIoThread = () -> false;
     isInNode = true;
+    renewals = new SharedRenewals(timers, this::send);
   }
 
   /** A refusal that lasts until somebody changes the options of the nodes or the client. */
@@ -101,13 +108,32 @@ final class RegistryCalls {
 
   /** The future never completes exceptionally. Dependent stages must not block. */
   CompletableFuture<RegistryReply> send(RegistryRequest request, Duration timeout) {
+    ByteString bytes = RegistryWire.REQUESTS.encode(request);
+    return isBulk(request)
+        ? changes.submit(bytes.size(), () -> send(request, bytes, timeout))
+        : send(request, bytes, timeout);
+  }
+
+  /** A wait would hold the window for long, and a lock should not queue behind names. */
+  private static boolean isBulk(RegistryRequest request) {
+    return request instanceof RegistryRequest.Change change
+        && !change.isLock()
+        && !(change instanceof RegistryRequest.Acquire acquire && acquire.waitMillis() > 0);
+  }
+
+  private CompletableFuture<RegistryReply> send(
+      RegistryRequest request, ByteString bytes, Duration timeout) {
     Runnable moveOn = departure.get();
     return connection
-        .apply(new Operation.Registry(RegistryWire.REQUESTS.encode(request)), timeout)
+        .apply(new Operation.Registry(bytes), timeout)
         .thenApply(
             result -> {
               RegistryReply reply = replyOf(result);
-              if (isTemporary(reply) && blamesNode(request)) {
+              boolean hasFailed =
+                  reply instanceof RegistryReply.Renewed(var all)
+                      ? all.stream().anyMatch(RegistryCalls::isTemporary)
+                      : isTemporary(reply);
+              if (hasFailed && blamesNode(request)) {
                 moveOn.run();
               }
               return reply;

@@ -14,6 +14,12 @@ public sealed interface RegistryReply {
 
   record Done() implements RegistryReply {}
 
+  /** For each lease of the request: {@code Done}, {@code Failed} or {@code Pending}. */
+  record Renewed(List<RegistryReply> replies) implements RegistryReply {}
+
+  /** This renewal takes longer than others of its request. Repeat it without those. */
+  record Pending() implements RegistryReply {}
+
   /** The fencing token stays the same while the lease owns the name or lock. */
   record Granted(long token) implements RegistryReply {}
 

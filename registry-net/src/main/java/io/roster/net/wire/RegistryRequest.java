@@ -70,6 +70,19 @@ public sealed interface RegistryRequest {
   /** Restarts the time to live. Replies {@code Done}. */
   record Renew(String lease) implements OfLease {}
 
+  /** A {@link Renew} for each lease. Replies {@code Renewed}; an older node replies INVALID. */
+  record RenewAll(List<String> leases) implements RegistryRequest {
+    public static final int LEASES_MAX = 512;
+
+    public RenewAll {
+      checkArgument(
+          !leases.isEmpty() && leases.size() <= LEASES_MAX,
+          "expected 1 to %s leases, got: %s",
+          LEASES_MAX,
+          leases.size());
+    }
+  }
+
   /** Ends the lease. Replies {@code Done}. */
   record Revoke(String lease) implements OfLease {}
 

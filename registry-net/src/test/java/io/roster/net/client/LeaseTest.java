@@ -19,6 +19,7 @@ import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Granted;
 import io.roster.net.wire.RegistryReply.Opened;
 import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryReply.Renewed;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Open;
@@ -26,6 +27,7 @@ import io.roster.net.wire.RegistryRequest.Poll;
 import io.roster.net.wire.RegistryRequest.PollAll;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.net.wire.RegistryRequest.RenewAll;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
@@ -41,6 +43,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -88,6 +91,68 @@ class LeaseTest {
 
     assertThat(lease.ended().getNow("")).contains("no renewal", "connection lost");
     assertThat(sent.getLast()).isEqualTo(new Revoke("id"));
+  }
+
+  @Test
+  void leases_share_a_renewal_and_each_gets_its_own_reply() {
+    Lease renewed = open();
+    nowNanos = 100_000_000;
+    Lease ended = open();
+    Lease slow = open();
+    var outcomes =
+        List.<RegistryReply>of(
+            new Done(), new Failed(Problem.ENDED, "why"), new RegistryReply.Pending());
+    replies.put(RenewAll.class, completedFuture(reply(new Renewed(outcomes))));
+    replies.put(Renew.class, new CompletableFuture<>());
+
+    advance(1);
+
+    assertThat(count(RenewAll.class)).isOne();
+    assertThat(count(Renew.class)).isOne();
+    assertThat(renewed.remaining()).hasMillis(9_900);
+    assertThat(ended.isAlive()).isFalse();
+    assertThat(slow.remaining()).hasMillis(9_000);
+  }
+
+  @Test
+  void a_shared_renewal_that_fails_for_one_lease_moves_the_client() {
+    var _ = List.of(open(), open());
+    var outcomes = List.<RegistryReply>of(new Done(), new Failed(Problem.UNAVAILABLE, "why"));
+    replies.put(RenewAll.class, completedFuture(reply(new Renewed(outcomes))));
+
+    advance(1);
+
+    assertThat(moves).isOne();
+  }
+
+  @Test
+  void an_older_node_gets_single_renewals_without_a_delay() {
+    var leases = List.of(open(), open());
+    replies.put(RenewAll.class, completedFuture(reply(new Failed(Problem.INVALID, "unknown"))));
+
+    advance(40);
+
+    assertThat(leases).allMatch(Lease::isAlive);
+    assertThat(count(Renew.class)).isEqualTo(80);
+    assertThat(count(RenewAll.class)).isEqualTo(2);
+  }
+
+  @Test
+  void a_renewal_overtakes_a_flood_of_registrations_whose_backlog_is_bounded() {
+    Lease lease = open();
+    var slow = new CompletableFuture<Result>();
+    replies.put(Acquire.class, slow);
+    var metadata = Map.of("k", "x".repeat(32 << 10));
+    var all =
+        IntStream.range(0, 2_100).mapToObj(it -> lease.registerAsync("n" + it, metadata)).toList();
+
+    advance(1);
+    assertThat(count(Acquire.class)).isEqualTo(8);
+    assertThat(count(Renew.class)).isOne();
+    assertThat(all.getLast()).isCompletedExceptionally();
+
+    slow.complete(reply(new Granted(1)));
+    assertThat(all.subList(0, 2_000)).allMatch(it -> it.getNow(false));
   }
 
   @Test

@@ -63,6 +63,11 @@ public final class ClientRegistrySession implements RegistrySession {
         watches.unwatch(watch);
         reply.accept(new Done());
       }
+      case RegistryRequest.RenewAll all -> {
+        var _ =
+            RenewalReplies.collect(all, registry::submit, registry.part(), registry.part())
+                .thenAccept(reply);
+      }
       case Open _ when ownable.isEmpty() -> reply.accept(forbidden("anything"));
       case Open open -> {
         var _ = registry.open(open, "", address).thenAccept(reply);
