@@ -130,11 +130,15 @@ class WireFuzzTest {
     fuzz(
         RegistryWire.REQUESTS,
         Stream.of(
-            acquire, new RegistryRequest.Poll(1, "x", true, RegistryRequest.AfterSnapshot.FOLLOW)));
+            new RegistryRequest.RenewAll(List.of("a", "b")),
+            acquire,
+            new RegistryRequest.Poll(1, "x", true, RegistryRequest.AfterSnapshot.FOLLOW)));
     fuzz(
         RegistryWire.NODES,
         Stream.of(
             new RegistryWire.Forwarded(1, acquire),
+            new RegistryWire.Returned(
+                1, new RegistryReply.Renewed(List.of(new RegistryReply.Pending()))),
             new RegistryWire.Returned(
                 1, new RegistryReply.Changes(List.of(entry), List.of("y"), true))));
   }

@@ -96,6 +96,24 @@ class SickLeasePeerTest {
     assertThat(script.lookUp(0, "healthy")).isEqualTo(before);
   }
 
+  @Test
+  void a_node_that_returns_waits_for_its_link_to_the_host() {
+    var script = new LeaseScript(0);
+    script.open(0, "healthy");
+    var before = script.lookUp(0, "healthy");
+    Runnable healOther = script.cluster.cut(2, 1);
+    Runnable healHost = script.cluster.cut(2, 0);
+    script.run(5_000);
+    healOther.run();
+    script.run(400);
+    script.cluster.after(500, healHost);
+
+    var _ = script.renew(2, "healthy");
+
+    script.run(5_000);
+    assertThat(script.lookUp(0, "healthy")).isEqualTo(before);
+  }
+
   private static void setAside(LeaseScript script, int index) {
     var verdict = new ClientLeaseInput.Aside(Set.of(script.cluster.nodes.get(index).id.name()));
     script.cluster.nodes.forEach(node -> node.clients.send(verdict));

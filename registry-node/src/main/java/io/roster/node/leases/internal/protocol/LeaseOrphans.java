@@ -68,7 +68,7 @@ final class LeaseOrphans {
   }
 
   private void scan() {
-    if (peers.isSick() || !peers.holdsQuorum()) {
+    if (peers.isSick() || (peers.isStrict() && peers.hasJustReturned()) || !peers.holdsQuorum()) {
       unfitNanos = agenda.now();
     }
     for (var entry : List.copyOf(orphans.entrySet())) {

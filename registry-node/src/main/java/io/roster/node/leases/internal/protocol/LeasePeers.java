@@ -43,6 +43,7 @@ final class LeasePeers {
   private Set<NodeName> aside = Set.of();
   private long heldUntilNanos = Long.MIN_VALUE;
   private long unlinkedNanos;
+  private long returnedNanos = Long.MIN_VALUE;
   private boolean hasMet;
 
   LeasePeers(NodeId self, Set<NodeName> voters, LeaseAgenda agenda) {
@@ -55,6 +56,9 @@ final class LeasePeers {
 
   /** Returns the new channel, if the peer replicates leases. */
   Optional<LeaseChannel> linkUp(NodeId peer, int protocol) {
+    if (hasMet && channels.isEmpty()) {
+      returnedNanos = agenda.now();
+    }
     hasMet = true;
     if (protocol < REPLICATION_PROTOCOL) {
       old.put(peer, protocol);
@@ -166,6 +170,13 @@ final class LeasePeers {
     return agenda.now() - unlinkedNanos < UNLINKED_NANOS
         && 2L * (replies + 1) <= replicas().count() + 1
         && !replicas().allMatch(this::isLinked);
+  }
+
+  /**
+   * Whether it had lost all links until a moment ago, so that more of them may be about to return.
+   */
+  boolean hasJustReturned() {
+    return agenda.now() - UNLINKED_NANOS / 2 < returnedNanos;
   }
 
   boolean mayBeJoining() {

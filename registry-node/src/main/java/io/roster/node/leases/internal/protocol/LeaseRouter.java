@@ -240,7 +240,9 @@ final class LeaseRouter {
     private boolean isOverdue(LeaseRecord record) {
       NodeId host = record.promised.node();
       long waited = agenda.now() - termNanos;
-      if (!mayDecide() || hosted.isLeaving()) {
+      if (!mayDecide()
+          || hosted.isLeaving()
+          || (peers.hasJustReturned() && !record.promised.isVacant())) {
         return false;
       } else if (peers.isSick()) {
         return (isAbsent(record) || !peers.isLinked(host)) && waited >= PATIENCE_NANOS;

@@ -1,0 +1,126 @@
+package io.roster.node.leases.internal.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.common.internal.ProtocolLimits;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.leases.internal.message.LeaseMessage.Copy;
+import io.roster.node.leases.internal.message.LeaseMessage.Delivered;
+import io.roster.node.leases.internal.message.LeaseMessage.Grant;
+import io.roster.node.leases.internal.message.LeaseMessage.Head;
+import io.roster.node.leases.internal.message.LeaseMessage.Names;
+import io.roster.node.leases.internal.message.LeaseMessage.Piece;
+import io.roster.node.leases.internal.message.LeaseMessage.Want;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.leases.internal.transfer.NameDownloads;
+import io.roster.node.leases.internal.transfer.NameUploads;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class LeaseChannelTest {
+  private static final NodeId NODE = new NodeId(new NodeName("a"), 1);
+  private static final ProtocolLimits LIMITS = ProtocolLimits.USUAL;
+
+  private final LeaseRecord record =
+      new LeaseRecord(LeaseKey.of("id"), 1, new LeaseTerm(0, new Pid(NODE, 1)), LIMITS);
+  private final NameUploads.Source source =
+      new NameUploads.Source() {
+        @Override
+        public Collection<LeasedName> names(LeaseKey key) {
+          return record.names.values();
+        }
+
+        @Override
+        public Optional<Copy> finish(LeaseKey key) {
+          return Optional.of(record.header(true, 0));
+        }
+      };
+
+  @Test
+  void only_a_released_node_gets_whole_copies() {
+    var agenda = new LeaseAgenda(0, LIMITS);
+    var records = new LeaseRecords(new LeasePeers(NODE, Set.of(), agenda), agenda, _ -> {});
+    var channels = List.of(open(6), open(7));
+    var _ = grant(0);
+
+    records.send(record, true, channels);
+
+    assertThat(flush(channels.getFirst())).hasExactlyElementsOfTypes(Names.class, Copy.class);
+    assertThat(flush(channels.getLast())).hasExactlyElementsOfTypes(Head.class);
+  }
+
+  @Test
+  void what_waits_for_a_silent_peer_is_bounded_in_bytes() {
+    LeaseChannel channel = open(7);
+    var grant = new Grant(record.key, 0, grant(0));
+    int perMebibyte = (1 << 20) / grant.name().bytes();
+    int sent = 0;
+
+    for (int i = 0; !channel.needsRestart(); i++) {
+      assertThat(i).isLessThan(18 * perMebibyte);
+      channel.add(grant);
+      sent += flush(channel).size();
+    }
+
+    assertThat(sent).isBetween(perMebibyte, perMebibyte + 1);
+  }
+
+  @Test
+  void a_transfer_ends_with_the_present_names_even_if_they_change_faster_than_it_sends() {
+    var messages = new ArrayList<LeaseMessage>();
+    var uploads = new NameUploads(messages::add, 2);
+    var downloads = new NameDownloads(want -> uploads.received((Want) want));
+    downloads.start(record.key, List.of(grant(-1), grant(0), grant(1)));
+
+    for (int i = 0; !uploads.isIdle(); i++) {
+      assertThat(i).isLessThan(100);
+      for (int change = 0; change < 5; change++) {
+        var _ = grant(2 + 3 * i + change);
+      }
+      record.names.remove(new ProcessName("n" + i));
+      uploads.step(source);
+    }
+
+    var arrived = new ArrayList<LeasedName>();
+    var end = (Delivered) messages.removeLast();
+    messages.forEach(piece -> downloads.received((Piece) piece));
+    downloads.received(end, arrived::addAll);
+    assertThat(arrived).containsExactlyInAnyOrderElementsOf(record.names.values());
+  }
+
+  private LeasedName grant(int number) {
+    var name =
+        new LeasedName(
+            new ProcessName("n" + number),
+            1,
+            1,
+            Map.of("k", "x".repeat(1_000)),
+            record.nextVersion());
+    record.put(name);
+    record.advance(name.version());
+    return name;
+  }
+
+  private static LeaseChannel open(int protocol) {
+    var channel = new LeaseChannel(NODE, protocol, LIMITS);
+    channel.restart(1, () -> {});
+    return channel;
+  }
+
+  private static List<LeaseMessage> flush(LeaseChannel channel) {
+    var messages = new ArrayList<LeaseMessage>();
+    channel.flush(0, batch -> messages.addAll(batch.messages()));
+    return messages;
+  }
+}
