@@ -83,6 +83,7 @@ public final class NodeOptions {
     int messageBytesMax = 16 << 20;
     NamesOptions names = NamesOptions.DEFAULT;
     SortedSet<NodeName> voters = ImmutableSortedSet.of();
+    Duration longestLease = Duration.ZERO;
 
     int published(int port) {
       return publishedPort == 0 ? port : port + publishedPort - gossipPort;
@@ -458,6 +459,22 @@ public final class NodeOptions {
     return with(next -> next.voters = names);
   }
 
+  /**
+   * Refuses leases with a longer time to live. In return, holders do not overlap however the voters
+   * restart: a starting voter that cannot get all records of leases waits until those have run out.
+   * Use the same on all nodes.
+   *
+   * @param timeToLive from 15 s to 1 h; or zero, the default, for no wait
+   */
+  public NodeOptions withLongestLease(Duration timeToLive) {
+    checkArgument(
+        timeToLive.isZero()
+            || Range.closed(Duration.ofSeconds(15), Duration.ofHours(1)).contains(timeToLive),
+        "expected a longest lease from 15s to 1h, or 0s, got: %s",
+        timeToLive);
+    return with(next -> next.longestLease = timeToLive);
+  }
+
   private NodeOptions with(Consumer<Values> change) {
     var next = values.copy();
     change.accept(next);
@@ -631,6 +648,11 @@ public final class NodeOptions {
 
   public NamesOptions names() {
     return values.names;
+  }
+
+  /** Empty if a starting voter does not wait for forgotten leases. */
+  public Optional<Duration> longestLease() {
+    return Optional.of(values.longestLease).filter(Duration::isPositive);
   }
 
   /** Empty if the quorum is off. */

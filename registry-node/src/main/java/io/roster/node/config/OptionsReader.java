@@ -121,6 +121,7 @@ public final class OptionsReader {
     options = number("roster.store-connections", options::withStoreConnections);
     options = wordArray("roster.cluster.client-owns", options::withClientOwns);
     options = wordArray("roster.quorum.voters", options::withQuorum);
+    options = duration("roster.quorum.longest-lease", options::withLongestLease);
     return withHttp(withAddresses(withStore(options)));
   }
 

@@ -121,7 +121,15 @@ public record NodeServices(
     modules.workerTypes().forEach(fleet::register);
     var registryPorts =
         new RegistryService.Ports(
-            system, transport, ports.membership(), names, table, quorum, toolbox.groups(), budget);
+            system,
+            transport,
+            ports.membership(),
+            names,
+            table,
+            quorum,
+            toolbox.groups(),
+            budget,
+            options.longestLease());
     var registry =
         stops.push("registry", RegistryService.start(registryPorts, fleet.refs()::isWorker));
     var own = stops.push("own session", new OwnSession(system.node().name(), registry));

@@ -182,6 +182,8 @@ class OptionsReaderTest {
           "roster.discovery.dns-server|8.8.8.8|expected host:port, got: \"8.8.8.8\"",
           "roster.arbiter.rebuild-after|1s|expected 5s or more, which a merge may take, got:"
               + " 1000ms",
+          "roster.quorum.longest-lease|14s|expected a longest lease from 15s to 1h",
+          "roster.quorum.longest-lease|61m|expected a longest lease from 15s to 1h",
           "roster.cluster.forget-after|soon|expected a duration such as 20s",
           "roster.cluster.forget-after|10s|expected to forget failed members after 1m to 365d, got:"
               + " 10000ms",

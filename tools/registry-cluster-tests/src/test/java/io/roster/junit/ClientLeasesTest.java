@@ -97,6 +97,15 @@ class ClientLeasesTest {
   }
 
   @Test
+  void a_time_to_live_above_the_longest_lease_is_refused() {
+    cluster.close();
+    cluster = start(options -> options.withLongestLease(Duration.ofMillis(TTL)));
+
+    assertThat(result(on("a").open(TTL))).isInstanceOf(Opened.class);
+    assertFailed(result(on("a").open(TTL + 1)), Problem.INVALID, "longest-lease");
+  }
+
+  @Test
   void a_lock_excludes_leases_and_nodes_and_its_token_grows() {
     String first = open("a");
     String second = open("b");

@@ -95,7 +95,9 @@ final class LeasePart {
     quorum = ports.quorum();
     budget = NameBudget.of(system);
     part = Part.start(system, "leases");
-    machine = new ClientLeases(system.node(), quorum.voters(), new Resources(), part.nowNanos());
+    machine =
+        new ClientLeases(
+            system.node(), quorum.voters(), new Resources(ports.longestLease()), part.nowNanos());
     directory = new LeaseDirectory(system.node(), budget::countLeases);
     machine.observe(directory);
     host = new Host<>(machine, part, this::perform);
@@ -257,6 +259,16 @@ final class LeasePart {
   }
 
   private final class Resources implements LeaseResources {
+    private final Optional<Duration> longestLease;
+
+    Resources(Optional<Duration> longestLease) {
+      this.longestLease = longestLease;
+    }
+
+    @Override
+    public Optional<Duration> longestLease() {
+      return longestLease;
+    }
 
     @Override
     public LineTable lines() {

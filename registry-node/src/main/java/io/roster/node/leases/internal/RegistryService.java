@@ -38,6 +38,7 @@ public final class RegistryService implements AutoCloseable {
   private static final int PENDING_MAX = 65_536;
 
   private final Predicate<ProcessName> isWorker;
+  private final long ttlMillisMax;
   private final LeaseIds ids;
   private final LeasePart leases;
   private final Allowance acquisitions;
@@ -53,10 +54,12 @@ public final class RegistryService implements AutoCloseable {
       LeasedNames table,
       QuorumLease quorum,
       Groups groups,
-      ByteBudget budget) {}
+      ByteBudget budget,
+      Optional<Duration> longestLease) {}
 
   private RegistryService(Ports ports, Predicate<ProcessName> isWorker) {
     this.isWorker = isWorker;
+    ttlMillisMax = ports.longestLease.map(Duration::toMillis).orElse(Long.MAX_VALUE);
     ids = new LeaseIds(ports.system.node().name());
     leases = new LeasePart(ports);
     directory = new NameDirectory(ports, leases.part);
@@ -96,6 +99,13 @@ public final class RegistryService implements AutoCloseable {
           new Failed(
               Problem.INVALID,
               "expected a time to live from 1 s to 1 h, got: " + ttlMillis + " ms"));
+    }
+    if (ttlMillis > ttlMillisMax) {
+      return completedFuture(
+          new Failed(
+              Problem.INVALID,
+              "expected a time to live of at most %d ms (roster.quorum.longest-lease), got: %d ms"
+                  .formatted(ttlMillisMax, ttlMillis)));
     }
     Optional<Failed> refusal = acquisitions.take(0);
     if (refusal.isPresent()) {

@@ -265,7 +265,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       case NamesInput.Stands(Pid pid, var standing) -> reservations.set(pid, standing);
       case NamesInput.Merged(NodeId peer, boolean isMerged) ->
           reservations.setMerged(peer, isMerged);
-      case NamesInput.ReservationsLoaded() -> {}
+      case NamesInput.ReservationsLoaded _, NamesInput.Recovering _ -> {}
     }
   }
 

@@ -8,6 +8,7 @@ import io.roster.node.names.internal.table.Reservations;
 import io.roster.node.quorum.internal.protocol.GateInput;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** An input of a {@link NameTable}. */
@@ -67,6 +68,9 @@ public sealed interface NamesInput {
 
   /** This node has received the reservations from before its start, so its vote counts. */
   record ReservationsLoaded() implements FromLeases {}
+
+  /** Why a voter does not reply yet, for the refusals of registrations. */
+  record Recovering(Optional<String> obstacle) implements FromLeases {}
 
   /** What a registration does if the name is taken. */
   sealed interface Mode {

@@ -77,7 +77,7 @@ class LeaseFuzzTest {
               new End(KEY, "why", true, List.of(VERSION)),
               new Promised(KEY, TERM),
               new Query(KEY),
-              new Synced(),
+              new Synced(Optional.of(true)),
               new Merged(),
               new Mark(4),
               new Seen(4),

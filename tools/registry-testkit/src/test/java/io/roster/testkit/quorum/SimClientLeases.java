@@ -20,6 +20,7 @@ import io.roster.node.names.internal.table.ClaimTable;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
 import io.roster.testkit.sim.SimScheduler;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -138,6 +139,11 @@ final class SimClientLeases implements LeaseResources {
   @Override
   public LineTable lines() {
     return node.lines.table;
+  }
+
+  @Override
+  public Optional<Duration> longestLease() {
+    return cluster.longestLease;
   }
 
   @Override

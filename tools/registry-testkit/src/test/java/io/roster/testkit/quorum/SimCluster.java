@@ -8,10 +8,12 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.testkit.sim.Simulation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -23,6 +25,9 @@ import java.util.stream.IntStream;
 /** Nodes named a, b, c and so on, of which the first ones vote. A subclass connects them. */
 abstract class SimCluster {
   static final long MILLI = 1_000_000;
+
+  /** The option of the nodes that start from now on. */
+  Optional<Duration> longestLease = Optional.empty();
 
   final Simulation simulation;
   final RandomGenerator random;

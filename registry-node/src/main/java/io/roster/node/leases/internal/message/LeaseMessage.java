@@ -63,8 +63,12 @@ public sealed interface LeaseMessage {
   /** Asks for the {@link Copy} or {@link End} of a lease. */
   record Query(LeaseKey key) implements LeaseMessage {}
 
-  /** The sender has sent all its records. */
-  record Synced() implements LeaseMessage {}
+  /**
+   * The sender has sent all its records.
+   *
+   * @param isRecovering whether it may lack some that it has acknowledged; empty from an older node
+   */
+  record Synced(Optional<Boolean> isRecovering) implements LeaseMessage {}
 
   /** The reply to {@link Synced}. It follows the replies to those records. */
   record Merged() implements LeaseMessage {}

@@ -39,6 +39,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.Want;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseSummary;
 import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.leases.internal.recovery.VoterRecovery;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
 import java.util.ArrayList;
@@ -72,6 +73,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   private final LeaseAgenda agenda;
   private final LeasePeers peers;
   private final LeaseRecords records;
+  private final VoterRecovery recovery;
   private final LeaseRounds rounds;
   private final HostedLeases hosted;
   private final LeaseReplication replication;
@@ -99,7 +101,8 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     pulseNanos = nowNanos;
     peers = new LeasePeers(self, voters, agenda);
     records = new LeaseRecords(peers, agenda, effects::add);
-    rounds = new LeaseRounds(peers, agenda, effects::add);
+    recovery = new VoterRecovery(self.name(), voters, resources.longestLease(), nowNanos);
+    rounds = new LeaseRounds(peers, agenda, this::tryRecover);
     table = new NameRequests(effects::add, rounds, limits);
     hosted = new HostedLeases(peers, agenda, records, rounds, table, resources, effects::add);
     replication =
@@ -199,6 +202,8 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
         peers.channel(peer).ifPresent(replication::linkLost);
         peers.linkDown(peer);
         records.linkLost(peer);
+        recovery.unlinked(peer.name());
+        reportRecovery();
         setMerged(peer, false);
         calls.abandonAll(peer);
         orphans.reviewAll();
@@ -234,7 +239,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   }
 
   private Consumer<RegistryReply> replyTo(long ticket) {
-    return reply -> effects.add(new ClientLeaseEffect.Reply(ticket, reply));
+    return reply -> effects.add(new ClientLeaseEffect.Reply(ticket, recovery.explain(reply)));
   }
 
   private void startSession(LeaseChannel channel) {
@@ -242,6 +247,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
         ++sessions,
         () -> {
           replication.sync(channel);
+          channel.add(new Synced(Optional.of(recovery.isRecovering(peers.self.name()))));
           if (channel.isSynced) {
             channel.add(new Merged());
           }
@@ -292,7 +298,8 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       case End end -> replication.ended(from, end);
       case Promised(LeaseKey key, LeaseTerm term) -> replication.promised(from, key, term);
       case Query(LeaseKey key) -> replication.queried(from, key);
-      case Synced() -> channel.downloads.whenIdle(() -> synced(channel));
+      case Synced(var isRecovering) ->
+          channel.downloads.whenIdle(() -> synced(channel, isRecovering.orElse(false)));
       case Merged() -> channel.downloads.whenIdle(() -> merged(from));
       case Mark(long round) -> rounds.marked(channel, round);
       case Seen(long round) -> rounds.seen(channel, round);
@@ -308,7 +315,30 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     }
   }
 
-  private static void synced(LeaseChannel channel) {
+  private boolean tryRecover() {
+    if (!peers.hasReachableRecords() || !recovery.tryFinish(agenda.now())) {
+      return false;
+    }
+    effects.add(new ClientLeaseEffect.ToNames(new NamesInput.ReservationsLoaded()));
+    reportRecovery();
+    if (recovery.isStrict()) {
+      for (LeaseChannel channel : peers.channels()) {
+        if (recovery.isRecovering(channel.peer.name())) {
+          replication.sync(channel); // with what this node has recovered
+        }
+        channel.add(new Synced(Optional.of(false)));
+      }
+    }
+    return true;
+  }
+
+  private void reportRecovery() {
+    effects.add(new ClientLeaseEffect.ToNames(new NamesInput.Recovering(recovery.obstacle())));
+  }
+
+  private void synced(LeaseChannel channel, boolean isRecovering) {
+    recovery.synced(channel.peer.name(), isRecovering);
+    reportRecovery();
     channel.isSynced = true;
     channel.add(new Merged());
   }

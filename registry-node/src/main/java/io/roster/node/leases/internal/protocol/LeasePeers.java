@@ -184,7 +184,7 @@ final class LeasePeers {
   }
 
   /** Whether a voter that has just started has what it can get from the others. */
-  boolean hasAllRecords() {
+  boolean hasReachableRecords() {
     long votes =
         1
             + Stream.concat(channels.keySet().stream(), linkedOld.stream())

@@ -12,7 +12,6 @@ import io.roster.node.leases.internal.message.LeaseMessage.Grant;
 import io.roster.node.leases.internal.message.LeaseMessage.Head;
 import io.roster.node.leases.internal.message.LeaseMessage.Promised;
 import io.roster.node.leases.internal.message.LeaseMessage.Query;
-import io.roster.node.leases.internal.message.LeaseMessage.Synced;
 import io.roster.node.leases.internal.message.LeaseMessage.Touch;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeaseVersion;
@@ -72,7 +71,6 @@ final class LeaseReplication {
     }
     records.allEnded().forEach(channel::add);
     queries.elementSet().forEach(key -> channel.add(new Query(key)));
-    channel.add(new Synced());
   }
 
   private boolean isSmall(LeaseRecord record) {

@@ -5,10 +5,10 @@ import io.roster.core.machine.Machine;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Mark;
 import io.roster.node.leases.internal.message.LeaseMessage.Seen;
-import io.roster.node.names.internal.NamesInput;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +54,7 @@ final class LeaseRounds {
 
   private final LeasePeers peers;
   private final LeaseAgenda agenda;
-  private final Consumer<ClientLeaseEffect> effects;
+  private final BooleanSupplier tryLoad;
   private final ArrayDeque<Round> open = new ArrayDeque<>();
   private final ArrayDeque<Straggler> stragglers = new ArrayDeque<>();
   private List<Waiter> next = new ArrayList<>();
@@ -68,10 +68,10 @@ final class LeaseRounds {
   /** False until a voter has the records that its earlier run may have acknowledged. */
   private boolean isLoaded;
 
-  LeaseRounds(LeasePeers peers, LeaseAgenda agenda, Consumer<ClientLeaseEffect> effects) {
+  LeaseRounds(LeasePeers peers, LeaseAgenda agenda, BooleanSupplier tryLoad) {
     this.peers = peers;
     this.agenda = agenda;
-    this.effects = effects;
+    this.tryLoad = tryLoad;
     isLoaded = !peers.isVoter(peers.self);
     reviewNanos = agenda.now();
   }
@@ -158,9 +158,9 @@ final class LeaseRounds {
     if (agenda.now() >= reviewNanos) {
       reviewNanos = agenda.now() + REVIEW_NANOS;
     }
-    if (!isLoaded && peers.hasAllRecords()) {
+    if (!isLoaded && tryLoad.getAsBoolean()) {
       isLoaded = true;
-      effects.accept(new ClientLeaseEffect.ToNames(new NamesInput.ReservationsLoaded()));
+
       peers.channels().forEach(channel -> marked(channel, channel.marked));
     }
     for (int left = stragglers.size(); left > 0; left--) {

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** A registration on its way through the {@link NameGate}. */
@@ -119,7 +120,7 @@ final class Applicant {
         : new Registration.AlreadyRegistered(name(), owner);
   }
 
-  Registration timedOut(Set<NodeId> missing) {
+  Registration timedOut(Set<NodeId> missing, Optional<String> obstacle) {
     var silent = missing.stream().findFirst();
     String cause =
         switch (step) {
@@ -127,6 +128,7 @@ final class Applicant {
           case PAUSING -> "the claim of its owner";
           case QUEUED, ADMITTED, DONE -> "an earlier registration";
         };
-    return new Registration.Refused(name(), "waited for " + cause);
+    return new Registration.Refused(
+        name(), "waited for " + cause + obstacle.map(why -> "; " + why).orElse(""));
   }
 }

@@ -103,6 +103,8 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   /** False while this voter may lack reservations that its earlier run has acknowledged. */
   private boolean mayReply;
 
+  private Optional<String> obstacle = Optional.empty();
+
   private int extensions;
   private long lastTicket;
   private long nowNanos;
@@ -132,6 +134,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
         exited(pid);
         observe(table.handle(input, nowNanos));
       }
+      case NamesInput.Recovering(var why) -> obstacle = why;
       case NamesInput.ReservationsLoaded() -> mayReply = true;
       default -> {
         observe(table.handle(input, nowNanos));
@@ -325,7 +328,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
 
   private void runTimers(Applicant applicant) {
     if (nowNanos >= applicant.request.deadlineNanos()) {
-      finish(applicant, applicant.timedOut(inquiries.missing(applicant)));
+      finish(applicant, applicant.timedOut(inquiries.missing(applicant), obstacle));
     } else if (applicant.step == Step.PAUSING) {
       start(applicant);
     } else if (applicant.step == Step.ASKING
