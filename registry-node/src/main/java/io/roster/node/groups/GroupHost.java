@@ -21,6 +21,7 @@ import io.roster.net.wire.WireException;
 import io.roster.node.groups.GroupMachine.GroupId;
 import io.roster.node.groups.wire.GroupChange;
 import io.roster.node.names.internal.budget.NameBudget;
+import io.roster.node.names.internal.table.LostNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -122,6 +123,18 @@ final class GroupHost implements Scheduler {
     if (isActive != null) {
       isActive.set(false);
     }
+  }
+
+  /** Outside programs are not told that these members are gone while they may still run. */
+  synchronized void linkDown(NodeId peer) {
+    LostNames lost = LostNames.ofGroups(system);
+    for (GroupId key : machine.keys()) {
+      if (key.scope().value().equals(Groups.DEFAULT_SCOPE)
+          && !machine.members(key, peer).isEmpty()) {
+        lost.add(peer, key.group().value());
+      }
+    }
+    host.handle(new GroupMachine.LinkDown(peer));
   }
 
   synchronized void handle(GroupMachine.Input input) {

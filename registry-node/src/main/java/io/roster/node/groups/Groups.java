@@ -26,6 +26,8 @@ import java.util.Optional;
  */
 public final class Groups {
 
+  static final String DEFAULT_SCOPE = "default";
+
   private final GroupHost host;
   private final ProcessName scope;
 
@@ -40,9 +42,8 @@ public final class Groups {
     transport.onFrames(Feature.GROUPS, host::receive);
     transport.onLinks(
         Transport.LinkListener.of(
-            peer -> host.handle(new GroupMachine.LinkUp(peer)),
-            peer -> host.handle(new GroupMachine.LinkDown(peer))));
-    return new Groups(host, "default");
+            peer -> host.handle(new GroupMachine.LinkUp(peer)), host::linkDown));
+    return new Groups(host, DEFAULT_SCOPE);
   }
 
   /** Returns another scope, which is an independent set of groups. */

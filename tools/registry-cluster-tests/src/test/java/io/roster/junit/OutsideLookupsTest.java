@@ -7,6 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.core.signal.ExitReason;
 import io.roster.net.membership.MemberState;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Changes;
@@ -17,11 +20,14 @@ import io.roster.node.leases.internal.CannotKnowException;
 import io.roster.node.leases.internal.NameDirectory;
 import io.roster.node.leases.internal.NameFeed;
 import io.roster.node.leases.internal.RegistryService;
+import io.roster.node.quorum.internal.QuorumLease;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that cannot know does not tell programs outside the cluster that a name is gone. */
@@ -92,6 +98,53 @@ class OutsideLookupsTest {
       }
       assertThat(lookup.handle((owner, _) -> Optional.empty().equals(owner)).get()).isFalse();
     }
+  }
+
+  @Test
+  void other_reads_go_on_while_the_names_of_a_node_are_in_doubt() throws Exception {
+    var node = cluster.node("a");
+    var free = new ProcessName("free");
+    try (NameFeed feed = watch("a")) {
+      var owner = node.system().spawn(self -> self.receive());
+      node.names().register("own", owner);
+      assertThat(((Changes) feed.next(TIMEOUT)).registered()).hasSize(1);
+      cluster.find("a").view.lose(new NodeName("b"), MemberState.DEAD);
+      await().atMost(TIMEOUT).until(() -> node.names().whereis("svc").isEmpty());
+
+      assertThat(on("a").names("o", NameDirectory.ALL, "", 9)).hasSize(1);
+      assertThat(on("a").name("free")).isEmpty();
+      assertThat(on("a").members("group")).isEmpty();
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () -> on("a").recipient(free, Optional.empty(), TIMEOUT).get(),
+              CallResult.failed(new CallFailure.NoSuchName(free))::equals);
+      node.system().exit(owner, ExitReason.killed());
+      await().atMost(TIMEOUT).until(() -> node.names().whereis("own").isEmpty());
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> ((Changes) feed.next(TIMEOUT)).unregistered(), List.of("own")::equals);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void a_group_loses_the_members_of_a_crashed_node_only_with_its_quorum_lease() {
+    var b = cluster.node("b");
+    var id = b.system().node();
+    b.groups().join("group", b.system().spawn(self -> self.receive()));
+    await().atMost(TIMEOUT).until(() -> on("a").members("group").size() == 1);
+    var a = cluster.node("a");
+    NameDirectory directory = on("a");
+    var quorum = QuorumLease.of(a.system());
+    await().atMost(TIMEOUT).until(() -> quorum.mayHold(id));
+
+    var kill = CompletableFuture.runAsync(() -> cluster.kill("b"));
+    await().atMost(TIMEOUT).until(() -> !a.names().hasClaimsOf(id));
+    await().atMost(TIMEOUT).ignoreExceptions().until(() -> directory.members("group").isEmpty());
+
+    assertThat(quorum.mayHold(id)).isFalse();
+    kill.join();
   }
 
   @Test

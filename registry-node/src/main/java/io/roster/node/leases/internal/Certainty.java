@@ -1,22 +1,30 @@
 package io.roster.node.leases.internal;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.Ticker;
 import io.roster.net.internal.Waits;
 import io.roster.net.membership.Membership;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
-import io.roster.node.names.GlobalNames;
+import io.roster.node.health.internal.SickNodes;
+import io.roster.node.names.internal.search.OwnerSearch;
+import io.roster.node.names.internal.table.Doubts;
+import io.roster.node.names.internal.table.LostNames;
+import io.roster.node.names.internal.table.NameSpan;
+import io.roster.node.names.internal.table.Replica;
 import io.roster.node.quorum.internal.QuorumLease;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /**
  * Whether a name that this node's table lacks is really gone. Thread-safe.
  *
- * <p>If the quorum is enabled, the node must hold it, and have the names of all others that may
- * hold it. Gossip can declare those dead while the quorum lease still runs, and then the node
- * cannot tell their crash from being cut off. That doubt ends within seconds: either their quorum
- * leases run out, or its own.
+ * <p>If the quorum is enabled, the node must hold it and have no {@link Doubts}. A read also waits
+ * if it covers a worker or a group that was dropped with a node that may hold the quorum. Each read
+ * passes a test, {@code isDoubted}, for what it covers.
  */
 final class Certainty {
   static final Failed NO_QUORUM =
@@ -34,7 +42,11 @@ final class Certainty {
 
   private final QuorumLease quorum;
   private final Membership membership;
-  private final GlobalNames names;
+  private final NodeName self;
+  private final Replica replica;
+  private final Doubts doubts;
+  private final LostNames groups;
+  private final SickNodes sick;
   private final Ticker clock;
   private volatile long caughtUpNanos;
 
@@ -46,17 +58,28 @@ final class Certainty {
 
   /** {@code onLost} runs when the node loses the quorum, and must not block. */
   Certainty(
-      QuorumLease quorum, Membership membership, GlobalNames names, Ticker clock, Runnable onLost) {
+      ProcessSystem system, Membership membership, Replica replica, Ticker clock, Runnable onLost) {
     this.clock = clock;
     this.membership = membership;
-    this.names = names;
-    this.quorum = quorum;
+    this.replica = replica;
+    self = system.node().name();
+    doubts = replica.table.doubts;
+    groups = LostNames.ofGroups(system);
+    sick = SickNodes.of(system);
+    quorum = QuorumLease.of(system);
     caughtUpNanos = clock.nowNanos();
     wasHeld = quorum.isHeld();
     var _ = quorum.onChange(() -> onQuorum(onLost));
+    followHolders();
+  }
+
+  private synchronized void followHolders() {
+    groups.follow(quorum.status().otherHolders());
+    replica.workers.lost.follow(quorum.status().otherHolders());
   }
 
   private void onQuorum(Runnable onLost) {
+    followHolders();
     boolean isHeld = quorum.status().isHeld();
     if (wasHeld && !isHeld) {
       isLost = true;
@@ -74,12 +97,44 @@ final class Certainty {
   }
 
   /** Ask before and after reading the table, because it can change in between. */
+  boolean isCertain(BooleanSupplier isDoubted) {
+    return isCertain() && !(quorum.isEnabled() && isDoubted.getAsBoolean());
+  }
+
+  /** Whether only single names can be in doubt. */
   boolean isCertain() {
+    return isInformed() && (!quorum.isEnabled() || doubts.hasOutlivedDeaths());
+  }
+
+  /** Enough for a caller that has just reached a majority of the voters. */
+  boolean isInformed() {
     return !quorum.isEnabled()
         || (!isLost
             && clock.nowNanos() - caughtUpNanos >= 0
-            && quorum.status().otherHolders().stream().allMatch(this::hasNamesOf)
+            && doubts.isInformed(clock.nowNanos())
+            && (doubts.reach() == Doubts.Reach.ALL || !sick.isAside(self))
             && quorum.isHeld());
+  }
+
+  boolean doubts(NameSpan span) {
+    return doubts.covers(span) || replica.workers.doubts(span);
+  }
+
+  boolean doubtsGroup(String group) {
+    return groups.covers(NameSpan.of(group), (node, _) -> !hasNamesOf(node));
+  }
+
+  /** Whether the name may have an owner that a search, begun at {@code startNanos}, has missed. */
+  boolean doubtsMiss(ProcessName name, OwnerSearch.Result miss, long startNanos) {
+    return doubts(NameSpan.of(name.value()))
+        || miss.silentNode().filter(quorum::mayHold).isPresent()
+        // The majority goes on registering while a node that is cut off still has its lease.
+        || (!miss.isConfirmed() && !doubts.isRenewedSince(startNanos));
+  }
+
+  /** Whether a lasting doubt is the fault of a sick node, so that other nodes would share it. */
+  boolean blamesAnother() {
+    return !sick.isAside(self) && !sick.aside().isEmpty();
   }
 
   Duration sinceCaughtUp() {
@@ -91,12 +146,12 @@ final class Certainty {
             .member(node.name())
             .filter(it -> it.id().equals(node) && it.isUp())
             .isPresent()
-        && names.hasClaimsOf(node);
+        && replica.table.isComplete(node);
   }
 
   /** Waits until the node is certain or lacks the quorum, for at most {@link #DOUBT_MAX}. */
-  void await() throws InterruptedException {
-    var _ = Waits.poll(() -> isCertain() || !hasQuorum(), POLL, DOUBT_MAX);
+  void await(BooleanSupplier isDoubted) throws InterruptedException {
+    var _ = Waits.poll(() -> isCertain(isDoubted) || !hasQuorum(), POLL, DOUBT_MAX);
   }
 
   Failed refusal() {

@@ -27,6 +27,7 @@ import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.UpdateListener;
 import io.roster.node.names.internal.search.OwnerSearch;
+import io.roster.node.names.internal.table.NameSpan;
 import io.roster.node.names.internal.table.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -70,6 +72,7 @@ public final class NameDirectory {
   final Executor afterChange;
 
   private final NodeId self;
+  private final Ticker clock;
   private final ByteBudget budget;
   private final Membership membership;
   private final GlobalNames names;
@@ -87,11 +90,15 @@ public final class NameDirectory {
   private final Semaphore snapshotTurns =
       new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
 
+  /** After this, a member whose names are missing is sick or new, and delays no first list. */
+  private final AtomicLong syncEndNanos = new AtomicLong(Long.MAX_VALUE);
+
   private volatile boolean isLeaving;
   private volatile boolean hasSynced;
 
   NameDirectory(RegistryService.Ports ports, Ticker clock) {
     self = ports.system().node();
+    this.clock = clock;
     budget = ports.budget();
     membership = ports.membership();
     names = ports.names();
@@ -104,18 +111,29 @@ public final class NameDirectory {
     waiting = new Allowance(budget, WAITING_MAX, "waiting lookups");
     certainty =
         new Certainty(
-            ports.quorum(), membership, names, clock, () -> endWatches(Certainty.NO_QUORUM));
+            ports.system(), membership, replica, clock, () -> endWatches(Certainty.NO_QUORUM));
+    membership.subscribe(
+        event -> {
+          if (event.member().id().equals(self) && isSynced(event.member())) {
+            syncEndNanos.compareAndSet(Long.MAX_VALUE, clock.nowNanos() + SYNC_WAIT.toNanos());
+          }
+        });
   }
 
   /** May block if it does not find the name. */
   public Optional<RegistryReply.Entry> name(String name) {
     ProcessName checked = RegistryInput.name(name);
-    return claim(checked).or(() -> read(() -> names.claim(checked))).map(NameFeed::entry);
+    long startNanos = clock.nowNanos();
+    OwnerSearch.Result found = search(checked, LOOKUP_BUDGET).join();
+    return found
+        .claim()
+        .or(() -> read(() -> names.claim(checked), doubtOf(checked, found, startNanos)))
+        .map(NameFeed::entry);
   }
 
   /** For operators, who get this node's view even without {@link Certainty}. May block. */
   public Optional<Claim> claim(ProcessName name) {
-    return search(name, LOOKUP_BUDGET).join();
+    return search(name, LOOKUP_BUDGET).join().claim();
   }
 
   public CompletableFuture<Optional<Pid>> whereis(ProcessName name) {
@@ -128,19 +146,33 @@ public final class NameDirectory {
     if (owner.isPresent()) {
       return completedFuture(owner);
     }
+    long startNanos = clock.nowNanos();
     return search(name, timeout)
         .thenCompose(
             found ->
-                found.isPresent()
-                    ? completedFuture(found.map(Claim::owner))
-                    : readAsync(() -> names.whereis(name)));
+                found.claim().isPresent()
+                    ? completedFuture(found.owner())
+                    : readAsync(() -> names.whereis(name), doubtOf(name, found, startNanos)));
   }
 
-  private CompletableFuture<Optional<Claim>> search(ProcessName name, Duration timeout) {
-    Optional<Claim> known = names.claim(name);
-    return known.isPresent() || !certainty.hasQuorum()
-        ? completedFuture(known)
-        : search.find(name, Optional.empty(), timeout).thenApply(OwnerSearch.Result::claim);
+  /** Without the quorum, it only reads the table. */
+  private CompletableFuture<OwnerSearch.Result> search(ProcessName name, Duration timeout) {
+    return names
+        .claim(name)
+        .map(it -> completedFuture(OwnerSearch.Result.of(it)))
+        .orElseGet(
+            () ->
+                certainty.hasQuorum()
+                    ? search.findWithQuorum(name, Optional.empty(), timeout)
+                    : completedFuture(OwnerSearch.Result.UNKNOWN));
+  }
+
+  private BooleanSupplier doubtOf(ProcessName name, OwnerSearch.Result miss, long startNanos) {
+    return () -> names.whereis(name).isEmpty() && certainty.doubtsMiss(name, miss, startNanos);
+  }
+
+  private BooleanSupplier doubtOf(List<String> prefixes, String after) {
+    return () -> prefixes.stream().anyMatch(it -> certainty.doubts(NameSpan.list(it, after)));
   }
 
   /**
@@ -156,7 +188,7 @@ public final class NameDirectory {
       return completedFuture(new CallResult.Replied<>(owner.get()));
     }
     if (!certainty.hasQuorum()) {
-      return completedFuture(miss(name, false));
+      return completedFuture(miss(name, OwnerSearch.Result.UNKNOWN));
     }
     return search
         .findWithQuorum(name, gone, timeout)
@@ -165,15 +197,16 @@ public final class NameDirectory {
                 found
                     .owner()
                     .<CallResult<Pid>>map(CallResult.Replied::new)
-                    .orElseGet(() -> miss(name, found.isConfirmed())));
+                    .orElseGet(() -> miss(name, found)));
   }
 
-  private CallResult<Pid> miss(ProcessName name, boolean isConfirmed) {
-    if (!certainty.isCertain()) {
+  private CallResult<Pid> miss(ProcessName name, OwnerSearch.Result found) {
+    if (!certainty.isInformed()) {
       return CallResult.failed(new CallFailure.NotSent(certainty.refusal().detail()));
     }
     return CallResult.failed(
-        isConfirmed || !needsQuorum
+        !needsQuorum
+                || (found.isConfirmed() && !certainty.doubtsMiss(name, found, clock.nowNanos()))
             ? new CallFailure.NoSuchName(name)
             : new CallFailure.NotSent("the node cannot confirm that " + name + " has no owner"));
   }
@@ -187,7 +220,8 @@ public final class NameDirectory {
         limit >= 1 && limit <= PAGE_MAX, "expected a limit from 1 to %s, got: %s", PAGE_MAX, limit);
     List<String> prefixes = within(prefix, allowed);
     return read(
-        () -> Streams.stream(claims(prefixes, after)).limit(limit).map(NameFeed::entry).toList());
+        () -> Streams.stream(claims(prefixes, after)).limit(limit).map(NameFeed::entry).toList(),
+        doubtOf(prefixes, after));
   }
 
   /**
@@ -195,23 +229,24 @@ public final class NameDirectory {
    * snapshots are, and a change of threads would take longer than reading them.
    */
   Optional<List<RegistryReply.Entry>> fewNames(String prefix) {
-    if (!hasSynced || replica.table.hasHidden() || !certainty.isCertain()) {
+    BooleanSupplier isDoubted = doubtOf(List.of(prefix), "");
+    if (!hasSynced || replica.table.hasHidden() || !certainty.isCertain(isDoubted)) {
       return Optional.empty();
     }
     var entries = new ArrayList<RegistryReply.Entry>();
     Iterator<Claim> claims = claims(RegistryInput.prefix(prefix), "");
     NameFeed.take(claims, NameFeed.SMALL_BYTES, entries);
-    boolean isWhole = !claims.hasNext() && certainty.isCertain() && !isLeaving;
+    boolean isWhole = !claims.hasNext() && certainty.isCertain(isDoubted) && !isLeaving;
     return isWhole ? Optional.of(entries) : Optional.empty();
   }
 
   /** The members of a group of the default scope, sorted. May block. */
   public List<Pid> members(String group) {
-    return read(membersOf(group));
+    return read(membersOf(group), () -> certainty.doubtsGroup(group));
   }
 
   CompletableFuture<List<Pid>> membersAsync(String group) {
-    return readAsync(membersOf(group));
+    return readAsync(membersOf(group), () -> certainty.doubtsGroup(group));
   }
 
   private Supplier<List<Pid>> membersOf(String group) {
@@ -219,30 +254,31 @@ public final class NameDirectory {
     return () -> groups.members(checked).stream().sorted().toList();
   }
 
-  private <T> T read(Supplier<T> table) {
+  private <T> T read(Supplier<T> table, BooleanSupplier isDoubted) {
     try {
-      certainty.await();
+      certainty.await(isDoubted);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return readIfCertain(table).orElseThrow(() -> new CannotKnowException(certainty.refusal()));
+    return readIfCertain(table, isDoubted)
+        .orElseThrow(() -> new CannotKnowException(certainty.refusal()));
   }
 
-  private <T> Optional<T> readIfCertain(Supplier<T> table) {
-    return certainty.isCertain()
-        ? Optional.of(table.get()).filter(_ -> certainty.isCertain())
+  private <T> Optional<T> readIfCertain(Supplier<T> table, BooleanSupplier isDoubted) {
+    return certainty.isCertain(isDoubted)
+        ? Optional.of(table.get()).filter(_ -> certainty.isCertain(isDoubted))
         : Optional.empty();
   }
 
-  private <T> CompletableFuture<T> readAsync(Supplier<T> table) {
-    Optional<T> found = readIfCertain(table);
+  private <T> CompletableFuture<T> readAsync(Supplier<T> table, BooleanSupplier isDoubted) {
+    Optional<T> found = readIfCertain(table, isDoubted);
     if (found.isPresent()) {
       return completedFuture(found.get());
     }
     if (!certainty.hasQuorum() || waiting.take(0).isPresent()) {
       return CompletableFuture.failedFuture(new CannotKnowException(certainty.refusal()));
     }
-    return CompletableFuture.supplyAsync(() -> read(table), Thread::startVirtualThread)
+    return CompletableFuture.supplyAsync(() -> read(table, isDoubted), Thread::startVirtualThread)
         .whenComplete((_, _) -> waiting.giveBack(0));
   }
 
@@ -255,7 +291,12 @@ public final class NameDirectory {
     List<String> prefixes = within(prefix, allowed);
     var feed =
         new NameFeed(
-            budget, names, certainty, () -> claims(prefixes, ""), snapshotTurns, this::unsubscribe);
+            budget,
+            names,
+            certainty,
+            new NameFeed.Snapshot(() -> claims(prefixes, ""), doubtOf(prefixes, "")),
+            snapshotTurns,
+            this::unsubscribe);
     synchronized (feed) { // an event can end the feed, which must find its subscription
       watches.take(bytes).ifPresentOrElse(feed::end, () -> subscribe(feed, prefixes, bytes));
     }
@@ -328,6 +369,7 @@ public final class NameDirectory {
   private void awaitFirstSync() {
     var waited = Stopwatch.createStarted();
     while (!hasSynced
+        && clock.nowNanos() < syncEndNanos.get()
         && waited.elapsed().compareTo(SYNC_WAIT) < 0
         && !membership.members().stream().filter(Member::isUp).allMatch(this::isSynced)) {
       Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(20));

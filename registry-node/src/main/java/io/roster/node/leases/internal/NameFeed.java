@@ -10,6 +10,7 @@ import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.table.NameSpan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * reader costs little, and never gets a state that is older than the snapshot's.
  *
  * <p>Without {@link Certainty}, a name that is missing stays unread, and other changes go on. The
- * watch ends if the doubt lasts.
+ * watch ends if the doubt lasts, unless a sick node is the cause.
  */
 public final class NameFeed implements AutoCloseable {
   private static final int CHANGED_MAX = 65_536;
@@ -41,7 +43,10 @@ public final class NameFeed implements AutoCloseable {
   /** A snapshot up to this size does not wait for its turn. */
   static final int SMALL_BYTES = 16 << 10;
 
+  record Snapshot(Supplier<Iterator<Claim>> claims, BooleanSupplier isDoubted) {}
+
   private final GlobalNames names;
+  private final BooleanSupplier isSnapshotDoubted;
   private final Certainty certainty;
   private final Supplier<Iterator<Claim>> snapshot;
   private final Consumer<NameFeed> onEnd;
@@ -64,13 +69,14 @@ public final class NameFeed implements AutoCloseable {
       ByteBudget budget,
       GlobalNames names,
       Certainty certainty,
-      Supplier<Iterator<Claim>> snapshot,
+      Snapshot snapshot,
       Semaphore turns,
       Consumer<NameFeed> onEnd) {
     this.turns = turns;
     this.names = names;
     this.certainty = certainty;
-    this.snapshot = Suppliers.memoize(snapshot::get);
+    this.snapshot = Suppliers.memoize(snapshot.claims::get);
+    isSnapshotDoubted = snapshot.isDoubted;
     this.onEnd = onEnd;
     room = new Allowance(budget, CHANGED_MAX, "unread changes of a watch");
   }
@@ -83,7 +89,7 @@ public final class NameFeed implements AutoCloseable {
    */
   public RegistryReply next(Duration wait) throws InterruptedException {
     if (!isSynced) {
-      certainty.await();
+      certainty.await(isSnapshotDoubted);
     } else if (doubt != null) {
       Thread.sleep(Certainty.POLL);
     }
@@ -99,7 +105,7 @@ public final class NameFeed implements AutoCloseable {
     if (failure != null) {
       return failure;
     }
-    RegistryReply part = readIfCertain(bytesMax);
+    RegistryReply part = isSynced ? certainChanges(bytesMax) : certainSnapshot();
     signalIfUnread();
     // The table of a node that stops loses names that still exist.
     return Objects.requireNonNullElse(failure(), part);
@@ -132,30 +138,38 @@ public final class NameFeed implements AutoCloseable {
     return end;
   }
 
-  private RegistryReply readIfCertain(int bytesMax) {
+  private RegistryReply certainSnapshot() {
+    if (!certainty.isCertain(isSnapshotDoubted)) {
+      return giveUp();
+    }
+    Changes part = readSnapshot();
+    return certainty.isInformed() && !isSnapshotDoubted.getAsBoolean() ? part : giveUp();
+  }
+
+  private RegistryReply certainChanges(int bytesMax) {
     boolean wasCertain = certainty.isCertain();
-    boolean isSnapshot = !isSynced;
-    if (isSnapshot && !wasCertain) {
+    Changes part = readChanges(bytesMax);
+    boolean isCertain = wasCertain && certainty.isCertain();
+    if (!isCertain && !certainty.hasQuorum()) {
       return giveUp();
     }
-    Changes part = isSnapshot ? readSnapshot() : readChanges(bytesMax);
-    if (wasCertain && certainty.isCertain()) {
-      doubt = null;
-      return part;
+    var gone = new ArrayList<String>();
+    for (String name : part.unregistered()) {
+      // Looks again, because the doubt also ends when the name returns.
+      if (isCertain && !certainty.doubts(NameSpan.of(name)) && names.claim(name).isEmpty()) {
+        gone.add(name);
+      } else {
+        onChange(name);
+      }
     }
-    if (isSnapshot || !certainty.hasQuorum()) {
-      return giveUp();
-    }
-    if (part.unregistered().isEmpty()) {
-      return part;
-    }
-    if (doubt == null) {
+    if (gone.size() == part.unregistered().size()) {
+      doubt = isCertain ? null : doubt;
+    } else if (doubt == null || (isCertain && certainty.blamesAnother())) {
       doubt = Stopwatch.createStarted();
     } else if (doubt.elapsed().compareTo(Certainty.DOUBT_MAX) > 0) {
       return giveUp();
     }
-    part.unregistered().forEach(this::onChange);
-    return new Changes(part.registered(), List.of(), true);
+    return new Changes(part.registered(), gone, true);
   }
 
   private Failed giveUp() {

@@ -151,6 +151,11 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         : state.peers.stream(node).filter(it -> it.matches(digest)).isPresent();
   }
 
+  /** Whether the table has the claims of {@code peer}, and a link for their changes. */
+  public boolean follows(NodeId peer) {
+    return state.peers.isReachable(peer) && table().isComplete(peer);
+  }
+
   /** Adds a digest to the next tick. */
   public void sendDigest(List<NodeId> peers) {
     state.outbox.send(

@@ -145,7 +145,9 @@ final class PeerStream {
   }
 
   private void onComplete() {
-    state.index.table.complete.add(peer);
+    if (state.index.table.complete.add(peer)) {
+      state.index.table.doubts.caughtUp(peer);
+    }
   }
 
   void snapshot(NamesMessage.Snapshot part) {

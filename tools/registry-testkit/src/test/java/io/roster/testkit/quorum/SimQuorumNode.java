@@ -16,6 +16,7 @@ import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.gate.NameGate;
+import io.roster.node.names.internal.table.NameSpan;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.internal.protocol.GateEffect;
@@ -173,8 +174,11 @@ final class SimQuorumNode {
 
   /** Whether lists and watches of this prefix are served now. */
   boolean isCertain(String prefix) {
-    return voters.isEmpty()
-        || (status.isHeld() && status.otherHolders().stream().allMatch(table.table()::isComplete));
+    return isCertain(NameSpan.list(prefix, ""));
+  }
+
+  boolean isCertain(NameSpan span) {
+    return voters.isEmpty() || table.table().doubts.isCertain(span, namesThread.nowNanos());
   }
 
   void setAside(Set<NodeName> aside) {

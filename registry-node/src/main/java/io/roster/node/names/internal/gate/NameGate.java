@@ -71,6 +71,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   private final Interests interests;
   private final Inquiries inquiries;
   private final Checkpoints checkpoints;
+  private final DoubtUpkeep doubts;
   private final GateOutbox outbox = new GateOutbox();
   private final List<NamesEffect> effects = new ArrayList<>();
 
@@ -118,6 +119,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     interests = new Interests(table.table());
     inquiries = new Inquiries(self, voters, interests, outbox);
     checkpoints = new Checkpoints(table);
+    doubts = new DoubtUpkeep(self, voters, table);
     table.onRemoval(this::removed);
     table.skipVerifying(this::isLeftOver);
     this.nowNanos = nowNanos;
@@ -141,6 +143,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
         follow(input);
       }
     }
+    doubts.follow(input, nowNanos);
     advance();
     return takeEffects();
   }
@@ -201,6 +204,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
       checkpoints.released(claim.name(), nowNanos);
     } else {
       interests.removed(claim);
+      table.table().doubts.removed(claim);
     }
   }
 

@@ -61,13 +61,16 @@ public final class OwnerSearch {
       Set<NodeName> voters,
       BiConsumer<NodeId, NamesMessage> send) {}
 
-  /** Without a claim and a confirmation, the name may have an owner. */
-  public record Result(Optional<Claim> claim, boolean isConfirmed) {
-    static final Result FREE = new Result(Optional.empty(), true);
-    static final Result UNKNOWN = new Result(Optional.empty(), false);
+  /**
+   * Without a claim and a confirmation, the name may have an owner. {@code silentNode} has a claim
+   * in the store that it has not verified.
+   */
+  public record Result(Optional<Claim> claim, boolean isConfirmed, Optional<NodeId> silentNode) {
+    static final Result FREE = new Result(Optional.empty(), true, Optional.empty());
+    public static final Result UNKNOWN = new Result(Optional.empty(), false, Optional.empty());
 
-    static Result of(Claim claim) {
-      return new Result(Optional.of(claim), true);
+    public static Result of(Claim claim) {
+      return new Result(Optional.of(claim), true, Optional.empty());
     }
 
     public Optional<Pid> owner() {
@@ -236,6 +239,11 @@ public final class OwnerSearch {
       }
       switch (answer) {
         case StoreAnswer.Taken taken when mayBeElsewhere(taken.holder()) -> verify(taken);
+        case StoreAnswer.Taken(Claim claim)
+            when mayBeAlive(claim) && isGone(claim.owner().node()) -> {
+          unverified = claim;
+          onFree();
+        }
         case StoreAnswer.Taken _, StoreAnswer.Released _ -> onFree();
         default -> end(Result.UNKNOWN);
       }
@@ -284,7 +292,10 @@ public final class OwnerSearch {
       begun.remove(this);
       reads.remove(name, reader);
       byName.computeIfPresent(name, (_, all) -> all.remove(this) && all.isEmpty() ? null : all);
-      complete(inTable().orElse(unlessInTable));
+      var silent =
+          Optional.ofNullable(unverified).filter(_ -> needsVoters).map(it -> it.owner().node());
+      complete(
+          inTable().orElse(new Result(unlessInTable.claim, unlessInTable.isConfirmed, silent)));
     }
 
     void complete(Result found) {

@@ -1,7 +1,9 @@
 package io.roster.node.names.internal.table;
 
 import com.google.common.collect.AbstractIterator;
+import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Multiset;
 import com.google.common.collect.Streams;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
@@ -14,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,9 @@ public final class ClaimTable {
   /** The exact size of {@link #hidden}; the map only estimates it. */
   private final AtomicInteger hiddenSize = new AtomicInteger();
 
+  /** The nodes among them. */
+  private final Multiset<NodeId> hiddenNodes = ConcurrentHashMultiset.create();
+
   /** The rows with a winner, except locks. */
   private volatile int names;
 
@@ -46,6 +52,7 @@ public final class ClaimTable {
 
   public final Reservations reservations = new Reservations(this);
   public final ProtocolLimits limits;
+  public final Doubts doubts;
 
   private Observer observer = (_, _, _) -> {};
 
@@ -58,6 +65,7 @@ public final class ClaimTable {
     this.limits = limits;
 
     rows = new RowMap(seed);
+    doubts = new Doubts(this);
   }
 
   /** Call it before the first change. */
@@ -156,6 +164,21 @@ public final class ClaimTable {
     return hiddenSize.get() != 0;
   }
 
+  /** Whether lookups miss a name of the span because one of these nodes is hidden. */
+  boolean hides(NameSpan span, Predicate<NodeId> nodes) {
+    return hasHidden()
+        && hiddenNodes.stream().anyMatch(nodes)
+        && span.anyMatch(
+            sorted(span.prefix())::from,
+            name -> {
+              Pid owner = rows.owner(name);
+              return owner != null
+                  && hiddenNodes.contains(owner.node())
+                  && nodes.test(owner.node())
+                  && owner(name) == null;
+            });
+  }
+
   private boolean isHidden(ClaimRow row) {
     if (hiddenSize.get() == 0) {
       return false;
@@ -175,6 +198,7 @@ public final class ClaimTable {
 
   /** Hides the names of a node until a matching {@code unhide}. */
   public void hide(NodeId node) {
+    hiddenNodes.add(node);
     addHidden(node, 1);
   }
 
@@ -184,6 +208,7 @@ public final class ClaimTable {
 
   public void unhide(NodeId node) {
     addHidden(node, -1);
+    hiddenNodes.remove(node);
   }
 
   private void addHidden(Object owner, int calls) {

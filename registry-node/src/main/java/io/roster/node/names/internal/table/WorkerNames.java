@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -58,6 +59,11 @@ public final class WorkerNames {
       return epoch == other.epoch ? serial > other.serial : epoch > other.epoch;
     }
   }
+
+  public final LostNames lost = new LostNames(LostNames.BYTES_MAX);
+
+  /** The hidden sources that may still have entries. */
+  private final Set<Source> unswept = ConcurrentHashMap.newKeySet();
 
   private final Source own;
   private final Map<ProcessName, Entry> entries = new ConcurrentHashMap<>();
@@ -152,6 +158,7 @@ public final class WorkerNames {
     updates.forEach(update -> apply(latest, update));
     if (isLast) {
       latest.isComplete = true;
+      lost.forget(node);
     }
     if (isLast && known.size() > 1) {
       known.stream().filter(source -> source != latest).forEach(source -> source.isUp = false);
@@ -169,19 +176,37 @@ public final class WorkerNames {
   public void hide(NodeId node) {
     List<Source> known = sources.remove(node);
     if (known != null) {
+      unswept.addAll(known);
       known.forEach(source -> source.isUp = false);
     }
   }
 
   /** Releases the hidden names, and passes them to {@code released}. */
   public void sweep(Consumer<ProcessName> released) {
+    List<Source> hidden = unswept.stream().filter(source -> !source.isUp).toList();
     entries.forEach(
         (name, entry) -> {
           if (!entry.source.isUp) {
+            if (!hasListOf(entry.source.node)) {
+              lost.add(entry.source.node, name.value());
+            }
             removeIf(name, current -> !current.source.isUp);
             released.accept(name);
           }
         });
+    hidden.forEach(unswept::remove);
+  }
+
+  /** Whether the span lacks a worker of a hidden node that may still hold a quorum lease. */
+  public boolean doubts(NameSpan span) {
+    return (!unswept.isEmpty()
+            && span.anyMatch(it -> sorted.tailSet(it).iterator(), this::isHiddenHolder))
+        || lost.covers(span, (_, name) -> whereis(new ProcessName(name)).isEmpty());
+  }
+
+  private boolean isHiddenHolder(String name) {
+    Entry entry = entries.get(new ProcessName(name));
+    return entry != null && !entry.source.isUp && lost.mayHold(entry.source.node);
   }
 
   private void apply(Source source, Update update) {

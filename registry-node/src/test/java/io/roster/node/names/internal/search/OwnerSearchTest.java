@@ -125,9 +125,36 @@ class OwnerSearchTest {
     assertThat(flood.getFirst()).isCompletedWithValue(Result.UNKNOWN);
     assertThat(flood).filteredOn(it -> !it.isDone()).hasSize(OwnerSearch.BEGUN_MAX);
 
+    assertThat(reads).hasSize(StoreReads.RUNNING_MAX);
+
     clock.advance(500);
+    int open = reads.size();
     answer(FREE);
-    assertThat(reads).hasSize(StoreReads.RUNNING_MAX - 1);
+    assertThat(reads).hasSize(open - 1);
+  }
+
+  @Test
+  void reads_that_hang_make_way_for_others_up_to_a_limit() {
+    for (int i = 0; i < 2 * StoreReads.OPEN_MAX; i++) {
+      var _ = search.find(new ProcessName("n" + i), Optional.empty(), BUDGET);
+      clock.advance(10);
+      assertThat(reads).hasSize(Math.min(i + 1, StoreReads.OPEN_MAX));
+    }
+  }
+
+  @Test
+  void with_a_quorum_a_miss_reports_the_silent_or_dead_node_of_a_record() {
+    var silent = search.findWithQuorum(NAME, Optional.empty(), BUDGET);
+    answer(new StoreAnswer.Taken(CLAIM));
+    cluster.declareDead(b);
+    cluster.awaitDelivery();
+    var dead = search.findWithQuorum(NAME, Optional.empty(), BUDGET);
+    answer(new StoreAnswer.Taken(CLAIM));
+    clock.advance(2_000);
+
+    assertThat(List.of(silent, dead))
+        .map(it -> it.resultNow().silentNode())
+        .containsOnly(Optional.of(b.id()));
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.roster.node.names.internal.table.WorkerNames.Event;
 import io.roster.node.names.internal.table.WorkerNames.Update;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +48,22 @@ class WorkerNamesTest {
     names.onReport(B, false, false, List.of(new Update(ONE, 5, 1, 0), new Update(ONE, 0, 0, 0)));
 
     assertThat(names.whereis(ONE)).contains(new Pid(C, 7));
+  }
+
+  @Test
+  void the_workers_of_a_hidden_node_are_in_doubt_while_it_may_hold_the_quorum() {
+    list(B, new Update(ONE, 5, 1, 0));
+    names.lost.follow(Set.of(B));
+    var carts = NameSpan.list("cart/", "");
+
+    names.hide(B);
+    assertThat(names.doubts(carts)).isTrue();
+    names.sweep(_ -> {});
+    assertThat(names.doubts(carts)).isTrue();
+    assertThat(names.doubts(NameSpan.of(TWO.value()))).isFalse();
+
+    names.lost.follow(Set.of());
+    assertThat(names.doubts(carts)).isFalse();
   }
 
   @Test

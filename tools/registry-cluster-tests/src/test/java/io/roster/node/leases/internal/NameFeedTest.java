@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.junit.TestCluster;
 import io.roster.node.RosterNode;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.names.internal.table.Replica;
+import io.roster.node.names.internal.table.WorkerNames;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Iterator;
@@ -24,12 +27,12 @@ class NameFeedTest {
           ByteBudget.of(node.system()),
           node.names(),
           new Certainty(
-              QuorumLease.of(node.system()),
+              node.system(),
               node.membership(),
-              node.names(),
+              new Replica(new ClaimTable(1, ProtocolLimits.USUAL), WorkerNames.of(node.system())),
               System::nanoTime,
               () -> {}),
-          this::readWhileStopping,
+          new NameFeed.Snapshot(this::readWhileStopping, () -> false),
           new Semaphore(1),
           _ -> {});
 
