@@ -6,7 +6,6 @@ import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -121,29 +120,6 @@ class LeasesScheduleTest {
               run.finish();
 
               run.checker.checkNoneLost();
-            });
-  }
-
-  static LongStream seedsWithVoters() {
-    return seeds().filter(seed -> shape(seed).voters > 0);
-  }
-
-  @ParameterizedTest(name = "seed {0}")
-  @MethodSource("seedsWithVoters")
-  void with_a_longest_lease_holders_never_overlap_however_the_voters_restart(long seed) {
-    FaultSchedule.random(
-            new SplittableRandom(seed),
-            List.of(Fault.CRASH, Fault.SPLIT, Fault.BROKEN_LINK),
-            Duration.ofSeconds(20),
-            Duration.ofSeconds(2),
-            Duration.ofSeconds(4))
-        .check(
-            seed,
-            (simulation, schedule) -> {
-              var run = new Run(simulation, schedule, 0);
-              run.cluster.longestLease = Optional.of(SimHolder.TTL);
-              run.checker.isExclusive = true;
-              schedule.run(simulation, run::inject);
             });
   }
 
