@@ -1,7 +1,7 @@
 import { ask, byId, cell, cluster, duration, element, fill, fillTable, link, number, time } from './shared.js';
 import { openLease } from './details.js';
 
-const WAITERS_SHOWN = 10;
+const WAITERS_SHOWN = 3;
 const LEVELS = { registered: 'good', locked: 'good', opened: 'good', 'taken over': 'warn', expired: 'bad', ended: 'bad' };
 
 /** The last reply, with the `prefix` of its names. */

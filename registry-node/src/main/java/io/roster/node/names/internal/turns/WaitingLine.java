@@ -40,6 +40,9 @@ final class WaitingLine {
   /** From this time on, older nodes get their next head start. */
   long headStartNanos = Long.MIN_VALUE;
 
+  /** How many more of the recent owners were on older nodes than on others. */
+  int leadOfOlder;
+
   /** The turns that this node has given since the owner changed. */
   int turns;
 

@@ -45,6 +45,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
   private static final long HEAD_START_NANOS = 50_000_000L;
 
   private static final long HEAD_START_GAP_NANOS = 5 * HEAD_START_NANOS;
+  private static final int LEAD_MAX = 16;
   private static final int BATCH_MAX = 100;
 
   private final NodeId self;
@@ -189,14 +190,20 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
     line.offeredNanos = NEVER;
     line.holdNanos = Long.MIN_VALUE;
     line.turns = 0;
-    if (hasOlderPeers()
-        && nowNanos >= line.headStartNanos
-        && owner.isEmpty()
-        && !peers.older().contains(line.lastOwner.node())) {
+    if (hasOlderPeers() && owner.isEmpty()) {
+      shareWithOlder(line);
+    }
+    touched.add(line);
+  }
+
+  /** An older node tends to keep a name among its own waiters, so the line catches up first. */
+  private void shareWithOlder(WaitingLine line) {
+    boolean wasOlder = peers.older().contains(line.lastOwner.node());
+    line.leadOfOlder = Math.clamp(line.leadOfOlder + (wasOlder ? 1L : -1L), 0, LEAD_MAX);
+    if (line.leadOfOlder == 0 && nowNanos >= line.headStartNanos) {
       line.holdNanos = nowNanos + HEAD_START_NANOS;
       line.headStartNanos = nowNanos + HEAD_START_GAP_NANOS;
     }
-    touched.add(line);
   }
 
   private void receive(NodeId from, Waiters news) {

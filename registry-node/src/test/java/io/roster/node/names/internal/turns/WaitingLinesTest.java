@@ -117,6 +117,21 @@ class WaitingLinesTest {
   }
 
   @Test
+  void older_nodes_get_no_head_start_until_the_line_has_had_as_many_turns() {
+    var old = new NodeId(new NodeName("old"), 1);
+    setOwner(Optional.of(new Pid(old, 1)));
+    handle(new LineInput.LinkUp(old, 6));
+    join(1);
+    setOwner(Optional.empty());
+    setOwner(Optional.of(new Pid(old, 2)));
+    handle(new LineInput.Missed(turns.remove()));
+
+    assertThat(round()).isZero();
+    assertThat(round()).isZero();
+    assertThat(round()).isPositive();
+  }
+
+  @Test
   void a_new_link_gets_all_waiters() {
     handle(new LineInput.LinkDown(PEER));
     LongStream.range(0, 250).forEach(this::join);
