@@ -137,8 +137,9 @@ final class HostedLease {
     if (record.isIdle()) {
       writer.touch();
     }
-    if (peers.isStrict()) {
+    if (peers.isStrict() || peers.isSick()) {
       // An adopter starts its time after its bid, so it covers each renewal that a majority saw.
+      // The others take the leases of a sick node, which may never hear of that.
       writer.replyWhenConfirmed(LeaseReplies.DONE, reply);
     } else {
       reply.accept(LeaseReplies.DONE);
