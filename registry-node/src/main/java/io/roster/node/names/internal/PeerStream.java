@@ -247,7 +247,7 @@ final class PeerStream {
 
   private void remove(Claim claim) {
     uncount(claim);
-    state.index.remove(claim);
+    state.remove(claim);
   }
 
   private void uncount(Claim claim) {

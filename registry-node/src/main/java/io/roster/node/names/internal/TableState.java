@@ -91,8 +91,15 @@ final class TableState {
 
   void drop(Claim claim) {
     own.drop(claim);
-    index.remove(claim);
+    remove(claim);
     outbox.effect(new NamesEffect.Displaced(claim));
+  }
+
+  /** An ended claim may hide an earlier one, whose end has not arrived yet. */
+  void remove(Claim claim) {
+    List<Claim> doubted = index.doubtHiddenBy(claim, self);
+    index.remove(claim);
+    doubted.forEach(this::verifyDoubted);
   }
 
   void lose(Claim lost, Claim winner) {

@@ -233,6 +233,21 @@ public final class ClaimIndex {
     }
   }
 
+  /** Doubts and returns the earlier claims of other nodes that lookups would go back to. */
+  public List<Claim> doubtHiddenBy(Claim ending, NodeId self) {
+    ClaimRow row = table.row(ending.name().value());
+    if (row == null || !row.mayHaveRivals() || !ending.owner().equals(row.owner())) {
+      return List.of();
+    }
+    var doubted = new ArrayList<Claim>();
+    for (Claim other : candidates(live(row))) {
+      if (!other.owner().node().equals(self) && isOlderThanShown(other) && former.doubt(other)) {
+        doubted.add(other);
+      }
+    }
+    return doubted;
+  }
+
   public void remove(Claim claim) {
     former.forget(claim.id());
     ClaimRow row = table.row(claim.name().value());

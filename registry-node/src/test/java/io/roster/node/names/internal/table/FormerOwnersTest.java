@@ -81,6 +81,27 @@ class FormerOwnersTest {
         .isEqualTo(Optional.of(earlier).filter(_ -> isValid));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_lock_returns_to_an_earlier_holder_only_if_its_node_confirms_it(boolean isValid) {
+    var lock = new ProcessName(Claim.LOCK_PREFIX + "l");
+    Claim first = claim(lock, B, 1);
+    Claim second = claim(lock, C, 2);
+    receive(B, new NamesMessage.Delta(0, List.of(hold(first))));
+    receive(C, new NamesMessage.Delta(0, List.of(hold(second))));
+    receive(C, new NamesMessage.Delta(1, List.of(drop(second))));
+    assertThat(shown)
+        .containsExactly(Optional.of(first.owner()), Optional.of(second.owner()), Optional.empty());
+    var asked = List.of(new NamesMessage.Registered(lock, first.id()));
+    assertThat(table.tick(0))
+        .contains(new NamesEffect.Send(List.of(B), new NamesMessage.Verify(asked)));
+
+    receive(B, new NamesMessage.Verified(asked, List.of(isValid)));
+
+    assertThat(table.table().claim(lock.value()))
+        .isEqualTo(Optional.of(first).filter(_ -> isValid));
+  }
+
   @Test
   void a_lost_question_about_a_doubted_claim_is_repeated() {
     receive(C, new NamesMessage.Delta(0, List.of(hold(later), drop(later))));
@@ -102,8 +123,12 @@ class FormerOwnersTest {
   }
 
   private static Claim claim(NodeId node, long number) {
+    return claim(NAME, node, number);
+  }
+
+  private static Claim claim(ProcessName name, NodeId node, long number) {
     return Claim.first(
-        NAME, number << 16, new Pid(node, number), new RegistrationId(node, number), Map.of());
+        name, number << 16, new Pid(node, number), new RegistrationId(node, number), Map.of());
   }
 
   private static NamesMessage.Change hold(Claim claim) {
