@@ -7,12 +7,15 @@ import io.roster.node.health.internal.protocol.HealthEffect;
 import io.roster.node.health.internal.protocol.HealthInput;
 import io.roster.node.health.internal.protocol.HealthMachine;
 import io.roster.node.health.internal.protocol.HealthSettings;
+import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Runs the real detector of sick nodes on a {@link LanHost}. */
 final class LanHealth {
   private static final int PROBE_BYTES = 60;
+  private static final Duration STORE_TIMEOUT = Duration.ofSeconds(1);
 
   final Host<HealthInput, HealthEffect> host;
   Diagnosis diagnosis = Diagnosis.NONE;
@@ -28,6 +31,20 @@ final class LanHealth {
     host = new Host<>(new HealthMachine(self.node.id.name(), settings), self.thread, this::perform);
   }
 
+  private void probeStore(NodeName peer, long id) {
+    Consumer<HealthInput.Outcome> done =
+        it -> host.handle(new HealthInput.StoreProbed(peer, id, it));
+    var timeout = self.thread.after(STORE_TIMEOUT, () -> done.accept(HealthInput.Outcome.FAILED));
+    self.lan.store.probe(
+        self,
+        self.lan.host(peer),
+        () -> {
+          if (timeout.cancel()) {
+            done.accept(HealthInput.Outcome.REPLIED);
+          }
+        });
+  }
+
   private void perform(HealthEffect effect) {
     LanSim lan = self.lan;
     switch (effect) {
@@ -41,12 +58,7 @@ final class LanHealth {
                     new HealthInput.Received(
                         self.node.id.name(), message, lan.simulation.now().toMillis())));
       }
-      case HealthEffect.ProbeStore(var name, long id) ->
-          lan.store.probe(
-              self,
-              lan.host(name),
-              () ->
-                  host.handle(new HealthInput.StoreProbed(name, id, HealthInput.Outcome.REPLIED)));
+      case HealthEffect.ProbeStore(var name, long id) -> probeStore(name, id);
       case HealthEffect.Publish(var next) -> {
         lan.simulation.note(() -> self + ": " + next);
         diagnosis = next;

@@ -176,7 +176,11 @@ class LeasesScheduleTest {
           new QuorumSim(
               simulation, shape.nodes, _ -> shape.voters, SimCluster.limitsOf(simulation.seed()));
       cluster.isStoreShared = true;
-      cluster.nodes.subList(0, old).forEach(node -> cluster.withoutRecords.add(node.id));
+      cluster
+          .nodes
+          .subList(0, old)
+          .forEach(node -> cluster.older.put(node.id, SimCluster.WITHOUT_RECORDS));
+      cluster.mixReleases();
       checker = new LeaseChecker(cluster);
       checker.hasManyNames = cluster.random.nextBoolean();
       healthyNanos = new long[shape.nodes];

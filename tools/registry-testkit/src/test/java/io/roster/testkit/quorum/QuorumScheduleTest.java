@@ -84,6 +84,7 @@ class QuorumScheduleTest {
             shape.sides.size(),
             shape::votersOf,
             SimCluster.limitsOf(simulation.seed()));
+    cluster.mixReleases();
     simulation.runUntil(
         "all holding the quorum",
         RECOVERY_MAX,

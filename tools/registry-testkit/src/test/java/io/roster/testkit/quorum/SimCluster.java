@@ -10,9 +10,10 @@ import io.roster.node.names.internal.StoreOperation;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -26,8 +27,10 @@ import java.util.stream.IntStream;
 abstract class SimCluster {
   static final long MILLI = 1_000_000;
 
-  /** The option of the nodes that start from now on. */
-  Optional<Duration> longestLease = Optional.empty();
+  // Link protocols.
+  static final int WITHOUT_RECORDS = 4;
+  static final int WITHOUT_SKIPPING = 6;
+  static final int CURRENT = Integer.MAX_VALUE;
 
   final Simulation simulation;
   final RandomGenerator random;
@@ -38,10 +41,13 @@ abstract class SimCluster {
   final List<SimQuorumNode> nodes = new ArrayList<>();
 
   /**
-   * These stand in for nodes of link protocol 4. All their links use it, so they have no records of
-   * the others' leases. Add a node before it has links.
+   * The nodes that stand in for older releases until they restart, with their link protocols. Add a
+   * node before it has links.
    */
-  final Set<NodeId> withoutRecords = new HashSet<>();
+  final Map<NodeId, Integer> older = new HashMap<>();
+
+  /** The option of the nodes that start from now on. */
+  Optional<Duration> longestLease = Optional.empty();
 
   /** Called when the lookups of a node begin to show another tenure. */
   BiConsumer<SimQuorumNode, Claim> onShown = (_, _) -> {};
@@ -81,6 +87,18 @@ abstract class SimCluster {
 
   static int index(NodeName node) {
     return node.value().charAt(0) - 'a';
+  }
+
+  int protocol(NodeId one, NodeId other) {
+    return Math.min(older.getOrDefault(one, CURRENT), older.getOrDefault(other, CURRENT));
+  }
+
+  /** In a quarter of the runs, one or two nodes are of the last release. */
+  void mixReleases() {
+    if (random.nextInt(4) == 0) {
+      older.putIfAbsent(any(nodes).id, WITHOUT_SKIPPING);
+      older.putIfAbsent(any(nodes).id, WITHOUT_SKIPPING);
+    }
   }
 
   void after(long millis, Runnable action) {

@@ -159,8 +159,7 @@ final class SimQuorumNode {
     if (!voters.isEmpty()) {
       leases.send(isUp ? new LeaseInput.LinkUp(peer) : new LeaseInput.LinkDown(peer));
     }
-    boolean isOld = cluster.withoutRecords.contains(id) || cluster.withoutRecords.contains(peer);
-    int protocol = isOld ? 4 : Integer.MAX_VALUE;
+    int protocol = cluster.protocol(id, peer);
     clients.send(
         isUp ? new ClientLeaseInput.LinkUp(peer, protocol) : new ClientLeaseInput.LinkDown(peer));
     lines.host.send(isUp ? new LineInput.LinkUp(peer, protocol) : new LineInput.LinkDown(peer));
@@ -242,8 +241,12 @@ final class SimQuorumNode {
     }
   }
 
+  private boolean isCurrent(NodeId peer) {
+    return cluster.protocol(id, peer) == SimCluster.CURRENT;
+  }
+
   private void send(NodeId to, QuorumMessage message) {
-    var input = new LeaseInput.Received(id, message);
+    var input = new LeaseInput.Received(id, isCurrent(to) ? message : OlderLink.pass(message));
     cluster.send(
         this,
         to,
@@ -280,9 +283,12 @@ final class SimQuorumNode {
   private void performForNames(NamesEffect effect) {
     switch (effect) {
       case NamesEffect.Send(var peers, var message) -> {
-        var input = new NamesInput.Received(id, message);
         IntSupplier bytes = () -> NamesCodec.encode(message).size();
-        peers.forEach(to -> cluster.send(this, to, bytes, peer -> peer.deliver(input)));
+        for (NodeId to : peers) {
+          var input =
+              new NamesInput.Received(id, isCurrent(to) ? message : OlderLink.pass(message));
+          cluster.send(this, to, bytes, peer -> peer.deliver(input));
+        }
       }
       case NamesEffect.OfGate(var ofGate) -> {
         switch (ofGate) {
