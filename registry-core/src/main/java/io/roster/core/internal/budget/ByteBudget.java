@@ -3,6 +3,7 @@ package io.roster.core.internal.budget;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.time.Ticker;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,12 @@ public final class ByteBudget {
   private static final int SHRINK_MAX = 8;
 
   /**
+   * How long the limit takes to grow back. A heap that was just full has little room, and
+   * collections show late that it is full again.
+   */
+  private static final double RECOVERY_NANOS = 10e9;
+
+  /**
    * The budget as an operator sees it.
    *
    * @param refused all messages that were refused for overload, including the dropped ones
@@ -58,6 +65,7 @@ public final class ByteBudget {
   private final Map<Key, Backlog> named = new ConcurrentHashMap<>();
   private final String node;
   private final BooleanSupplier isHeapFull;
+  private final Ticker ticker;
   private final AtomicLong admitted = new AtomicLong();
   private final AtomicLong overdraft = new AtomicLong();
   private final LongAdder refused = new LongAdder();
@@ -66,8 +74,12 @@ public final class ByteBudget {
   private final LogLimit warnings = LogLimit.everySeconds(10);
   private volatile long fullLimit = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
   private volatile long limit = fullLimit;
+  private volatile long lowered = fullLimit;
+  private volatile long loweredNanos;
 
-  ByteBudget(String node, BooleanSupplier isHeapFull) {
+  ByteBudget(String node, BooleanSupplier isHeapFull, Ticker ticker) {
+    this.ticker = ticker;
+    loweredNanos = ticker.nowNanos();
     this.node = node;
     this.isHeapFull = isHeapFull;
   }
@@ -75,7 +87,7 @@ public final class ByteBudget {
   public static ByteBudget of(ProcessSystem system) {
     return system.extension(
         ByteBudget.class,
-        () -> new ByteBudget(system.node().name().value(), new HeapGauge()::isFull));
+        () -> new ByteBudget(system.node().name().value(), new HeapGauge()::isFull, Ticker.SYSTEM));
   }
 
   /**
@@ -102,6 +114,7 @@ public final class ByteBudget {
   /** For tests: acts as on a heap that gives this limit. */
   public void setLimit(long bytes) {
     fullLimit = bytes;
+    lowered = bytes;
     limit = bytes;
   }
 
@@ -185,11 +198,14 @@ public final class ByteBudget {
 
   /** On a full heap, the common share ends at what is used. A lost update is repeated later. */
   private long adjustLimit() {
-    long next =
-        isHeapFull.getAsBoolean()
-            ? Math.max(
-                fullLimit / SHRINK_MAX, Math.min(limit, (long) (admitted.get() / COMMON_SHARE)))
-            : fullLimit;
+    long now = ticker.nowNanos();
+    if (isHeapFull.getAsBoolean()) {
+      loweredNanos = now;
+      lowered =
+          Math.max(fullLimit / SHRINK_MAX, Math.min(limit, (long) (admitted.get() / COMMON_SHARE)));
+    }
+    double recovered = Math.max(0, now - loweredNanos) / RECOVERY_NANOS;
+    long next = (long) Math.min((double) fullLimit, lowered + recovered * fullLimit);
     limit = next;
     return next;
   }

@@ -16,7 +16,7 @@ class BacklogTest {
   private static final int MIB = 1 << 20;
 
   private final AtomicBoolean isHeapFull = new AtomicBoolean();
-  private final ByteBudget budget = new ByteBudget("a", isHeapFull::get);
+  private final ByteBudget budget = new ByteBudget("a", isHeapFull::get, () -> 0);
 
   BacklogTest() {
     budget.setLimit(100 * MIB);

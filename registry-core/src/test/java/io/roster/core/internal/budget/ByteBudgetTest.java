@@ -16,7 +16,8 @@ class ByteBudgetTest {
   private static final int MIB = 1 << 20;
 
   private final AtomicBoolean isHeapFull = new AtomicBoolean();
-  private final ByteBudget budget = new ByteBudget("a", isHeapFull::get);
+  private long nowNanos;
+  private final ByteBudget budget = new ByteBudget("a", isHeapFull::get, () -> nowNanos);
 
   record Box(Object content) {}
 
@@ -109,7 +110,11 @@ class ByteBudgetTest {
     assertThat(large.hasRoom(MIB)).isFalse();
     assertThat(open("other").hasRoom(MIB)).isTrue();
     isHeapFull.set(false);
+    nowNanos += 1_000_000_000L;
     assertThat(large.hasRoom(MIB)).isTrue();
+    assertThat(large.hasRoom(20 * MIB)).isFalse();
+    nowNanos += 9_000_000_000L;
+    assertThat(large.hasRoom(20 * MIB)).isTrue();
   }
 
   @Test
@@ -175,7 +180,8 @@ class ByteBudgetTest {
   void the_default_limit_leaves_room_for_overdrafts_on_the_heap() {
     long heap = Runtime.getRuntime().maxMemory();
 
-    assertThat(new ByteBudget("a", () -> false).limitBytes()).isBetween(heap / 8, heap / 3);
+    assertThat(new ByteBudget("a", () -> false, () -> 0).limitBytes())
+        .isBetween(heap / 8, heap / 3);
   }
 
   @Test
