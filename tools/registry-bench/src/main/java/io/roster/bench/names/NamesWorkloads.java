@@ -51,6 +51,8 @@ final class NamesWorkloads implements AutoCloseable {
             List.of(
                 DiscoveryRun.withoutQuorum(plan, peers == Peers.ALL),
                 DiscoveryRun.withQuorum(plan),
+                LeasedHeap.group(plan, false),
+                LeasedHeap.group(plan, true),
                 single(),
                 many(),
                 race().after(members::close),
