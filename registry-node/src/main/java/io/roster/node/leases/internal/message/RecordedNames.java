@@ -1,53 +1,83 @@
 package io.roster.node.leases.internal.message;
 
 import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import io.roster.core.identity.ProcessName;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of a lease's record, in order. Every node has them, so each is one object, not three.
+ * The names of a lease's record, in order. Every node has them, so each is one object in an array,
+ * which the limit of a lease keeps short.
  */
 public final class RecordedNames extends AbstractMap<ProcessName, LeasedName> {
-  private final Map<String, Flat> byName = new TreeMap<>();
+  private final List<Flat> sorted = new ArrayList<>(0);
 
   private record Flat(
-      long token, long since, Map<String, String> metadata, LeaseTerm term, long number) {
-    LeasedName named(ProcessName name) {
-      return new LeasedName(name, token, since, metadata, new LeaseVersion(term, number));
+      String name,
+      long token,
+      long since,
+      Map<String, String> metadata,
+      LeaseTerm term,
+      long number) {
+    LeasedName expanded() {
+      return new LeasedName(
+          new ProcessName(name), token, since, metadata, new LeaseVersion(term, number));
     }
   }
 
-  private static @Nullable LeasedName named(ProcessName name, @Nullable Flat flat) {
-    return flat == null ? null : flat.named(name);
+  private int search(Object key) {
+    return key instanceof ProcessName name
+        ? Collections.binarySearch(Lists.transform(sorted, Flat::name), name.value())
+        : -1;
   }
 
   @Override
   public boolean containsKey(Object key) {
-    return key instanceof ProcessName name && byName.containsKey(name.value());
+    return search(key) >= 0;
   }
 
   @Override
   public @Nullable LeasedName get(Object key) {
-    return key instanceof ProcessName name ? named(name, byName.get(name.value())) : null;
+    int at = search(key);
+    return at < 0 ? null : sorted.get(at).expanded();
   }
 
   @Override
   public @Nullable LeasedName put(ProcessName name, LeasedName held) {
     LeaseVersion version = held.version();
     var flat =
-        new Flat(held.token(), held.since(), held.metadata(), version.term(), version.number());
-    return named(name, byName.put(name.value(), flat));
+        new Flat(
+            name.value(),
+            held.token(),
+            held.since(),
+            held.metadata(),
+            version.term(),
+            version.number());
+    int at = search(name);
+    if (at >= 0) {
+      return sorted.set(at, flat).expanded();
+    }
+    sorted.add(-at - 1, flat);
+    return null;
   }
 
   @Override
   public @Nullable LeasedName remove(Object key) {
-    return key instanceof ProcessName name ? named(name, byName.remove(name.value())) : null;
+    int at = search(key);
+    return at < 0 ? null : sorted.remove(at).expanded();
+  }
+
+  @Override
+  public void clear() {
+    sorted.clear();
   }
 
   @Override
@@ -55,17 +85,13 @@ public final class RecordedNames extends AbstractMap<ProcessName, LeasedName> {
     return new AbstractSet<>() {
       @Override
       public int size() {
-        return byName.size();
+        return sorted.size();
       }
 
       @Override
       public Iterator<Map.Entry<ProcessName, LeasedName>> iterator() {
         return Iterators.transform(
-            byName.entrySet().iterator(),
-            it -> {
-              var name = new ProcessName(it.getKey());
-              return Map.entry(name, it.getValue().named(name));
-            });
+            Iterators.transform(sorted.iterator(), Flat::expanded), it -> Map.entry(it.name(), it));
       }
     };
   }

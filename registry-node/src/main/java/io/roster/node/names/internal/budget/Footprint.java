@@ -22,7 +22,7 @@ record Footprint(long everywhere, long stored) {
   /** Partitions are not spread evenly. */
   private static final double SKEW = 1.1;
 
-  private static final int ROW_BYTES = 120;
+  private static final int ROW_BYTES = 115;
   private static final int STORED_BYTES = 200;
   private static final int METADATA_BYTES = 100;
   private static final int STORED_LABEL_BYTES = 4;
@@ -31,11 +31,11 @@ record Footprint(long everywhere, long stored) {
   private static final int UNPACKED_BYTES = 150;
 
   /** The entry in the lease's record, and room to move it to another node. */
-  private static final int LEASED_BYTES = 300;
+  private static final int LEASED_BYTES = 280;
 
   static Footprint of(String name, NodeId node, Map<String, String> metadata, boolean isLeased) {
     int text = bytes(name);
-    long everywhere = ROW_BYTES + 3L * text + (isLeased ? LEASED_BYTES + text : 0);
+    long everywhere = ROW_BYTES + 4L * text + (isLeased ? LEASED_BYTES + text : 0);
     if (text != name.length() || name.contains("?")) {
       everywhere += UNPACKED_BYTES;
     }
