@@ -45,6 +45,7 @@ import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.gate.NameGate;
 import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.internal.start.StartGate;
+import io.roster.node.names.internal.table.NameSet;
 import io.roster.node.names.internal.table.Replica;
 import io.roster.node.names.internal.table.WorkerNames;
 import io.roster.node.names.internal.turns.LineHost;
@@ -353,9 +354,9 @@ final class NamesPart {
 
   /** The effects of releasing a leak in one input would take more heap than its names. */
   private void releaseMany(Pid pid) {
-    List<ProcessName> names = table.namesOf(pid);
+    NameSet names = table.namesOf(pid);
     if (names.size() > RELEASES_AT_ONCE_MAX) {
-      names.forEach(name -> host.handle(new NamesInput.Unregister(0, name, pid)));
+      names.stream().forEach(name -> host.handle(new NamesInput.Unregister(0, name, pid)));
     }
   }
 

@@ -17,10 +17,12 @@ import io.roster.node.names.internal.LeasedNames;
 import io.roster.node.names.internal.budget.NameBudget;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leak on node a, in a cluster whose node c has the smallest heap. */
@@ -101,6 +103,24 @@ class FullRegistryTest {
         .isInstanceOf(Registration.Registered.class);
     assertThat(names.updateMetadata(service, leaker, Map.of()))
         .isInstanceOf(Registration.Registered.class);
+  }
+
+  @Test
+  @Tag("slow")
+  void a_process_with_very_many_names_gives_all_their_room_back() {
+    budget("c").setOwnLimit(Long.MAX_VALUE);
+    await().atMost(Scripted.TIMEOUT).until(() -> budget("a").limitBytes() > LIMIT);
+    for (int i = 0; names.count("") <= 10_000; i += 100) {
+      var _ =
+          names.registerAll(
+              IntStream.range(i, i + 100)
+                  .boxed()
+                  .collect(Collectors.toMap(it -> new ProcessName("n" + it), _ -> leaker)));
+    }
+
+    cluster.node("a").system().exit(leaker, ExitReason.killed());
+
+    await().atMost(Scripted.TIMEOUT).until(() -> budget("c").usedBytes() == 0);
   }
 
   private void leak() {

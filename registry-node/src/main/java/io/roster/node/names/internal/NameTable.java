@@ -10,6 +10,7 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NamesMessage.Registered;
 import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.names.internal.table.NameSet;
 import io.roster.node.names.internal.table.Reservations;
 import java.util.ArrayList;
 import java.util.List;
@@ -140,7 +141,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return state.own.claim(name).filter(claim -> !state.index.isReplaced(claim)).map(Claim::owner);
   }
 
-  public List<ProcessName> namesOf(Pid local) {
+  public NameSet namesOf(Pid local) {
     return state.own.namesOf(local);
   }
 
@@ -224,7 +225,8 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       }
       case NamesInput.Exited(var pid) -> {
         registrations.exited(pid);
-        state.own.namesOf(pid).forEach(name -> state.own.claim(name).ifPresent(this::release));
+        state.own.namesOf(pid).stream()
+            .forEach(name -> state.own.claim(name).ifPresent(this::release));
       }
       // Non-members are ignored. They get a digest when they join.
       case NamesInput.Received(var from, var message) ->

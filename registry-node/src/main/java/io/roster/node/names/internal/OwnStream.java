@@ -10,15 +10,15 @@ import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage.Change;
 import io.roster.node.names.internal.table.ClaimRow;
 import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.names.internal.table.NameSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The claims of local processes and the numbered log of their changes, which peers replicate. */
@@ -33,8 +33,7 @@ public final class OwnStream {
   private final ClaimTable table;
   private final int batchMax;
 
-  /** Most processes have one name, which takes a small immutable set. */
-  private final Map<Pid, Set<String>> namesByOwner = new HashMap<>();
+  private final Map<Pid, NameSet> namesByOwner = new HashMap<>();
 
   private final ArrayDeque<Change> log = new ArrayDeque<>();
   private final List<Change> unsent = new ArrayList<>();
@@ -63,24 +62,14 @@ public final class OwnStream {
     return namesByOwner.size();
   }
 
-  List<ProcessName> namesOf(Pid owner) {
-    return namesByOwner.getOrDefault(owner, Set.of()).stream().map(ProcessName::new).toList();
+  NameSet namesOf(Pid owner) {
+    return Objects.requireNonNullElseGet(namesByOwner.get(owner), NameSet::new);
   }
 
   /** Adds a claim, replacing any local claim to that name. */
   void hold(Claim claim) {
     forget(claim.name());
-    String name = claim.name().value();
-    namesByOwner.compute(
-        claim.owner(),
-        (_, names) -> {
-          if (names == null) {
-            return Set.of(name);
-          }
-          Set<String> more = names.size() == 1 ? new HashSet<>(names) : names;
-          more.add(name);
-          return more;
-        });
+    namesByOwner.computeIfAbsent(claim.owner(), _ -> new NameSet()).add(claim.name());
     count++;
     hash += hash(claim);
     append(new Change.Hold(claim));
@@ -157,13 +146,7 @@ public final class OwnStream {
       hash -= hash(before.get());
       namesByOwner.computeIfPresent(
           before.get().owner(),
-          (_, names) -> {
-            if (names.size() == 1) {
-              return null;
-            }
-            names.remove(name.value());
-            return names;
-          });
+          (_, names) -> names.remove(name) && names.size() == 0 ? null : names);
     }
   }
 

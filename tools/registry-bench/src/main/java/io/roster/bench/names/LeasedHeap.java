@@ -12,6 +12,9 @@ import java.util.List;
 final class LeasedHeap {
   private static final int LABELS = 60;
 
+  /** Fills each node's log of changes, whose size does not depend on the names. */
+  private static final int LOGGED_CHANGES = 16_384;
+
   private LeasedHeap() {}
 
   static Group group(NamesPlan plan, boolean hasQuorum) {
@@ -31,7 +34,8 @@ final class LeasedHeap {
       cluster.start(_ -> hasQuorum ? cluster.addVoter() : cluster.addNode(Place.HERE));
       LoadNode clients = cluster.addClients(LeaseClients.class).driver();
       int few = plan.tenth() / 5;
-      var _ = weigh(cluster, clients, NameRange.of("warm-", few), 0);
+      cluster.tell(index -> "fill " + NameRange.of("log-" + index, LOGGED_CHANGES));
+      var _ = weigh(cluster, clients, NameRange.of("warm-", few / 4), 0);
       return List.of(
           weigh(cluster, clients, NameRange.of("plain-", plan.tenth()), 0),
           weigh(cluster, clients, NameRange.of("one-", few), 1),

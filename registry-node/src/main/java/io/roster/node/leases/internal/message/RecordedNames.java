@@ -1,11 +1,14 @@
 package io.roster.node.leases.internal.message;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Lists;
 import io.roster.core.identity.ProcessName;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -20,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class RecordedNames extends AbstractMap<ProcessName, LeasedName> {
   private final List<Flat> sorted = new ArrayList<>(0);
 
+  @SuppressWarnings("ArrayRecordComponent") // it is never compared
   private record Flat(
-      String name,
+      byte[] name,
       long token,
       long since,
       Map<String, String> metadata,
@@ -29,13 +33,20 @@ public final class RecordedNames extends AbstractMap<ProcessName, LeasedName> {
       long number) {
     LeasedName expanded() {
       return new LeasedName(
-          new ProcessName(name), token, since, metadata, new LeaseVersion(term, number));
+          new ProcessName(new String(name, UTF_8)),
+          token,
+          since,
+          metadata,
+          new LeaseVersion(term, number));
     }
   }
 
   private int search(Object key) {
     return key instanceof ProcessName name
-        ? Collections.binarySearch(Lists.transform(sorted, Flat::name), name.value())
+        ? Collections.binarySearch(
+            Lists.transform(sorted, Flat::name),
+            name.value().getBytes(UTF_8),
+            Arrays::compareUnsigned)
         : -1;
   }
 
@@ -55,7 +66,7 @@ public final class RecordedNames extends AbstractMap<ProcessName, LeasedName> {
     LeaseVersion version = held.version();
     var flat =
         new Flat(
-            name.value(),
+            name.value().getBytes(UTF_8),
             held.token(),
             held.since(),
             held.metadata(),

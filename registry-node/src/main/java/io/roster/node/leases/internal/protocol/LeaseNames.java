@@ -15,14 +15,13 @@ import io.roster.net.wire.RegistryRequest.Holding;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.table.NameSet;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -49,7 +48,7 @@ final class LeaseNames {
   private final Consumer<ProcessName> onLost;
 
   /** The names that the process has claimed. */
-  private final Set<String> claimed = new HashSet<>();
+  private final NameSet claimed = new NameSet();
 
   /** The names that it has yet to take over from an earlier process. */
   private final Map<ProcessName, Missing> missing = new LinkedHashMap<>();
@@ -83,7 +82,7 @@ final class LeaseNames {
   }
 
   boolean isClaimed(ProcessName name) {
-    return claimed.contains(name.value());
+    return claimed.contains(name);
   }
 
   /** Whether the record has every name that the lease has or may get, and every update. */
@@ -221,7 +220,7 @@ final class LeaseNames {
       Consumer<RegistryReply> reply) {
     Optional<Claim> claim = ownClaim(result);
     if (claim.isPresent()) {
-      claimed.add(name.value());
+      claimed.add(name);
       missing.remove(name);
       writer.grant(name, claim.get().epoch(), claim.get().since(), metadata);
       writer.replyWhenConfirmed(new Granted(claim.get().epoch()), reply);
@@ -264,11 +263,7 @@ final class LeaseNames {
 
   /** Makes the claims follow the record, after an adoption or a merge. */
   void reconcile() {
-    claimed.stream()
-        .map(ProcessName::new)
-        .filter(name -> !record.names.containsKey(name))
-        .toList()
-        .forEach(this::forget);
+    claimed.stream().filter(name -> !record.names.containsKey(name)).forEach(this::forget);
     missing
         .entrySet()
         .removeIf(it -> isInRecord(it.getValue()) && !record.names.containsKey(it.getKey()));
@@ -355,7 +350,7 @@ final class LeaseNames {
     } else if (claim.isPresent()) {
       failedRestores = 0;
       missing.remove(name);
-      claimed.add(name.value());
+      claimed.add(name);
       if (!isInRecord(wanted)) {
         writer.put(
             new LeasedName(
@@ -407,13 +402,13 @@ final class LeaseNames {
 
   /** Drops the claims of a lease that is about to end. Its record still reserves the names. */
   void withdraw() {
-    claimed.forEach(name -> table.unregister(new ProcessName(name), process));
+    claimed.stream().forEach(name -> table.unregister(name, process));
     claimed.clear();
   }
 
   private void forget(ProcessName name) {
     missing.remove(name);
-    if (claimed.remove(name.value())) {
+    if (claimed.remove(name)) {
       table.unregister(name, process);
     }
   }

@@ -22,7 +22,7 @@ record Footprint(long everywhere, long stored) {
   /** Partitions are not spread evenly. */
   private static final double SKEW = 1.1;
 
-  private static final int ROW_BYTES = 115;
+  private static final int ROW_BYTES = 100;
   private static final int STORED_BYTES = 200;
   private static final int METADATA_BYTES = 100;
   private static final int STORED_LABEL_BYTES = 4;

@@ -67,6 +67,12 @@ final class SortedNames {
     leaves.put("", current);
   }
 
+  /** Only the writer may call it. */
+  boolean contains(String name) {
+    moveTo(name);
+    return position < current.names.length() && nameAt(current.names, position).equals(name);
+  }
+
   /** The set must not have the name. */
   void add(String name) {
     moveTo(name);

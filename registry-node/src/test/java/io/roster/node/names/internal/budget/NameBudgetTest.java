@@ -1,0 +1,97 @@
+package io.roster.node.names.internal.budget;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.claim.Resolver;
+import io.roster.node.names.internal.NameTable;
+import io.roster.node.names.internal.table.ClaimRow;
+import io.roster.node.names.internal.table.ClaimTable;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class NameBudgetTest {
+  private static final NodeId SELF = node("a");
+  private static final ProcessName NEW = new ProcessName("new");
+  private static final long MIB = 1 << 20;
+
+  private long nowNanos;
+  private final NameBudget budget = new NameBudget(SELF, () -> nowNanos, 256 * MIB);
+  private final ClaimTable table = new NameTable(SELF, Resolver.KEEP_OLDER, 0).table();
+
+  @BeforeEach
+  void watch() {
+    budget.watch(table);
+  }
+
+  private static NodeId node(String name) {
+    return new NodeId(new NodeName(name), 1);
+  }
+
+  private static void add(NameBudget budget, int names) {
+    var name = new ProcessName("n".repeat(20));
+    var claim = Claim.first(name, 1, new Pid(SELF, 1), new RegistrationId(SELF, 1), Map.of());
+    ClaimRow row = ClaimRow.of(List.of(claim), Optional.of(claim), List.of());
+    IntStream.range(0, names).forEach(_ -> budget.changing(name.value(), null, row));
+  }
+
+  @Test
+  void names_may_take_two_thirds_of_a_heap_but_not_all() {
+    add(budget, 390_000);
+    assertThat(budget.isTight()).isTrue();
+    assertThat(budget.admits(NEW, 400)).isTrue();
+
+    add(budget, 60_000);
+    assertThat(budget.admits(NEW, 400)).isFalse();
+    assertThat(budget.admits(NEW, 0)).isTrue();
+  }
+
+  @Test
+  void a_million_names_fit_the_heap_of_the_benchmark() {
+    var large = new NameBudget(SELF, () -> 0, 1536 * MIB);
+    add(large, 1_000_000);
+
+    assertThat(large.isTight()).isFalse();
+  }
+
+  @Test
+  void the_store_counts_as_after_the_loss_of_a_node() {
+    add(budget, 1_000);
+    long withAllCopies = budget.usedBytes();
+
+    table.complete.addAll(List.of(node("b"), node("c"), node("d")));
+    assertThat(budget.usedBytes()).isEqualTo(withAllCopies);
+    table.complete.add(node("e"));
+    assertThat(budget.usedBytes()).isLessThan(withAllCopies);
+  }
+
+  @Test
+  void the_smallest_limit_counts_until_its_node_has_been_silent_for_a_minute() {
+    budget.onLimit(new NodeName("released"), 0);
+    for (int i = 0; i < 3; i++) {
+      budget.onLimit(new NodeName("small"), MIB);
+      nowNanos += Duration.ofSeconds(59).toNanos();
+      assertThat(budget.limitBytes()).isEqualTo(MIB);
+    }
+
+    nowNanos += Duration.ofSeconds(2).toNanos();
+    assertThat(budget.limitBytes()).isEqualTo(budget.ownLimitBytes());
+  }
+
+  @Test
+  void a_burst_leaves_room_for_those_of_the_other_nodes() {
+    budget.countPending(budget.limitBytes() / 3);
+
+    assertThat(budget.refusal(NEW, 400).orElseThrow()).contains("pending");
+  }
+}
