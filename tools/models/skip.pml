@@ -22,6 +22,7 @@ bool reserved[2];
 /* What is known about n: at index n by the voter, and at 2 + n by the other node. */
 bool noted[4];
 bool copy[4];     /* the table there has n's claim */
+bool kept[2];     /* the voter has only the reservation of that claim */
 bool isSilent;    /* the voter has restarted, and grants nothing yet */
 
 #define isLeased (reserved[0] || reserved[1])
@@ -49,7 +50,7 @@ inline acceptRound() {
 
 inline loseQuorum() { phase[n] == HELD -> phase[n] = ENDING; claimed[n] = false; finish(n) }
 inline killOwners() { phase[n] == ENDING -> phase[n] = WAITING; running[n] = false; knows[n] = false }
-inline start() { phase[n] == HELD -> finish(n); asking[n] = true }
+inline start() { phase[n] == HELD && !claimed[n] && !reserved[n] -> finish(n); asking[n] = true }
 
 /* The tickets of grant.pml keep two open registrations from both getting a reply. */
 inline hearOther() {
@@ -60,7 +61,8 @@ inline hearOther() {
 }
 
 inline hearVoter() {
-  asking[n] && !newEra[n] && (!isSilent || isOlder[n] || WITHOUT_GRANTED_FIRST) ->
+  asking[n] && !newEra[n] && !kept[other] &&
+    (!isSilent || isOlder[n] || WITHOUT_GRANTED_FIRST) ->
   voted[n] = true;
   listed[n] = (isSilent -> knows[n] : isRival(other));
   noted[n] = noted[n] || !WITHOUT_NOTE_QUESTIONS
@@ -69,7 +71,7 @@ inline hearVoter() {
 inline hearOfLeases() { asking[n] && !isLeased -> unleased[n] = true }
 
 inline admit() {
-  voted[n] && unleased[n] && !claimed[n] && !reserved[n] && (replied[n] || !mustHear) ->
+  voted[n] && unleased[n] && (replied[n] || !mustHear) ->
   assert(!running[other] && !isLeased);
   assert(!(REACH && knows[n] && !replied[n] && asking[other]));
   claimed[n] = true;
@@ -79,7 +81,9 @@ inline admit() {
 
 inline confirmToClient() { claimed[n] -> reserved[n] = true }
 inline moveLease() { claimed[n] && reserved[n] -> claimed[n] = false; running[n] = false }
-inline release() { claimed[n] = false; running[n] = false; reserved[n] = false }
+inline release() {
+  claimed[n] = false; running[n] = false; reserved[n] = false; kept[n] = false
+}
 
 inline replicate(at) { claimed[n] -> copy[at] = true }
 
@@ -87,6 +91,8 @@ inline replicate(at) { claimed[n] -> copy[at] = true }
 inline removeClaim(at) {
   copy[at] -> copy[at] = false; noted[at] = noted[at] || !WITHOUT_NOTE_REMOVALS
 }
+
+inline removeReservedClaim(at) { copy[at] && reserved[n] -> copy[at] = false; kept[at] = true }
 
 inline beginEra(at, isNeeded) {
   if
@@ -113,6 +119,7 @@ inline forget(at) {
 inline restartVoter() {
   isSilent = true;
   noted[0] = false; noted[1] = false; copy[0] = false; copy[1] = false;
+  kept[0] = false; kept[1] = false;
   newEra[0] = asking[0]; newEra[1] = asking[1]
 }
 
@@ -144,6 +151,7 @@ proctype Node(bit n) {
   :: d_step { replicate(2 + n) }
   :: d_step { removeClaim(n) }
   :: d_step { removeClaim(2 + n) }
+  :: d_step { removeReservedClaim(n) }
   :: d_step { checkpoint(n) }
   :: d_step { checkpoint(2 + n) }
   :: d_step { forget(n) }

@@ -78,9 +78,20 @@ final class Interests {
   /** The owner may still run: gossip can be wrong, and a lock's holder outlives its claim. */
   void removed(Claim claim) {
     Notes notes = byNode.get(claim.owner().node());
-    if (notes != null) {
+    if (notes != null && !isReserved(claim)) {
       notes.removed.add(NameHashes.hash(claim.name()));
     }
+  }
+
+  /** Then the owner is a client, and this node reports the reservation while that has the name. */
+  private boolean isReserved(Claim claim) {
+    return table
+        .reservations
+        .of(claim.name().value())
+        .filter(it -> it.since() == claim.since())
+        .filter(
+            it -> it.owner().equals(claim.owner()) || table.reservations.isRetired(claim.owner()))
+        .isPresent();
   }
 
   /** The table must have exactly the claims that {@code node} had at the checkpoint. */

@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It also hears a majority of the voters, because a client's lease keeps its names when its node
  * fails. A grant to a lease is confirmed only when a majority has its reservation, and while the
- * lease's node holds the quorum. So the replies that count are those after that node's reply, or
- * after the end of its quorum lease.
+ * lease's node holds the quorum. So the replies that count are those after that node's reply, after
+ * the end of its quorum lease, or in the voters' present eras.
  */
 public final class NameGate implements Machine<NamesInput, NamesEffect> {
   public static final String NO_QUORUM = "this node does not hold the quorum";

@@ -231,6 +231,16 @@ class SkipRulesTest {
   }
 
   @Test
+  void the_name_of_a_lease_does_not_wait_for_its_dead_node() {
+    claimOnX();
+    handle(new NamesInput.Reserve(OF_X.withEpoch(7)));
+    handle(new NamesInput.MemberDown(X));
+
+    assertThat(rivals()).isEmpty();
+    assertThat(tells.getLast().ownerships().getFirst().reserved()).isEqualTo(7);
+  }
+
+  @Test
   void a_started_node_lists_each_holder_until_its_earlier_questions_are_settled() {
     askedBy(A, 1);
     assertThat(tells.getLast().ownerships().getFirst().rivals()).isEmpty();
