@@ -207,7 +207,11 @@ final class LeaseRounds {
     }
     for (LeaseChannel channel : peers.channels()) {
       if (channel.seen < round.number && isAwaited(channel, round)) {
-        excuse(channel);
+        channel.isLagging = true;
+        // If the round itself was slow, the fault is not that peer's alone.
+        if (agenda.now() - round.startNanos <= 2 * PATIENCE_NANOS) {
+          excuse(channel);
+        }
       }
     }
     boolean isInDoubt =
@@ -223,7 +227,7 @@ final class LeaseRounds {
 
   /** A peer that is late once is awaited again as soon as it has caught up. */
   private void excuse(LeaseChannel late) {
-    late.isLagging = true;
+
     boolean isRelapse = agenda.now() - TIMEOUT_NANOS < late.excusedUntilNanos;
     late.relapses = isRelapse ? late.relapses + 1 : 0;
     late.excusedUntilNanos =
