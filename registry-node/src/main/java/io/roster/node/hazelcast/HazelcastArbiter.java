@@ -201,7 +201,7 @@ public final class HazelcastArbiter implements AutoCloseable {
   public void follow(SickNodes sick, BooleanSupplier holdsStates) {
     this.holdsStates = holdsStates;
     quarantine.follow(sick);
-    sick.probeStoreWith(new StoreProbe(membership, this::running)::probe);
+    sick.probeStoreWith(new StoreProbe(membership, this::running, views::isRelayed)::probe);
     sick.onChange(() -> failover.later(0, this::check));
   }
 
@@ -345,7 +345,8 @@ public final class HazelcastArbiter implements AutoCloseable {
 
   private List<NodeName> possibleSuccessors() {
     // A node that is set aside has only outdated copies, unless it has been the side of a split.
-    boolean isOutdated = quarantine.standsAside() && !guards.returned.hasAny();
+    boolean isOutdated =
+        quarantine.standsAside() && !partitions.unshared.exist(membership.members());
     return members().size() > 1 || isOutdated
         ? List.of()
         : membership.members().stream()
@@ -450,6 +451,7 @@ public final class HazelcastArbiter implements AutoCloseable {
         drop();
       } else {
         compare(current);
+        quarantine.announce(partitions.unshared);
       }
     } catch (RuntimeException | LinkageError e) {
       if (!closed) { // closing interrupts a start

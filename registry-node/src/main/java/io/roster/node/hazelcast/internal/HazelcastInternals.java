@@ -78,6 +78,10 @@ public record HazelcastInternals(HazelcastInstance instance) {
         .toList();
   }
 
+  public int size() {
+    return node().getClusterService().getSize();
+  }
+
   /** Whether the cluster has assigned its partitions. Asking does not make it do so. */
   public boolean hasPartitions() {
     return node().getPartitionService().isPartitionAssignmentDone();

@@ -46,11 +46,6 @@ public final class ReturnedNodes {
     returnedNanos.clear();
   }
 
-  /** Whether a node has returned since the last merge. */
-  public boolean hasAny() {
-    return returnedNanos.values().stream().anyMatch(since -> since != STILL_DEAD);
-  }
-
   /** Whether {@code seen} is a majority of the nodes that have not just returned. */
   public boolean isMostOfOthers(List<Member> gossip, Collection<String> seen) {
     return ViewGuard.isMostOf(

@@ -30,7 +30,9 @@ record AsideRule(NodeId self, Set<NodeName> aside, List<Member> gossip, List<Str
 
   /** Whether the others can do without this node, and so would not let it join. */
   boolean isKeptOut() {
-    return aside.contains(self.name()) && isMost(this::isHealthy);
+    return aside.contains(self.name())
+        && isMost(this::isHealthy)
+        && !hasUnsharedWrites(self.name());
   }
 
   /**
@@ -46,9 +48,10 @@ record AsideRule(NodeId self, Set<NodeName> aside, List<Member> gossip, List<Str
       return Set.of();
     }
     var ignored = new HashSet<>(aside);
+    ignored.removeIf(this::hasUnsharedWrites);
     var dropped = new HashSet<String>();
     for (String node : members) {
-      if (isAside(node)) {
+      if (ignored.contains(Views.nameOf(node))) {
         dropped.add(node);
         if (!decidesMembers() || holders.stream().anyMatch(it -> isLost(it, dropped))) {
           dropped.remove(node);
@@ -57,6 +60,11 @@ record AsideRule(NodeId self, Set<NodeName> aside, List<Member> gossip, List<Str
       }
     }
     return ignored;
+  }
+
+  private boolean hasUnsharedWrites(NodeName node) {
+    return gossip.stream()
+        .anyMatch(it -> it.id().name().equals(node) && UnsharedWrites.areAnnouncedBy(it));
   }
 
   /** A dead node may still be a member. */

@@ -71,6 +71,15 @@ public final class Quarantine {
     }
   }
 
+  /** Tells the others whether this node is set aside with the last copies of states. */
+  public void announce(UnsharedWrites writes) {
+    Member self = membership.self();
+    boolean exist = sick.isAside(self.id().name()) && writes.exist(membership.members());
+    if (exist != UnsharedWrites.areAnnouncedBy(self)) {
+      membership.updateMetadata(metadata -> UnsharedWrites.announced(metadata, exist));
+    }
+  }
+
   /** Includes dead nodes, which may return at any time, unless another node has their address. */
   private static Map<Address, NodeName> addressesOf(Set<NodeName> nodes, List<Member> gossip) {
     var found = new HashMap<Address, NodeName>();

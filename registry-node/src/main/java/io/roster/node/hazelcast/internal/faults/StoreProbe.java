@@ -14,21 +14,28 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Makes a round trip to a peer's Hazelcast port, which may be all that is sick on its node. */
-public record StoreProbe(Membership membership, Supplier<Optional<HazelcastInternals>> running) {
+public record StoreProbe(
+    Membership membership,
+    Supplier<Optional<HazelcastInternals>> running,
+    Predicate<NodeName> isRelayed) {
 
   private static final int TIMEOUT_MILLIS = 1_000;
 
-  /** Does not block. Returns null while either member starts or leaves, or this one merges. */
+  /**
+   * Does not block. Returns null while either member starts or leaves, while this one merges, and
+   * for a relayed peer, which {@code CutConnections} handles.
+   */
   public @Nullable CompletionStage<?> probe(NodeName name) {
     var peer = membership.member(name).filter(it -> it.isUp() && it.metadata().arbiterReady());
     var address = peer.flatMap(it -> it.metadata().arbiterAddress());
     try {
       var own = running.get().filter(HazelcastInternals::isActive);
-      if (address.isEmpty() || own.isEmpty()) {
+      if (address.isEmpty() || own.isEmpty() || isRelayed.test(name)) {
         return null;
       }
       var target = new Address(address.get());

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
+import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.hazelcast.config.Config;
@@ -20,6 +21,7 @@ import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.MemberAttributes;
 import io.roster.node.hazelcast.internal.PartitionBatches;
+import io.roster.node.hazelcast.internal.faults.UnsharedWrites;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import io.roster.proto.memory.wire.MemoryOutcome.Result;
@@ -60,7 +62,17 @@ public final class HazelcastPartitions implements MemoryPartitions {
   /** So many saved copies are in transit at once. Each is in the heap twice meanwhile. */
   private static final int JOINS_MAX = 4;
 
+  private static final Set<MemoryCommand.Kind> WRITES =
+      Sets.immutableEnumSet(
+          MemoryCommand.Kind.PUT,
+          MemoryCommand.Kind.DELETE,
+          MemoryCommand.Kind.ERASE,
+          MemoryCommand.Kind.INSERT,
+          MemoryCommand.Kind.DECLARE,
+          MemoryCommand.Kind.REMOVE);
+
   public final PartitionBatches<Request, MemoryOutcome> batches;
+  public final UnsharedWrites unshared = new UnsharedWrites();
 
   private final Membership membership;
   private final Supplier<@Nullable String> guard;
@@ -122,6 +134,10 @@ public final class HazelcastPartitions implements MemoryPartitions {
 
   /** Goes on joining the saved copies. */
   public void tick() {
+    int size = members().size(); // first, because a merge saves the copies before it joins
+    if (copies.saved.isEmpty()) {
+      unshared.onJoined(size);
+    }
     for (CopyService.Saved next : copies.saved) {
       if (joining.size() >= JOINS_MAX || batches.member() == null || guard.get() != null) {
         return;
@@ -326,6 +342,9 @@ public final class HazelcastPartitions implements MemoryPartitions {
     @Override
     public CompletionStage<List<MemoryOutcome>> run(
         HazelcastInternals member, int partition, List<Request> batch) {
+      if (batch.stream().anyMatch(it -> WRITES.contains(it.command().getKind()))) {
+        unshared.onWrite(member.size());
+      }
       var commands = new CopyOperations.Commands(Lists.transform(batch, Request::command));
       return member
           .<CopyOperations.Outcomes>invoke(CopyService.NAME, commands, partition)

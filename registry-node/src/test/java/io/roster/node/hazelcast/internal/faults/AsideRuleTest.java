@@ -19,7 +19,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.aggregator.ArgumentsAccessor;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each letter is a node, and s and t are set aside. "a-" is dead, and "a!" is outnumbered. */
+/**
+ * Each letter is a node, and s and t are set aside. "a-" is dead, "a?" starts, "a!" is outnumbered,
+ * and "s+" has unshared writes.
+ */
 class AsideRuleTest {
 
   private static final InetSocketAddress ADDRESS =
@@ -34,6 +37,7 @@ class AsideRuleTest {
     "all members drop a sick master, b, a b s, sab, as sb, s",
     "and the sick heir of a dead master, c, a- b c s, asbc, ab sb, s",
     "a sick node drops nobody, s, a b c s t, stabc, '', ''",
+    "a node may bring what it has written alone, a, a b s+, ab, ab, ''",
     "a last copy stays, a, a b s, abs, s ab, ''",
     "a copy on a dead node does not count, a, a b c- s, abcs, sc, ''",
     "one of two sick holders stays, a, a b c s t, abcst, st, s",
@@ -65,7 +69,7 @@ class AsideRuleTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"a, a b s, false", "s, a b s, true", "s, a b- s, false"})
+  @CsvSource({"a, a b s, false", "s, a b s, true", "s, a b- s, false", "s, a b s+, false"})
   void a_sick_node_tries_to_merge_only_if_it_is_needed(
       String self, String gossip, boolean isKeptOut) {
     assertThat(rule(self, gossip, self).isKeptOut()).isEqualTo(isKeptOut);
@@ -85,7 +89,7 @@ class AsideRuleTest {
         ADDRESS,
         word.endsWith("-") ? MemberState.DEAD : MemberState.ALIVE,
         1,
-        NodeMetadata.PLAIN
+        UnsharedWrites.announced(NodeMetadata.PLAIN, word.endsWith("+"))
             .withArbiter(ADDRESS)
             .withArbiterReady(!word.endsWith("?"))
             .withArbiterOutnumbered(word.endsWith("!")));

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.net.membership.Membership;
 import io.roster.node.fleet.internal.memory.StoreUser;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.HazelcastMembers;
@@ -47,7 +46,11 @@ class SickMemberIT {
       IntStream.range(0, 100).mapToObj(StoreUser::id).toList();
 
   private record Peer(
-      NodeName name, Membership gossip, HazelcastArbiter arbiter, SickNodes sick, StoreUser user) {
+      NodeName name,
+      InMemoryCluster.Node node,
+      HazelcastArbiter arbiter,
+      SickNodes sick,
+      StoreUser user) {
 
     HazelcastInternals member() {
       return new HazelcastInternals(HazelcastMembers.memberOf(name + "#1"));
@@ -55,7 +58,7 @@ class SickMemberIT {
 
     CompletableFuture<StoreAnswer> take(ProcessName wanted) {
       var answer = new CompletableFuture<StoreAnswer>();
-      var self = gossip.self().id();
+      var self = node.membership().self().id();
       var claim = Claim.first(wanted, 1, new Pid(self, 1), new RegistrationId(self, 1), Map.of());
       arbiter.store().submit(new StoreOperation.Take(claim, Set.of()), answer::complete);
       return answer;
@@ -75,7 +78,7 @@ class SickMemberIT {
       var sick = new SickNodes();
       arbiter.follow(sick, () -> true);
       var user = new StoreUser(name, arbiter.partitions());
-      peers.add(new Peer(new NodeName(name), node.membership(), arbiter, sick, user));
+      peers.add(new Peer(new NodeName(name), node, arbiter, sick, user));
       awaitSide(peers);
       user.survey();
     }
@@ -130,6 +133,25 @@ class SickMemberIT {
   }
 
   @Test
+  void a_node_hands_over_what_it_has_written_before_it_knew_its_verdict() {
+    Peer sick = peers.getLast();
+    ProcessName id = IDS.getFirst();
+    cluster.split(List.of(sick.node));
+    var healthy = setAside(sick);
+    awaitSide(List.of(sick));
+    sick.user.write(id, "alone");
+
+    sick.sick.setAside(Set.of(sick.name));
+    assertThat(sick.take(id).join()).isInstanceOf(StoreAnswer.Unavailable.class);
+    cluster.heal();
+
+    StoreUser reader = healthy.getFirst().user;
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(reader.read(id)).contains("alone"));
+    awaitSide(healthy);
+    assertThat(reader.read(id)).containsExactly("alone");
+  }
+
+  @Test
   void a_dropped_master_that_still_lists_a_majority_grants_nothing_and_evicts_nobody() {
     Peer master = peers.getFirst();
     var healthy = setAside(master);
@@ -145,7 +167,8 @@ class SickMemberIT {
   @Test
   void a_probe_fails_if_only_hazelcast_does_not_reply() {
     Peer last = peers.getLast();
-    var probe = new StoreProbe(last.gossip, () -> Optional.of(last.member()));
+    var probe =
+        new StoreProbe(last.node.membership(), () -> Optional.of(last.member()), _ -> false);
     assertThat(probe.probe(peers.getFirst().name)).succeedsWithin(TIMEOUT);
 
     setAside(last);
