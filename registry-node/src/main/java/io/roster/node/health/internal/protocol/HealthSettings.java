@@ -45,6 +45,11 @@ public record HealthSettings(Set<NodeName> voters, Duration unit, boolean allows
     return 2 * round();
   }
 
+  /** 1 s: a wait that makes requests late. It counts like an outage. */
+  long stall() {
+    return 5 * unit.toNanos();
+  }
+
   /** 1.2 s: how much later than gossip a connection may recover from a cut. */
   long recovery() {
     return 3 * round();

@@ -34,6 +34,10 @@ final class PeerHealth {
 
   private final HealthSettings times;
   private final Outages outages;
+
+  /** After a cut that is too short for gossip, TCP can still wait for over a second. */
+  private final Outages stalls;
+
   private final Set<Symptom> accusation = EnumSet.noneOf(Symptom.class);
   private Member member;
 
@@ -52,6 +56,7 @@ final class PeerHealth {
     data = new RoundTrips(times, now);
     store = new RoundTrips(times, now);
     outages = new Outages(times);
+    stalls = new Outages(times);
     warmAt = now + times.memory();
     aliveUntil = now;
     paddedAt = now;
@@ -134,6 +139,11 @@ final class PeerHealth {
     if (!isAlive() && now - aliveUntil >= times.round() && control.waited(now) >= times.pause()) {
       outages.begin(member.id(), norm.isReplying, now);
     }
+    if (control.waited(now) < times.stall()) {
+      stalls.end(now);
+    } else if (isUp()) {
+      stalls.begin(member.id(), norm.lateness == 0, now);
+    }
     long lateness = lateness(now, norm.limit);
     disputedFor = isDisputed && lateness == 0 ? disputedFor + times.round() : 0;
     Optional<Symptom> found = harm(norm, now);
@@ -171,7 +181,9 @@ final class PeerHealth {
     if (store.lateness(now, norm.limit) >= slow) {
       return Optional.of(onLink > 0 ? Symptom.SLOW_REPLIES : Symptom.SLOW_HAZELCAST);
     }
-    return Optional.empty();
+    return stalls.isFlapping() && !isAccused()
+        ? Optional.of(Symptom.SLOW_REPLIES)
+        : Optional.empty();
   }
 
   Set<Symptom> symptoms() {

@@ -91,6 +91,18 @@ class HealthMachineTest {
   }
 
   @Test
+  void stalls_that_gossip_does_not_notice_set_a_node_aside_at_the_second() {
+    for (int stall = 1; stall <= 2; stall++) {
+      assertThat(cluster.everSick).isEmpty();
+      long end = cluster.now + 1_700;
+      cluster.afflict(2, (_, _, _, _) -> Math.max(1, end - cluster.now));
+      cluster.run(6_000);
+    }
+
+    assertAside(2, Symptom.SLOW_REPLIES);
+  }
+
+  @Test
   void a_node_is_set_aside_at_its_third_crash_in_a_row() {
     for (int crash = 1; crash <= 3; crash++) {
       assertThat(cluster.everSick).isEmpty();
