@@ -23,6 +23,12 @@ public final class Simulation {
   private final boolean isTraced;
   private final RandomGenerator random;
   private final EventQueue queue = new EventQueue();
+
+  /**
+   * Most events are for the present. They skip the heap, whose events for now were added earlier.
+   */
+  private final Queue<Runnable> present = new ArrayDeque<>();
+
   private final List<Invariant> invariants = new ArrayList<>();
   private final Queue<Note> trace = new ArrayDeque<>();
   private long nowNanos;
@@ -83,7 +89,11 @@ public final class Simulation {
 
   /** Schedules an event. A time in the past means now. */
   public void at(long atNanos, Runnable action) {
-    queue.add(Math.max(atNanos, nowNanos), action);
+    if (atNanos <= nowNanos) {
+      present.add(action);
+    } else {
+      queue.add(atNanos, action);
+    }
   }
 
   /** Runs {@code check} after every event. It must throw if the invariant is violated. */
@@ -114,7 +124,7 @@ public final class Simulation {
 
   public void runFor(Duration time) {
     long until = nowNanos + time.toNanos();
-    while (queue.nextAtNanos() <= until) {
+    while (nextAtNanos() <= until) {
       runNext();
     }
     nowNanos = until;
@@ -133,7 +143,7 @@ public final class Simulation {
   public boolean reaches(Duration limit, BooleanSupplier reached) {
     long until = nowNanos + limit.toNanos();
     while (!reached.getAsBoolean()) {
-      if (queue.nextAtNanos() > until) {
+      if (nextAtNanos() > until) {
         return false;
       }
       runNext();
@@ -151,9 +161,13 @@ public final class Simulation {
     return thrown instanceof SimFailure failure ? failure : failure(label + ": " + thrown, thrown);
   }
 
+  private long nextAtNanos() {
+    return present.isEmpty() ? queue.nextAtNanos() : nowNanos;
+  }
+
   private void runNext() {
-    nowNanos = queue.nextAtNanos();
-    run("an event failed", queue.take());
+    nowNanos = nextAtNanos();
+    run("an event failed", queue.nextAtNanos() == nowNanos ? queue.take() : present.remove());
     for (Invariant invariant : invariants) {
       run(invariant.label(), invariant.check());
     }
