@@ -6,6 +6,7 @@ import com.google.common.collect.Iterables;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
+import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -22,6 +23,9 @@ final class LeaseChecker {
   private static final int HOT_NAMES = 3;
   private static final int HOLDERS = 4;
 
+  /** A node that is cut off misses new names until its quorum lease ends. */
+  private static final long LAG_NANOS_MAX = LeaseTiming.HOLD.plus(LeaseTiming.GRACE).toNanos();
+
   final List<SimHolder> holders = new ArrayList<>();
 
   /** Holders that others operate, with names of their own. */
@@ -33,16 +37,20 @@ final class LeaseChecker {
   /** Whether new names keep coming up beside the hot ones. */
   boolean hasManyNames;
 
+  /** Then a node with the quorum may lack the new names of a node that it cannot reach. */
+  boolean hasStalledLinks;
+
   /** False while a split may give a name two owners, and may hide the end of a lease. */
   boolean isExclusive = true;
 
   private final SimCluster cluster;
   private final Set<String> shared = new LinkedHashSet<>();
   private final Map<String, Long> lastTokens = new HashMap<>();
-  private final Map<String, Long> lastShown = new HashMap<>();
+  private final Map<List<?>, Long> lastShown = new HashMap<>();
+  private final Map<String, Long> grantNanos = new HashMap<>();
 
   /** The first epoch of each tenure. A failover raises it, and a reservation shows the first. */
-  private final Map<String, Long> tenures = new HashMap<>();
+  private final Map<List<?>, Long> tenures = new HashMap<>();
 
   LeaseChecker(SimCluster cluster) {
     this.cluster = cluster;
@@ -110,7 +118,7 @@ final class LeaseChecker {
   }
 
   void granted(SimHolder holder, String name, long token, SimHolder.@Nullable Held before) {
-    cluster.nodes.forEach(node -> node.hasChanged = true);
+    cluster.nodes.forEach(node -> node.changed.add(name));
     if (!isExclusive) {
       return;
     }
@@ -126,6 +134,7 @@ final class LeaseChecker {
         .as("the new token of %s", name)
         .isGreaterThan(lastTokens.getOrDefault(name, 0L));
     lastTokens.put(name, token);
+    grantNanos.put(name, cluster.simulation.nowNanos());
   }
 
   private void checkFree(String name, Object newOwner) {
@@ -147,8 +156,8 @@ final class LeaseChecker {
 
   private void shown(SimQuorumNode node, Claim claim) {
     cluster.simulation.note(() -> node.id + " shows " + claim);
-    long epoch = tenures.merge(claim.name() + "/" + claim.since(), claim.epoch(), Math::min);
-    Long before = lastShown.put(node.id + "/" + claim.name(), epoch);
+    long epoch = tenures.merge(List.of(claim.name(), claim.since()), claim.epoch(), Math::min);
+    Long before = lastShown.put(List.of(node.id, claim.name().value()), epoch);
     if (isExclusive && before != null) {
       assertThat(epoch)
           .as("what %s shows of %s", node.id, claim.name())
@@ -164,29 +173,50 @@ final class LeaseChecker {
         "no gap",
         () -> {
           for (SimQuorumNode node : cluster.nodes) {
-            if (node.hasChanged && isHealthy.test(node)) {
-              node.hasChanged = false;
-              checkNoGap(node);
+            if (!node.changed.isEmpty() && isHealthy.test(node)) {
+              node.changed.forEach(name -> checkNoGap(node, name));
+              node.changed.clear();
             }
           }
         });
   }
 
-  void checkNoGap(SimQuorumNode node) {
+  private void checkNoGap(SimQuorumNode node, String name) {
     for (SimHolder holder : Iterables.concat(holders, bystanders)) {
-      holder.names.forEach(
-          (name, held) -> {
-            if (isShown(node, name, holder)) {
-              int revision = Math.min(revision(node, name), held.revision());
-              Integer before = held.shownBy().put(node.id, revision);
-              if (before != null && revision < before) {
-                throw new AssertionError("%s shows older metadata of %s".formatted(node.id, name));
-              }
-            } else if (held.shownBy().containsKey(node.id)) {
-              throw new AssertionError(
-                  "%s does not show %s of %s".formatted(node.id, name, holder));
-            }
-          });
+      SimHolder.Held held = holder.names.get(name);
+      if (held == null) {
+        continue;
+      }
+      if (isShown(node, name, holder)) {
+        int revision = Math.min(revision(node, name), held.revision());
+        Integer before = held.shownBy().put(node.id, revision);
+        if (before != null && revision < before) {
+          throw new AssertionError("%s shows older metadata of %s".formatted(node.id, name));
+        }
+      } else if (held.shownBy().containsKey(node.id)) {
+        throw new AssertionError("%s does not show %s of %s".formatted(node.id, name, holder));
+      }
+    }
+  }
+
+  /**
+   * With a quorum, not even a sick or resumed node is certain that a live holder's name is free.
+   */
+  void checkNoFalseAbsence() {
+    long settledNanos = cluster.simulation.nowNanos() - LAG_NANOS_MAX;
+    for (SimHolder holder : Iterables.concat(holders, bystanders)) {
+      for (String name : holder.names.keySet()) {
+        boolean isDue = !hasStalledLinks && grantNanos.getOrDefault(name, 0L) < settledNanos;
+        for (SimQuorumNode node : cluster.nodes) {
+          if (node.reportsFree(name)
+              && (isDue
+                  || lastShown.getOrDefault(List.of(node.id, name), 0L)
+                      >= lastTokens.getOrDefault(name, 0L))) {
+            throw new AssertionError(
+                "%s reports %s of %s as free".formatted(node.id, name, holder));
+          }
+        }
+      }
     }
   }
 

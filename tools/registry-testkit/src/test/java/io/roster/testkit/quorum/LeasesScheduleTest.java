@@ -84,6 +84,9 @@ class LeasesScheduleTest {
   private static void runOneByOne(Simulation simulation, FaultSchedule<Fault> schedule) {
     var run = new Run(simulation, schedule, 0);
     run.checker.checkNoGaps(run::isHealthy);
+    if (run.shape.voters > 0) {
+      run.cluster.every(200, run.checker::checkNoFalseAbsence);
+    }
 
     schedule.run(simulation, run::inject);
     run.finish();

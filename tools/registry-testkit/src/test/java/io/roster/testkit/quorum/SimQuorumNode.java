@@ -16,6 +16,7 @@ import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.gate.NameGate;
+import io.roster.node.names.internal.table.Doubts;
 import io.roster.node.names.internal.table.NameSpan;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.wire.NamesCodec;
@@ -33,6 +34,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,8 +60,8 @@ final class SimQuorumNode {
   /** How long each input and each timer occupies its thread. */
   Duration taskTime = Duration.ZERO;
 
-  /** Set when lookups show something else. */
-  boolean hasChanged;
+  /** The names for which lookups have changed since the last check. */
+  final Set<String> changed = new LinkedHashSet<>();
 
   private final SimCluster cluster;
   private final DriftingScheduler quorumThread;
@@ -73,6 +75,7 @@ final class SimQuorumNode {
   private final Map<Long, Candidate> requests = new HashMap<>();
   private final List<Pid> warned = new ArrayList<>();
   private boolean isInGrace;
+  private boolean isAside;
   private int pauses;
   private int stalls;
   private long serial;
@@ -177,10 +180,18 @@ final class SimQuorumNode {
   }
 
   boolean isCertain(NameSpan span) {
-    return voters.isEmpty() || table.table().doubts.isCertain(span, namesThread.nowNanos());
+    Doubts doubts = table.table().doubts;
+    return voters.isEmpty()
+        || (doubts.isCertain(span, namesThread.nowNanos())
+            && (!isAside || doubts.reach() == Doubts.Reach.ALL));
+  }
+
+  boolean reportsFree(String name) {
+    return table.table().owner(name) == null && isUp() && isCertain(NameSpan.of(name));
   }
 
   void setAside(Set<NodeName> aside) {
+    isAside = aside.contains(id.name());
     clients.send(new ClientLeaseInput.Aside(aside));
     lines.host.send(new LineInput.Aside(aside));
   }
@@ -305,7 +316,7 @@ final class SimQuorumNode {
           lines.host.handle(new LineInput.Changed(name));
           names.handle(new NamesInput.Flush());
         }
-        hasChanged = true;
+        changed.add(name.value());
         now.map(claim -> alive.get(claim.owner())).ifPresent(cluster.owners::claimed);
         now.filter(claim -> before.filter(it -> it.since() == claim.since()).isEmpty())
             .ifPresent(claim -> cluster.onShown.accept(this, claim));
