@@ -4,8 +4,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.leases.internal.LeaseDirectory;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.names.internal.turns.LinePlace;
 import io.roster.node.names.internal.turns.LineTable;
-import io.roster.node.names.internal.turns.Place;
 import java.util.List;
 
 /**
@@ -31,7 +31,7 @@ record ListedLock(
 
   /** {@code holder} and {@code lease} are what the lock will show when it is this waiter's. */
   record Waiter(String node, String holder, String lease) {
-    static Waiter of(Place place, LeaseDirectory leases) {
+    static Waiter of(LinePlace place, LeaseDirectory leases) {
       String node = place.node().name().value();
       String who = place.waiter().who();
       return place.waiter().isLease()

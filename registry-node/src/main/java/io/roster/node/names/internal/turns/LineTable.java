@@ -34,10 +34,10 @@ public final class LineTable {
 
   private final Function<ProcessName, Optional<Pid>> owners;
   private final Map<ProcessName, WaitingLine> lines = new ConcurrentHashMap<>();
-  private final Table<NodeId, Long, Place> places = HashBasedTable.create();
+  private final Table<NodeId, Long, LinePlace> places = HashBasedTable.create();
 
   /** The latest place of each lease in each line. */
-  private final Map<OfLease, Place> leases = new HashMap<>();
+  private final Map<OfLease, LinePlace> leases = new HashMap<>();
 
   /** The places to which a lease may return, oldest first. Nobody waits for them. */
   private final SequencedMap<OfLease, Vacated> vacated = new LinkedHashMap<>();
@@ -46,12 +46,12 @@ public final class LineTable {
   private long bytes;
 
   private record OfLease(ProcessName name, String lease) {
-    OfLease(Place place) {
+    OfLease(LinePlace place) {
       this(place.name(), place.waiter().who());
     }
   }
 
-  private record Vacated(Place place, long untilNanos) {}
+  private record Vacated(LinePlace place, long untilNanos) {}
 
   /** {@code owners} looks a name up in this node's memory, from any thread. */
   public LineTable(Function<ProcessName, Optional<Pid>> owners) {
@@ -83,7 +83,7 @@ public final class LineTable {
     return line(name).map(WaitingLine::size).orElse(0);
   }
 
-  public Stream<Place> inOrder(ProcessName name) {
+  public Stream<LinePlace> inOrder(ProcessName name) {
     return line(name).map(WaitingLine::inOrder).orElseGet(Stream::empty);
   }
 
@@ -114,7 +114,7 @@ public final class LineTable {
   long ticketFor(LineInput.Join waiter) {
     var key = new OfLease(waiter.name(), waiter.who());
     Vacated former = vacated.get(key);
-    Place place = former == null ? leases.get(key) : former.place;
+    LinePlace place = former == null ? leases.get(key) : former.place;
     return waiter.isLease() && place != null ? place.waiter().ticket() : ++lastTicket;
   }
 
@@ -122,7 +122,7 @@ public final class LineTable {
     lastTicket = Math.max(lastTicket, ticket);
   }
 
-  WaitingLine add(Place place) {
+  WaitingLine add(LinePlace place) {
     WaitingLine line = lines.computeIfAbsent(place.name(), _ -> new WaitingLine(place));
     bytes += place.bytes() + (line.isEmpty() ? WaitingLine.BYTES : 0);
     line.add(place);
@@ -137,7 +137,7 @@ public final class LineTable {
 
   /** Returns the line that had the place, if any. */
   Optional<WaitingLine> remove(NodeId node, NamesMessage.Left left, long nowNanos) {
-    Place place = places.remove(node, left.id());
+    LinePlace place = places.remove(node, left.id());
     if (place == null) {
       return Optional.empty();
     }

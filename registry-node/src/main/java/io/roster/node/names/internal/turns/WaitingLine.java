@@ -24,10 +24,10 @@ final class WaitingLine {
   final ProcessName name;
 
   /** By node, so that passing over a node costs the same with any number of waiters. */
-  private final Map<NodeId, NavigableSet<Place>> places = new ConcurrentHashMap<>(4);
+  private final Map<NodeId, NavigableSet<LinePlace>> places = new ConcurrentHashMap<>(4);
 
   /** The first place of the nodes that are heeded. */
-  volatile @Nullable Place head;
+  volatile @Nullable LinePlace head;
 
   volatile Pid lastOwner;
 
@@ -48,16 +48,18 @@ final class WaitingLine {
 
   long reviewNanos = Machine.NEVER;
 
-  WaitingLine(Place first) {
+  WaitingLine(LinePlace first) {
     name = first.name();
     lastOwner = Pid.outside(first.node());
   }
 
-  void add(Place place) {
-    places.computeIfAbsent(place.node(), _ -> new ConcurrentSkipListSet<>(Place.ORDER)).add(place);
+  void add(LinePlace place) {
+    places
+        .computeIfAbsent(place.node(), _ -> new ConcurrentSkipListSet<>(LinePlace.ORDER))
+        .add(place);
   }
 
-  void remove(Place place) {
+  void remove(LinePlace place) {
     places.computeIfPresent(
         place.node(), (_, all) -> all.remove(place) && all.isEmpty() ? null : all);
   }
@@ -70,11 +72,12 @@ final class WaitingLine {
     return places.containsKey(node);
   }
 
-  @Nullable Place first(Predicate<NodeId> isHeeded) {
-    Place first = null;
-    for (NavigableSet<Place> ofNode : places.values()) {
-      Place place = ofNode.first();
-      if (isHeeded.test(place.node()) && (first == null || Place.ORDER.compare(place, first) < 0)) {
+  @Nullable LinePlace first(Predicate<NodeId> isHeeded) {
+    LinePlace first = null;
+    for (NavigableSet<LinePlace> ofNode : places.values()) {
+      LinePlace place = ofNode.first();
+      if (isHeeded.test(place.node())
+          && (first == null || LinePlace.ORDER.compare(place, first) < 0)) {
         first = place;
       }
     }
@@ -85,7 +88,7 @@ final class WaitingLine {
     return places.values().stream().mapToInt(Set::size).sum();
   }
 
-  Stream<Place> inOrder() {
-    return Streams.stream(Iterables.mergeSorted(places.values(), Place.ORDER));
+  Stream<LinePlace> inOrder() {
+    return Streams.stream(Iterables.mergeSorted(places.values(), LinePlace.ORDER));
   }
 }

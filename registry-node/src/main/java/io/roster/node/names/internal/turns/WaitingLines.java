@@ -151,7 +151,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
       waiter.announced = joined;
       unsent.add(joined);
     }
-    touched.add(table.add(new Place(self, joined)));
+    touched.add(table.add(new LinePlace(self, joined)));
   }
 
   private void withdraw(Waiter waiter, boolean mayReturn) {
@@ -179,7 +179,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
 
   private void ownerChanged(WaitingLine line) {
     Optional<NodeId> owner = table.owner(line.name).map(Pid::node);
-    Place head = line.head;
+    LinePlace head = line.head;
     // Another node's second may have ended first. Without this, ours would never end.
     if (head != null
         && !head.node().equals(self)
@@ -221,7 +221,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
           remove(from, new Left(joined.id(), false));
           table.observe(joined.ticket());
           if (table.hasRoom()) {
-            touched.add(table.add(new Place(from, joined)));
+            touched.add(table.add(new LinePlace(from, joined)));
           }
         }
       }
@@ -258,8 +258,8 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
   private long review(WaitingLine line) {
     Optional<Pid> owner = table.owner(line.name);
     owner.ifPresent(it -> line.lastOwner = it);
-    Place before = line.head;
-    Place head = line.first(node -> node.equals(self) || peers.isHeeded(node, nowNanos));
+    LinePlace before = line.head;
+    LinePlace head = line.first(node -> node.equals(self) || peers.isHeeded(node, nowNanos));
     line.head = head;
     if (head == null || owner.isPresent()) {
       line.offeredNanos = NEVER;
@@ -289,7 +289,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
   }
 
   /** A local waiter goes to the back, but only after its attempt, which could cost each round. */
-  private void skip(Place head) {
+  private void skip(LinePlace head) {
     if (head.node().equals(self)) {
       Waiter waiter = Objects.requireNonNull(waiters.get(head.waiter().id()));
       withdraw(waiter, false);

@@ -6,11 +6,11 @@ import io.roster.node.names.internal.NamesMessage;
 import java.util.Comparator;
 
 /** A waiter in its line, and the node on which it waits. */
-public record Place(NodeId node, NamesMessage.Joined waiter) {
+public record LinePlace(NodeId node, NamesMessage.Joined waiter) {
 
-  static final Comparator<Place> ORDER =
-      Comparator.<Place>comparingLong(it -> it.waiter.ticket())
-          .thenComparing(Place::node)
+  static final Comparator<LinePlace> ORDER =
+      Comparator.<LinePlace>comparingLong(it -> it.waiter.ticket())
+          .thenComparing(LinePlace::node)
           .thenComparingLong(it -> it.waiter.id());
 
   ProcessName name() {
