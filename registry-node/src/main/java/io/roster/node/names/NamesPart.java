@@ -41,6 +41,7 @@ import io.roster.node.names.internal.NamesMessage.TransferRequest;
 import io.roster.node.names.internal.NamesMessage.UnregisterAnswer;
 import io.roster.node.names.internal.NamesMessage.UnregisterRequest;
 import io.roster.node.names.internal.NamesMessage.UpdateRequest;
+import io.roster.node.names.internal.StoredName;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.gate.NameGate;
 import io.roster.node.names.internal.search.OwnerSearch;
@@ -86,6 +87,9 @@ final class NamesPart {
   /** Further frames are dropped. The table detects the gap and requests them again. */
   private static final int QUEUED_FRAMES_MAX = 50_000;
 
+  /** Further batches are left to the next scan, or a busy thread would collect the whole store. */
+  private static final int QUEUED_SCANS_MAX = 4;
+
   final Replica replica;
   final Watches watches = new Watches();
   final ProcessSystem system;
@@ -106,6 +110,7 @@ final class NamesPart {
   private final Host<NamesInput, NamesEffect> host;
   private final HybridClock clock = HybridClock.system();
   private final ExitHook exitHook = this::processExited;
+  private final Semaphore scanSlots = new Semaphore(QUEUED_SCANS_MAX);
   private final Semaphore frameSlots = new Semaphore(QUEUED_FRAMES_MAX);
   private final PendingRequests<NodeId, Registration> registrations = new PendingRequests<>();
   private final PendingRequests<NodeId, Boolean> removals = new PendingRequests<>();
@@ -505,13 +510,19 @@ final class NamesPart {
       case NamesEffect.Displaced(Claim claim) -> onDisplaced.accept(claim);
       case NamesEffect.Submit(long ticket, var operation) ->
           store.submit(operation, answer -> host.send(new NamesInput.Stored(ticket, answer)));
-      case NamesEffect.Scan() -> store.scan(held -> host.send(new NamesInput.Scanned(held)));
+      case NamesEffect.Scan() -> store.scan(this::onScanned);
       case NamesEffect.Reply(long id, var result) -> registrations.complete(id, result);
       case NamesEffect.Unregistered(long id, boolean held) -> removals.complete(id, held);
       case NamesEffect.OfGate(var ofGate) -> quorum.orElseThrow().performForGate(ofGate);
       case NamesEffect.StopLoser(var lost, var winner) -> stopLoser(lost, winner);
       case NamesEffect.Resolved(var lost, var winner) ->
           record(new Conflict(lost.name(), lost, winner, HybridClock.millis(clock.next())));
+    }
+  }
+
+  private void onScanned(List<StoredName.Held> held) {
+    if (scanSlots.tryAcquire()) {
+      handleThen(new NamesInput.Scanned(held), scanSlots::release);
     }
   }
 

@@ -27,8 +27,11 @@ final class StoreSync {
   /** Registrations queue behind these operations. */
   private static final int IN_FLIGHT_MAX = 1_000;
 
-  /** Further releases wait in a smaller form. A registration does not depend on them. */
-  private static final int OPERATIONS_MAX = 10_000;
+  /**
+   * They take about 4 % of the heap. Further releases wait in a smaller form, which is safe because
+   * a registration overwrites a record that has ended.
+   */
+  private static final int OPERATIONS_MAX = (int) (Runtime.getRuntime().maxMemory() / 16_000);
 
   private static final int VERIFYING_MAX = 5_000;
 
@@ -51,6 +54,7 @@ final class StoreSync {
 
   private final SequencedMap<ProcessName, Set<RegistrationId>> toWrite = new LinkedHashMap<>();
   private final SequencedMap<Registered, Integer> toRelease = new LinkedHashMap<>();
+  private final ReleaseBacklog backlog = new ReleaseBacklog();
   private final Set<Registered> verifying = new HashSet<>();
   private Iterator<ClaimRow> repairRows = Collections.emptyIterator();
   private final List<Predicate<ProcessName>> repairs = new ArrayList<>();
@@ -72,6 +76,7 @@ final class StoreSync {
     return toWrite.isEmpty()
         && toRelease.isEmpty()
         && writing == 0
+        && backlog.isEmpty()
         && !repairRows.hasNext()
         && !routineRows.hasNext();
   }
@@ -169,7 +174,11 @@ final class StoreSync {
 
   /** For releases that come in masses and that nobody waits for. */
   void releaseLater(ProcessName name, RegistrationId id) {
-    toRelease.putIfAbsent(new Registered(name, id), 0);
+    if (toRelease.size() < state.limits.of(IN_FLIGHT_MAX, 1)) {
+      toRelease.putIfAbsent(new Registered(name, id), 0);
+    } else {
+      backlog.add(name, id);
+    }
   }
 
   void release(ProcessName name, RegistrationId id) {
@@ -224,6 +233,9 @@ final class StoreSync {
 
   /** Submits waiting operations, unless the store has just failed. */
   void proceed() {
+    while (!backlog.isEmpty() && toRelease.size() < state.limits.of(IN_FLIGHT_MAX, 1)) {
+      backlog.take().forEach(it -> toRelease.putIfAbsent(it, 0));
+    }
     // Refilling only when half have returned makes the store's batches larger.
     if ((toWrite.isEmpty() && toRelease.isEmpty())
         || writing > inFlightMax / 2

@@ -183,7 +183,7 @@ final class RowSegment {
 
   /** Whether a copy would free most of its memory. */
   boolean isMostlyEmpty() {
-    return slots.length > 64 && rows < slots.length / 16;
+    return slots.length > 64 && (rows < slots.length / 16 || rowBytes < records.length / 4);
   }
 
   /** Replaces the row at {@code position}, or adds one if that is negative. Needs room. */
