@@ -128,11 +128,14 @@ final class GroupHost implements Scheduler {
   /** Outside programs are not told that these members are gone while they may still run. */
   synchronized void linkDown(NodeId peer) {
     LostNames lost = LostNames.ofGroups(system);
-    for (GroupId key : machine.keys()) {
-      if (key.scope().value().equals(Groups.DEFAULT_SCOPE)
-          && !machine.members(key, peer).isEmpty()) {
-        lost.add(peer, key.group().value());
-      }
+    var joinedByPeer =
+        machine.keys().stream()
+            .filter(key -> key.scope().value().equals(Groups.DEFAULT_SCOPE))
+            .filter(key -> !machine.members(key, peer).isEmpty())
+            .toList();
+    if (!joinedByPeer.isEmpty()) {
+      lost.forget(peer); // this link has brought a newer list
+      joinedByPeer.forEach(key -> lost.add(peer, key.group().value()));
     }
     host.handle(new GroupMachine.LinkDown(peer));
   }

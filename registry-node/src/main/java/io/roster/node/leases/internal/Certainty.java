@@ -17,7 +17,10 @@ import io.roster.node.names.internal.table.NameSpan;
 import io.roster.node.names.internal.table.Replica;
 import io.roster.node.quorum.internal.QuorumLease;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Whether a name that this node's table lacks is really gone. Thread-safe.
@@ -121,7 +124,7 @@ final class Certainty {
   }
 
   boolean doubtsGroup(String group) {
-    return groups.covers(NameSpan.of(group), (node, _) -> !hasNamesOf(node));
+    return groups.covers(NameSpan.of(group), node -> !hasNamesOf(node), _ -> true);
   }
 
   /** Whether the name may have an owner that a search, begun at {@code startNanos}, has missed. */
@@ -152,6 +155,30 @@ final class Certainty {
   /** Waits until the node is certain or lacks the quorum, for at most {@link #DOUBT_MAX}. */
   void await(BooleanSupplier isDoubted) throws InterruptedException {
     var _ = Waits.poll(() -> isCertain(isDoubted) || !hasQuorum(), POLL, DOUBT_MAX);
+  }
+
+  /** Waits like {@link #await}, and reads again if a doubt arises meanwhile. */
+  <T> T read(Supplier<T> table, BooleanSupplier isDoubted) {
+    var found = new ArrayList<T>(1);
+    try {
+      var _ =
+          Waits.poll(
+              () -> {
+                readIfCertain(table, isDoubted).ifPresent(found::add);
+                return !found.isEmpty() || !hasQuorum();
+              },
+              POLL,
+              DOUBT_MAX);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return found.stream().findFirst().orElseThrow(() -> new CannotKnowException(refusal()));
+  }
+
+  <T> Optional<T> readIfCertain(Supplier<T> table, BooleanSupplier isDoubted) {
+    return isCertain(isDoubted)
+        ? Optional.of(table.get()).filter(_ -> isCertain(isDoubted))
+        : Optional.empty();
   }
 
   Failed refusal() {

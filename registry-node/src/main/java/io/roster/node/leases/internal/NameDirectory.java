@@ -127,7 +127,7 @@ public final class NameDirectory {
     OwnerSearch.Result found = search(checked, LOOKUP_BUDGET).join();
     return found
         .claim()
-        .or(() -> read(() -> names.claim(checked), doubtOf(checked, found, startNanos)))
+        .or(() -> certainty.read(() -> names.claim(checked), doubtOf(checked, found, startNanos)))
         .map(NameFeed::entry);
   }
 
@@ -219,7 +219,7 @@ public final class NameDirectory {
     checkArgument(
         limit >= 1 && limit <= PAGE_MAX, "expected a limit from 1 to %s, got: %s", PAGE_MAX, limit);
     List<String> prefixes = within(prefix, allowed);
-    return read(
+    return certainty.read(
         () -> Streams.stream(claims(prefixes, after)).limit(limit).map(NameFeed::entry).toList(),
         doubtOf(prefixes, after));
   }
@@ -242,7 +242,7 @@ public final class NameDirectory {
 
   /** The members of a group of the default scope, sorted. May block. */
   public List<Pid> members(String group) {
-    return read(membersOf(group), () -> certainty.doubtsGroup(group));
+    return certainty.read(membersOf(group), () -> certainty.doubtsGroup(group));
   }
 
   CompletableFuture<List<Pid>> membersAsync(String group) {
@@ -254,31 +254,16 @@ public final class NameDirectory {
     return () -> groups.members(checked).stream().sorted().toList();
   }
 
-  private <T> T read(Supplier<T> table, BooleanSupplier isDoubted) {
-    try {
-      certainty.await(isDoubted);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    return readIfCertain(table, isDoubted)
-        .orElseThrow(() -> new CannotKnowException(certainty.refusal()));
-  }
-
-  private <T> Optional<T> readIfCertain(Supplier<T> table, BooleanSupplier isDoubted) {
-    return certainty.isCertain(isDoubted)
-        ? Optional.of(table.get()).filter(_ -> certainty.isCertain(isDoubted))
-        : Optional.empty();
-  }
-
   private <T> CompletableFuture<T> readAsync(Supplier<T> table, BooleanSupplier isDoubted) {
-    Optional<T> found = readIfCertain(table, isDoubted);
+    Optional<T> found = certainty.readIfCertain(table, isDoubted);
     if (found.isPresent()) {
       return completedFuture(found.get());
     }
     if (!certainty.hasQuorum() || waiting.take(0).isPresent()) {
       return CompletableFuture.failedFuture(new CannotKnowException(certainty.refusal()));
     }
-    return CompletableFuture.supplyAsync(() -> read(table, isDoubted), Thread::startVirtualThread)
+    return CompletableFuture.supplyAsync(
+            () -> certainty.read(table, isDoubted), Thread::startVirtualThread)
         .whenComplete((_, _) -> waiting.giveBack(0));
   }
 

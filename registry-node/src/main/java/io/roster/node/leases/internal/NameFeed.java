@@ -139,11 +139,16 @@ public final class NameFeed implements AutoCloseable {
   }
 
   private RegistryReply certainSnapshot() {
-    if (!certainty.isCertain(isSnapshotDoubted)) {
+    if (!maySnapshot()) {
       return giveUp();
     }
     Changes part = readSnapshot();
-    return certainty.isInformed() && !isSnapshotDoubted.getAsBoolean() ? part : giveUp();
+    return maySnapshot() ? part : giveUp();
+  }
+
+  /** A death since the wait in {@link #next} matters only if the watch covers that node's names. */
+  private boolean maySnapshot() {
+    return certainty.isInformed() && !isSnapshotDoubted.getAsBoolean();
   }
 
   private RegistryReply certainChanges(int bytesMax) {

@@ -65,7 +65,7 @@ public final class Doubts {
   /** The rows come first, because the sweep records a name before it removes its row. */
   public boolean covers(NameSpan span) {
     return table.hides(span, lost::mayHold)
-        || lost.covers(span, (_, name) -> table.owner(name) == null);
+        || lost.covers(span, _ -> true, name -> table.owner(name) == null);
   }
 
   public void renewed(long nextUntilNanos, Set<NodeId> holders) {

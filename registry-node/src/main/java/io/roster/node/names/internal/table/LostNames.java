@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,17 +71,20 @@ public final class LostNames {
     }
   }
 
-  synchronized void forget(NodeId node) {
+  public synchronized void forget(NodeId node) {
     OfNode lost = byNode.remove(node);
     room += lost == null ? 0 : lost.bytes;
   }
 
-  /** Whether the span may have a lost name that is still missing. */
-  public boolean covers(NameSpan span, BiPredicate<NodeId, String> isMissing) {
+  /** Whether the span may have a lost name of these nodes that is still missing. */
+  public boolean covers(NameSpan span, Predicate<NodeId> nodes, Predicate<String> isMissing) {
     for (var one : byNode.entrySet()) {
+      if (!nodes.test(one.getKey())) {
+        continue;
+      }
       Range<String> rest = one.getValue().rest;
       if ((rest != null && span.overlaps(rest.lowerEndpoint(), rest.upperEndpoint()))
-          || span.anyMatch(one.getValue().names::from, it -> isMissing.test(one.getKey(), it))) {
+          || span.anyMatch(one.getValue().names::from, isMissing)) {
         return true;
       }
     }

@@ -201,7 +201,7 @@ public final class WorkerNames {
   public boolean doubts(NameSpan span) {
     return (!unswept.isEmpty()
             && span.anyMatch(it -> sorted.tailSet(it).iterator(), this::isHiddenHolder))
-        || lost.covers(span, (_, name) -> whereis(new ProcessName(name)).isEmpty());
+        || lost.covers(span, _ -> true, name -> whereis(new ProcessName(name)).isEmpty());
   }
 
   private boolean isHiddenHolder(String name) {
