@@ -154,7 +154,7 @@ class WaitersTest {
   @ParameterizedTest(name = "they wait on node {0}")
   @ValueSource(ints = {2, 1})
   void the_300_leases_of_a_paused_node_delay_the_others_once(int entry) {
-    Program holder = start(0);
+    Program holder = start(3);
     var _ = queue(300, _ -> 2, it -> it.node = entry);
     var healthy = queue(4, i -> i % 2, it -> it.turnsLeft = 10);
     var _ = cluster.nodes.get(2).pause();
@@ -164,6 +164,22 @@ class WaitersTest {
     assertThat(awaitGrants(1)).isLessThan(Duration.ofSeconds(3));
     assertThat(awaitGrants(40)).isLessThan(Duration.ofSeconds(3));
     assertThat(grants).hasSameElementsAs(healthy);
+  }
+
+  @Test
+  void a_lease_does_not_wait_behind_others_for_a_lock_that_it_has() {
+    Program holder = start(3);
+    Program next = queue(2, i -> i, it -> it.turnsLeft = 0).getFirst();
+    var replies = new ArrayList<RegistryReply>();
+    for (Program program : List.of(holder, next)) {
+      program.send(new Acquire(program.id, LOCK, true, Map.of(), 60_000, 0), replies::add);
+    }
+    simulation.runUntil("the holder's reply", Duration.ofMillis(100), () -> replies.size() == 1);
+
+    holder.unlock();
+    simulation.runFor(Duration.ofSeconds(2));
+
+    assertThat(replies).hasSize(2).allMatch(Granted.class::isInstance);
   }
 
   /** Returns the holder of the lock. */

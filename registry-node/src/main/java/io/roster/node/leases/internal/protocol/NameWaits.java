@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Keeps an {@code Acquire} in the line for its name, until it is granted or its wait is over.
  *
  * <p>A wait is on the node that got the request, so it need not move with the lease. Out of its
- * turn, it still asks the lease's host at its start, each second and at its end. Only the host can
- * say that the lease lacks the name and that no earlier copy of the request will get it.
+ * turn, it still asks the lease's host at its start, at its end, and each second if that is another
+ * node. Only the host can say that the lease lacks the name and that no earlier copy of the request
+ * will get it.
  */
 final class NameWaits {
 
@@ -204,6 +205,28 @@ final class NameWaits {
           reply -> onReply(reply instanceof Taken ? refusal.orElse(reply) : reply, isTurn));
     }
 
+    /** All waits check at the same moment, so they share a wake-up and their frames. */
+    private LeaseAgenda.Timer nextCheck() {
+      long nanos = CHECK_NANOS - Math.floorMod(agenda.now(), CHECK_NANOS);
+      return agenda.after(Math.min(nanos, deadlineNanos - agenda.now()), this::check);
+    }
+
+    private void check() {
+      boolean knowsReply =
+          peers.holdsQuorum()
+              && lines.ownerIfBehind(name, peers.self, ticket).isPresent()
+              && records
+                  .live(key)
+                  .filter(
+                      it -> it.promised.node().equals(peers.self) && !it.names.containsKey(name))
+                  .isPresent();
+      if (knowsReply && agenda.now() < deadlineNanos) {
+        timer = nextCheck();
+      } else {
+        attempt();
+      }
+    }
+
     private Acquire outOfTurn() {
       return new Acquire(
           request.lease(),
@@ -225,7 +248,7 @@ final class NameWaits {
         if (wasTurn) {
           toLines(new LineInput.Missed(ticket));
         }
-        timer = agenda.after(isWoken ? 0 : Math.min(nanos, CHECK_NANOS), this::attempt);
+        timer = isWoken ? agenda.after(0, this::attempt) : nextCheck();
       } else if (reply instanceof Taken && request.waitMillis() == Acquire.SERIES_MILLIS) {
         finish(reply);
         timer = agenda.after(SERIES_GAP_NANOS, () -> quit(true));
