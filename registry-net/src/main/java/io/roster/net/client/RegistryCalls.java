@@ -110,7 +110,10 @@ final class RegistryCalls {
   CompletableFuture<RegistryReply> send(RegistryRequest request, Duration timeout) {
     ByteString bytes = RegistryWire.REQUESTS.encode(request);
     return isBulk(request)
-        ? changes.submit(bytes.size(), () -> send(request, bytes, timeout))
+        ? changes.submit(
+            bytes.size(),
+            request instanceof RegistryRequest.Release,
+            () -> send(request, bytes, timeout))
         : send(request, bytes, timeout);
   }
 

@@ -151,7 +151,9 @@ class LeaseTest {
     assertThat(count(Renew.class)).isOne();
     assertThat(all.getLast()).isCompletedExceptionally();
 
+    var release = calls.send(new Release("id", "n0", false, 0), WAIT);
     slow.complete(reply(new Granted(1)));
+    assertThat(release).isCompletedWithValue(new Done());
     assertThat(all.subList(0, 2_000)).allMatch(it -> it.getNow(false));
   }
 

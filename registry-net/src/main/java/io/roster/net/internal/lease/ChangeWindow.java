@@ -32,12 +32,15 @@ public final class ChangeWindow {
       Supplier<CompletableFuture<RegistryReply>> send,
       CompletableFuture<RegistryReply> reply) {}
 
-  /** The result of {@code send} must complete normally. */
+  /**
+   * The result of {@code send} must complete normally. A release is never refused, and their number
+   * is that of the threads that wait for them.
+   */
   public CompletableFuture<RegistryReply> submit(
-      int bytes, Supplier<CompletableFuture<RegistryReply>> send) {
+      int bytes, boolean isRelease, Supplier<CompletableFuture<RegistryReply>> send) {
     var request = new Request(Math.max(bytes, REQUEST_BYTES), send, new CompletableFuture<>());
     synchronized (this) {
-      if (waitingBytes >= WAITING_BYTES_MAX) {
+      if (!isRelease && waitingBytes >= WAITING_BYTES_MAX) {
         return CompletableFuture.completedFuture(
             new Failed(
                 Problem.FULL,
