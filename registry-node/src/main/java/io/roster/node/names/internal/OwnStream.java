@@ -1,5 +1,7 @@
 package io.roster.node.names.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** The claims of local processes and the numbered log of their changes, which peers replicate. */
@@ -26,6 +29,9 @@ public final class OwnStream {
 
   /** The most claims or changes in one message. */
   static final int BATCH_MAX = 500;
+
+  /** In the average part of a snapshot. Each is 150 bytes of objects while it is encoded. */
+  private static final int PART_LABELS_MAX = 4_000;
 
   private static final int LOG_MAX = 16_384;
 
@@ -35,12 +41,47 @@ public final class OwnStream {
 
   private final Map<Pid, NameSet> namesByOwner = new HashMap<>();
 
-  private final ArrayDeque<Change> log = new ArrayDeque<>();
+  private final ArrayDeque<Supplier<Change>> log = new ArrayDeque<>();
   private final List<Change> unsent = new ArrayList<>();
   private long logBytes;
   private long sequence;
   private long hash;
   private int count;
+  private long labels;
+
+  /** The usual change, in half of the heap that its claim would keep alive. */
+  @SuppressWarnings("ArrayRecordComponent") // it is never compared
+  private record Logged(
+      byte[] name, long epoch, long since, Pid owner, long number, Map<String, String> metadata)
+      implements Supplier<Change> {
+    static Supplier<Change> of(Change change) {
+      return change instanceof Change.Hold(Claim it)
+              && it.replaces().isEmpty()
+              && it.id().node().equals(it.owner().node())
+          ? new Logged(
+              it.name().value().getBytes(UTF_8),
+              it.epoch(),
+              it.since(),
+              it.owner(),
+              it.id().number(),
+              it.metadata())
+          : () -> change;
+    }
+
+    @Override
+    public Change get() {
+      var id = new RegistrationId(owner.node(), number);
+      return new Change.Hold(
+          new Claim(
+              new ProcessName(new String(name, UTF_8)),
+              epoch,
+              since,
+              owner,
+              id,
+              Optional.empty(),
+              metadata));
+    }
+  }
 
   /** Each change must be reported here before it is made in {@code table}. */
   OwnStream(NodeId self, ClaimTable table) {
@@ -71,6 +112,7 @@ public final class OwnStream {
     forget(claim.name());
     namesByOwner.computeIfAbsent(claim.owner(), _ -> new NameSet()).add(claim.name());
     count++;
+    labels += claim.metadata().size();
     hash += hash(claim);
     append(new Change.Hold(claim));
   }
@@ -104,7 +146,8 @@ public final class OwnStream {
   }
 
   List<NamesMessage> since(long after) {
-    return deltas(after, log.stream().skip(after - (sequence - log.size())).toList());
+    return deltas(
+        after, log.stream().skip(after - (sequence - log.size())).map(Supplier::get).toList());
   }
 
   /** The current claims. Each part is built when it is read. */
@@ -112,11 +155,12 @@ public final class OwnStream {
     Iterator<ClaimRow> rows = table.frozenRows();
     long at = sequence;
     int claims = count;
-    int parts = Math.max(1, Math.ceilDiv(claims, batchMax));
+    int size = Math.clamp((long) PART_LABELS_MAX * claims / (labels + 1), 1, batchMax);
+    int parts = Math.max(1, Math.ceilDiv(claims, size));
     return IntStream.range(0, parts)
         .<NamesMessage>mapToObj(
             part -> {
-              var batch = nextClaims(rows, Math.min(batchMax, claims - part * batchMax));
+              var batch = nextClaims(rows, Math.min(size, claims - part * size));
               return new NamesMessage.Snapshot(at, part, parts, batch, inColumns);
             })
         .iterator();
@@ -143,6 +187,7 @@ public final class OwnStream {
     var before = claim(name);
     if (before.isPresent()) {
       count--;
+      labels -= before.get().metadata().size();
       hash -= hash(before.get());
       namesByOwner.computeIfPresent(
           before.get().owner(),
@@ -152,10 +197,10 @@ public final class OwnStream {
 
   private void append(Change change) {
     sequence++;
-    log.addLast(change);
+    log.addLast(Logged.of(change));
     logBytes += bytes(change);
     while (log.size() > table.limits.of(LOG_MAX, 1) || logBytes > EndedShare.NAME_CHANGES.bytes()) {
-      logBytes -= bytes(log.removeFirst());
+      logBytes -= bytes(log.removeFirst().get());
     }
     unsent.add(change);
   }

@@ -27,6 +27,9 @@ record Footprint(long everywhere, long stored) {
   private static final int METADATA_BYTES = 100;
   private static final int STORED_LABEL_BYTES = 4;
 
+  /** Room for the objects that some labels become during a join or a write-back. */
+  private static final int MOVING_LABEL_BYTES = 10;
+
   /** A row that is objects and not bytes. */
   private static final int UNPACKED_BYTES = 150;
 
@@ -43,7 +46,7 @@ record Footprint(long everywhere, long stored) {
     if (metadata instanceof PackedMetadata packed) {
       // An eighth more, for the parts of snapshots and the partitions that are under way.
       int labels = bytes(packed.texts()) * 9 / 8;
-      everywhere += METADATA_BYTES + labels;
+      everywhere += METADATA_BYTES + labels + (long) MOVING_LABEL_BYTES * packed.size();
       stored += labels + (long) STORED_LABEL_BYTES * packed.size();
     }
     return new Footprint(everywhere, stored);
