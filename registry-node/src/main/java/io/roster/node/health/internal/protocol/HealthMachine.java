@@ -243,6 +243,8 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
   private Set<NodeName> chooseWatched() {
     var watched = new TreeSet<>(opinion.doubted());
     heard.values().forEach(it -> watched.addAll(it.opinion.doubted()));
+    // A doubted judge keeps quiet: with more traffic, TCP repairs its losses sooner and hides them.
+    watched.remove(self);
     // More probes find more losses, so a fair comparison needs as many to the judges.
     if (!diagnosis.sick().keySet().containsAll(watched)) {
       watched.addAll(jury.judges());

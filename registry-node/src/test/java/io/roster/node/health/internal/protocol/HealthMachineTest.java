@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.net.membership.MemberState;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -248,6 +249,27 @@ class HealthMachineTest {
     cluster.run(4_000);
 
     assertThat(cluster.sent[20] - before).isBetween(45, 50);
+  }
+
+  @Test
+  void a_doubted_judge_sends_no_more_probes_than_at_rest() {
+    var probes = new ArrayList<Integer>();
+    cluster.afflict(
+        2,
+        (from, to, path, _) -> {
+          if (from == 2 && path == ProbePath.CONTROL) {
+            probes.add(to);
+          }
+          return 1;
+        });
+    var doubt = new HealthMessage.Opinion(Map.of(), Set.of(name(2)), Set.of(), true);
+    var ping = new HealthMessage.Ping(ProbePath.DATA, 1, "", doubt);
+    for (int millis = 0; millis < 2_000; millis++) {
+      cluster.input(2, millis, new HealthInput.Received(name(0), ping, 0));
+    }
+    cluster.run(2_000);
+
+    assertThat(probes).as("five probes and five replies for each peer").hasSizeBetween(16, 20);
   }
 
   private long timeToReturn() {
