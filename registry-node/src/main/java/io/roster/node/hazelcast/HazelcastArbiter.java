@@ -290,6 +290,7 @@ public final class HazelcastArbiter implements AutoCloseable {
     return current != null
         && current.getLifecycleService().isRunning()
         && disagreement().isZero()
+        && !quarantine.standsAside()
         && partitions.unjoined() == 0
         && new HazelcastInternals(current).silentMembers().isEmpty()
         && current.getPartitionService().isClusterSafe();

@@ -1,8 +1,10 @@
 package io.roster.node.admin.internal.health;
 
 import io.roster.net.internal.Waits;
+import io.roster.node.admin.Doctor;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.hazelcast.internal.HazelcastVersion;
+import io.roster.node.health.internal.SickNodes;
 import io.roster.node.internal.NodeParts;
 import java.time.Duration;
 import java.util.List;
@@ -29,6 +31,9 @@ public record HazelcastChecks(NodeParts parts) {
   }
 
   private Check copies() {
+    if (SickNodes.of(parts.system()).isAside(parts.system().node().name())) {
+      return new Check("all copies", true, Doctor.WARNING + "this node is set aside; ask another");
+    }
     boolean isComplete =
         CompletableFuture.supplyAsync(
                 () ->

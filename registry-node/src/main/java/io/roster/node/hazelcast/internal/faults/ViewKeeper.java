@@ -133,7 +133,8 @@ public final class ViewKeeper {
     }
     resumeHeartbeats(member, views);
     var step = repair.compare(views, ticker.nowNanos());
-    repair = step.next();
+    // Being kept out is no disagreement, so its time starts with the end of the verdict.
+    repair = quarantine.isKeptOut() ? ViewRepair.within(repair.bound()) : step.next();
     switch (step.action()) {
       case ViewRepair.Wait() -> {}
       case ViewRepair.Suspect(var nodes) -> {

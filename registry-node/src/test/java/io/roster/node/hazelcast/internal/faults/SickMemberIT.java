@@ -126,6 +126,10 @@ class SickMemberIT {
     assertThat(sick.arbiter.partitions().side().nodes()).isEmpty();
     assertThat(sick.take(IDS.getFirst()).join()).isInstanceOf(StoreAnswer.Unavailable.class);
 
+    sick.sick.setAside(Set.of(sick.name));
+    await().atMost(TIMEOUT).until(() -> sick.arbiter.disagreement().isZero());
+    assertThat(sick.arbiter.hasAllCopies()).isFalse();
+
     peers.forEach(it -> it.sick.setAside(Set.of()));
 
     awaitSide(peers);
