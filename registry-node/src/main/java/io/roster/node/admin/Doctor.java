@@ -1,5 +1,6 @@
 package io.roster.node.admin;
 
+import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.ProtocolVersions;
 import io.roster.node.admin.NodeView.Check;
@@ -81,9 +82,10 @@ public final class Doctor {
     return List.copyOf(checks);
   }
 
-  /** A node that is set aside is a warning, even in a moment in which it seems dead. */
+  /** A node that is set aside is a warning, even while it seems dead, unless it stays so. */
   static List<Check> examineNodes(List<MemberRow> members, List<String> gone, Diagnosis diagnosis) {
-    var aside = diagnosis.aside().stream().map(NodeName::value).toList();
+    var aside =
+        Sets.difference(diagnosis.aside(), diagnosis.dead()).stream().map(NodeName::value).toList();
     var others = members.stream().filter(it -> !aside.contains(it.name())).toList();
     String sick =
         diagnosis.sick().isEmpty()

@@ -69,7 +69,11 @@ public final class HealthPart {
 
   private void receive(NodeId from, ByteString bytes) {
     try {
-      host.send(new HealthInput.Received(from.name(), decode(bytes), System.currentTimeMillis()));
+      HealthMessage message = decode(bytes);
+      if (message instanceof HealthMessage.Pong) {
+        host.send(new HealthInput.Moved(from.name(), transport.movedBytes(from.name())));
+      }
+      host.send(new HealthInput.Received(from.name(), message, System.currentTimeMillis()));
     } catch (CodecException e) {
       LOG.debug("health: dropped an invalid frame from {}: {}", from, e.getMessage());
     }

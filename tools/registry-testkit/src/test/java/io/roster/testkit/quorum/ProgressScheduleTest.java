@@ -81,8 +81,29 @@ class ProgressScheduleTest {
         });
   }
 
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("shapes")
+  void a_node_in_a_far_region_stays_in_service_and_makes_no_request_late(long seed) {
+    new FaultSchedule<>(List.of())
+        .check(
+            seed,
+            (simulation, _) -> {
+              var run = new Run(simulation, 100);
+              run.timeFor(Duration.ofSeconds(12));
+
+              run.checkUnharmed();
+              assertThat(run.cluster.hosts).allMatch(it -> it.health.diagnosis.aside().isEmpty());
+              assertThat(run.users.late).hasSizeLessThanOrEqualTo(run.users.requests / 100);
+            });
+  }
+
+  static LongStream shapes() {
+    return SeedRange.seeds(SHAPES.size());
+  }
+
   private static void check(long seed, Consumer<Run> test) {
-    new FaultSchedule<>(List.of()).check(seed, (simulation, _) -> test.accept(new Run(simulation)));
+    new FaultSchedule<>(List.of())
+        .check(seed, (simulation, _) -> test.accept(new Run(simulation, 0)));
   }
 
   private static final class Run {
@@ -95,12 +116,13 @@ class ProgressScheduleTest {
 
     private int names;
 
-    Run(Simulation simulation) {
+    Run(Simulation simulation, int distanceMillis) {
       shape = SHAPES.get(Math.floorMod(simulation.seed(), SHAPES.size()));
       cluster = new LanSim(simulation, shape.nodes, shape.voters, ProtocolLimits.USUAL);
       var hosts = new ArrayList<>(cluster.hosts);
       Collections.shuffle(hosts, cluster.random);
       sick = hosts.subList(0, shape.sick);
+      sick.getFirst().delayMillis = distanceMillis;
       healthy = hosts.stream().skip(shape.sick).map(it -> it.node).toList();
       simulation.runFor(Duration.ofMillis(shape.voters == 0 ? 500 : 5_500));
 

@@ -29,6 +29,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
 
   /** Whether a frame was refused since the peer last took some bytes. */
   private volatile boolean hasRefused;
+
+  /** The bytes of the frames that were read or written. Only the event loop writes it. */
+  private final AtomicLong movedBytes = new AtomicLong();
 
   // Confined to the event loop.
   private long writtenBytes;
@@ -227,6 +231,10 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     return (double) buffer.bytes() / limits.bufferBytesMax();
   }
 
+  long movedBytes() {
+    return movedBytes.get();
+  }
+
   boolean isSilentFor(Duration time) {
     return System.nanoTime() - readNanos > time.toNanos();
   }
@@ -304,6 +312,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
             .addListener(
                 done -> {
                   writtenBytes += bytes;
+                  movedBytes.lazySet(movedBytes.getPlain() + bytes);
                   buffer.written(bytes);
                   if (!done.isSuccess()) {
                     closeNow();
@@ -343,7 +352,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) throws WireException {
-    switch (LinkWire.decode((ByteString) message)) {
+    var frame = (ByteString) message;
+    movedBytes.lazySet(movedBytes.getPlain() + frame.size());
+    switch (LinkWire.decode(frame)) {
       case Data data -> {
         switch (reading) {
           case WAITING -> early.add(data);

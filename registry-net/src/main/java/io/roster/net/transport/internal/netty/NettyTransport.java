@@ -288,6 +288,12 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
     }
   }
 
+  /** The bytes that the current link to {@code peer} has carried, in both directions. */
+  public long movedBytes(NodeName peer) {
+    var open = links.open.get(peer);
+    return open == null ? 0 : open.lanes().stream().mapToLong(LaneConnection::movedBytes).sum();
+  }
+
   /** Sets the receiver of {@link #sendHealth}, which must not block. */
   public void onHealthFrames(BiConsumer<NodeId, ByteString> listener) {
     healthListener = listener;

@@ -5,10 +5,12 @@ import static io.roster.net.transport.Lane.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.options.LinkTimes;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.Certificates;
+import io.roster.net.transport.Lane;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,6 +45,18 @@ class RelayIT {
     for (var each : opened) {
       each.close();
     }
+  }
+
+  @Test
+  void both_ends_count_the_bytes_of_a_link() throws Exception {
+    var a = node("a");
+    var b = node("b");
+    connect(a, b, false);
+
+    a.transport.sendHealth(b.id().name(), Lane.control(), ByteString.copyFrom(new byte[100_000]));
+
+    await().atMost(TIMEOUT).until(() -> a.transport.movedBytes(b.id().name()) >= 100_000);
+    await().atMost(TIMEOUT).until(() -> b.transport.movedBytes(a.id().name()) >= 100_000);
   }
 
   @Test

@@ -6,10 +6,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The nodes that a majority of the judges finds sick, and those of them that are set aside. */
-public record Diagnosis(Map<NodeName, Set<Symptom>> sick, Set<NodeName> aside) {
+/**
+ * The nodes that a majority of the judges finds sick, and those of them that are set aside.
+ *
+ * @param dead those that are set aside and do not merely flap, but stay dead
+ */
+public record Diagnosis(Map<NodeName, Set<Symptom>> sick, Set<NodeName> aside, Set<NodeName> dead) {
 
   public static final Diagnosis NONE = new Diagnosis(Map.of(), Set.of());
+
+  public Diagnosis(Map<NodeName, Set<Symptom>> sick, Set<NodeName> aside) {
+    this(sick, aside, Set.of());
+  }
 
   /** One line for each sick node, for operators. */
   public List<String> lines() {

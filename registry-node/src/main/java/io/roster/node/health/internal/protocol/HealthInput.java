@@ -15,6 +15,9 @@ public sealed interface HealthInput {
   /** {@code epochMillis} is this node's time of day. */
   record Received(NodeName from, HealthMessage message, long epochMillis) implements HealthInput {}
 
+  /** How many bytes the current link to a peer has carried so far. */
+  record Moved(NodeName peer, long bytes) implements HealthInput {}
+
   /** The members that answer gossip only over TCP. */
   record WithoutUdp(Set<NodeName> members) implements HealthInput {}
 

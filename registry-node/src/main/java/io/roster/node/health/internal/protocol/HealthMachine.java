@@ -41,6 +41,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
   private final HealthSettings settings;
   private final Map<NodeName, PeerHealth> peers = new TreeMap<>();
   private final Map<NodeName, Heard> heard = new TreeMap<>();
+  private final Map<NodeName, Long> asideSince = new TreeMap<>();
   private final List<HealthEffect> effects = new ArrayList<>();
   private final PeerProbes probes;
   private Jury jury;
@@ -56,7 +57,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
     this.self = self;
     this.settings = settings;
     probes = new PeerProbes(settings, effects::add);
-    norm = new Norm(settings.late(), 0, false);
+    norm = new Norm(settings.late(), 0, 0, false);
     jury = chooseJury();
   }
 
@@ -69,10 +70,12 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
       case HealthInput.Received(var from, Ping ping, long millis) -> onPing(from, ping, millis);
       case HealthInput.Received(var from, Pong pong, long millis) ->
           peer(from).ifPresent(peer -> onPong(peer, pong, millis));
+      case HealthInput.Moved(var name, long bytes) ->
+          peer(name).ifPresent(it -> it.traffic.update(bytes, now));
       case HealthInput.WithoutUdp(var names) ->
           peers.forEach((name, peer) -> peer.lacksUdp = names.contains(name));
       case HealthInput.StoreProbed(var name, long id, var outcome) ->
-          peer(name).filter(it -> it.store.awaits(id)).ifPresent(it -> onStore(it.store, outcome));
+          peer(name).filter(it -> it.store.awaits(id)).ifPresent(it -> onStore(it, outcome));
     }
     return drain();
   }
@@ -151,14 +154,15 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
       peer.isClockOff =
           Math.abs(pong.epochMillis() - epochMillis) > CLOCK_OFFSET_MAX_MILLIS + error;
       peer.allowsAside = pong.allowsAside();
-      peer.onReply(now);
-      trips.replied(now, norm.limit());
+      peer.onReply(now - pong.id(), now);
+      trips.replied(now, peer.limit(norm, now));
     }
   }
 
-  private void onStore(RoundTrips trips, HealthInput.Outcome outcome) {
+  private void onStore(PeerHealth peer, HealthInput.Outcome outcome) {
+    RoundTrips trips = peer.store;
     switch (outcome) {
-      case REPLIED -> trips.replied(now, norm.limit());
+      case REPLIED -> trips.replied(now, peer.limit(norm, now));
       case FAILED -> trips.lost();
       case SKIPPED -> trips.cancel();
     }
@@ -185,6 +189,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
         new Norm(
             limit,
             ofMostJudges(it -> it.lateness(now, limit)),
+            ofMostJudges(it -> it.traffic.rate(now)),
             ofMostJudges(it -> it.control.waited(now)) < settings.round());
     var seen = new TreeMap<NodeName, Set<Symptom>>();
     boolean allowsAside = settings.allowsAside();
@@ -192,9 +197,15 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
       allowsAside &= !peer.isUp() || (peer.takesPart() && peer.allowsAside);
       if (peer.takesPart()) {
         peer.judge(norm, isDisputed(peer.name()), now);
-        seen.put(peer.name(), peer.symptoms());
       }
     }
+    // A node that only serves its probation must not keep a sick one from being set aside.
+    Set<NodeName> accused = Maps.filterValues(peers, PeerHealth::isAccused).keySet();
+    if (accused.size() > 1 && !jury.leavesMajorities(accused)) {
+      peers.values().forEach(peer -> peer.pardon(now));
+    }
+    Maps.filterValues(peers, PeerHealth::takesPart)
+        .forEach((name, peer) -> seen.put(name, peer.symptoms()));
     seen.values().removeIf(Set::isEmpty);
     opinion = new Opinion(seen, doubted(), diagnosis.aside(), allowsAside);
     watchedClosely = chooseWatched();
@@ -258,7 +269,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
   }
 
   private long lateness(PeerHealth peer) {
-    return peer.lateness(now, norm.limit());
+    return peer.lateness(now, peer.limit(norm, now));
   }
 
   private void probe(PeerHealth peer) {
@@ -276,11 +287,21 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
     if (isJudge()) {
       opinions.put(self, opinion);
     }
-    Diagnosis next = (staysAside ? jury.withAllUp() : jury).count(opinions);
+    Diagnosis next = withDead((staysAside ? jury.withAllUp() : jury).count(opinions));
     if (!next.equals(diagnosis)) {
       diagnosis = next;
       effects.add(new HealthEffect.Publish(next));
     }
+  }
+
+  private Diagnosis withDead(Diagnosis counted) {
+    asideSince.keySet().retainAll(counted.aside());
+    var dead = new TreeSet<NodeName>();
+    for (NodeName node : counted.aside()) {
+      long since = asideSince.computeIfAbsent(node, _ -> now);
+      peer(node).filter(it -> it.staysDead(since, now)).ifPresent(_ -> dead.add(node));
+    }
+    return new Diagnosis(counted.sick(), counted.aside(), dead);
   }
 
   private Jury chooseJury() {

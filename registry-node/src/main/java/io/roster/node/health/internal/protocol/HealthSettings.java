@@ -30,6 +30,11 @@ public record HealthSettings(Set<NodeName> voters, Duration unit, boolean allows
     return unit.toNanos() * 3 / 4;
   }
 
+  /** 250 ms: the longest round trip that passes for distance. A request may take four. */
+  long far() {
+    return stall() / 4;
+  }
+
   /** 4.8 s: how long a late reply, or the report of a judge, counts. */
   long window() {
     return 12 * round();

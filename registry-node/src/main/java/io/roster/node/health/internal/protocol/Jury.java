@@ -90,7 +90,7 @@ record Jury(Set<NodeName> judges, Set<NodeName> voters, Set<NodeName> nodes, Set
         >= majority() - (stands ? 1 : 0);
   }
 
-  private boolean leavesMajorities(Set<NodeName> aside) {
+  boolean leavesMajorities(Set<NodeName> aside) {
     Set<NodeName> rest = Sets.difference(up, aside);
     return rest.size() > aside.size()
         && (voters.isEmpty() || 2 * Sets.intersection(voters, rest).size() > voters.size());

@@ -17,6 +17,7 @@ final class Outages {
   private long endedAt;
   private long gap;
   private int points;
+  private int pointsIfCrash;
 
   Outages(HealthSettings times) {
     this.times = times;
@@ -33,12 +34,19 @@ final class Outages {
     boolean isSameRun = peer.incarnation() == incarnation;
     if (!isAlone || !wasAlone || gap > (isSameRun ? times.memory() : times.relapse())) {
       points = 0;
+      pointsIfCrash = 0;
     } else {
+      pointsIfCrash = gap <= times.relapse() ? points + 1 : 0;
       points += isSameRun && gap <= times.relapse() ? FLAPPING : 1;
     }
     isOut = true;
     wasAlone = isAlone;
     incarnation = peer.incarnation();
+  }
+
+  /** Only the next run of a peer shows that its outage was a crash. */
+  void wasCrash() {
+    points = pointsIfCrash;
   }
 
   void end(long now) {

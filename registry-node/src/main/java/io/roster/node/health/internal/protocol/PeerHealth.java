@@ -16,17 +16,22 @@ final class PeerHealth {
   /** So many small probes in a row do not pass a path that loses packets of any size. */
   private static final int SMALL_PROBES = 16;
 
+  /** Bytes per second. Several times those of probes, and more than a lossy link carries. */
+  private static final long BUSY_RATE = 100_000;
+
   /**
    * What a majority of the judges achieves, as this node sees it.
    *
    * @param limit a reply that takes longer is late
+   * @param traffic bytes per second
    * @param isReplying false if this node may be cut off
    */
-  record Norm(long limit, long lateness, boolean isReplying) {}
+  record Norm(long limit, long lateness, long traffic, boolean isReplying) {}
 
   final RoundTrips control;
   final RoundTrips data;
   final RoundTrips store;
+  final LinkTraffic traffic;
   boolean allowsAside = true;
   boolean isClockOff;
   boolean lacksUdp;
@@ -44,7 +49,12 @@ final class PeerHealth {
   /** The end of its start, in which it may be slow. */
   private long warmAt;
 
+  /** The fastest round trip of its current run, up to {@link HealthSettings#far}. */
+  private long distance;
+
   private long aliveUntil;
+  private long accusedAt;
+  private long probation;
   private long sickAt;
   private int relapses = -1;
   private long disputedFor;
@@ -55,20 +65,22 @@ final class PeerHealth {
     control = new RoundTrips(times, now);
     data = new RoundTrips(times, now);
     store = new RoundTrips(times, now);
+    traffic = new LinkTraffic(times.slow(), now);
     outages = new Outages(times);
     stalls = new Outages(times);
     warmAt = now + times.memory();
     aliveUntil = now;
+    distance = times.far();
     paddedAt = now;
     sickAt = now;
   }
 
   void update(Member next, long now) {
-    if (!next.id().equals(member.id())) {
-      warmAt = now + times.memory();
-    }
     if (isAlive()) {
       aliveUntil = now;
+    }
+    if (!next.id().equals(member.id())) {
+      onRestart(now);
     }
     member = next;
 
@@ -79,8 +91,21 @@ final class PeerHealth {
     }
   }
 
+  private void onRestart(long now) {
+    warmAt = now + times.memory();
+    distance = times.far();
+    outages.wasCrash();
+    if (isAccused() && accusedAt > aliveUntil && !outages.isFlapping()) {
+      accusation.clear(); // it has taken the crash for a flap
+      relapses--;
+    }
+    // It may not become ready while it is aside, and gives up after a minute.
+    probation = Math.min(probation, times.probation(1));
+  }
+
   /** A start ends soon after both Hazelcast and the links work, in either order. */
-  void onReply(long now) {
+  void onReply(long took, long now) {
+    distance = Math.min(distance, took);
     if (member.metadata().arbiterReady()) {
       warmAt = Math.min(warmAt, now + times.slow());
     }
@@ -107,12 +132,27 @@ final class PeerHealth {
     return !isUp() && now - aliveUntil > 2 * times.memory();
   }
 
+  /** Whether it is dead, and has not been alive lately and after {@code since}. */
+  boolean staysDead(long since, long now) {
+    return !isUp() && aliveUntil < Math.max(since, now - times.relapse());
+  }
+
   RoundTrips trips(ProbePath path) {
     return switch (path) {
       case CONTROL -> control;
       case DATA -> data;
       case HAZELCAST -> store;
     };
+  }
+
+  /**
+   * A later reply is late. Replies of a peer that does far more work than the others queue behind
+   * that work, and one that was never near is in another region. Neither is a fault.
+   */
+  long limit(Norm norm, long now) {
+    boolean isBusy = traffic.rate(now) > Math.max(BUSY_RATE, CONTRAST * norm.traffic);
+    return Math.max(
+        norm.limit, isBusy ? times.pause() : Math.min(distance + times.late(), times.far()));
   }
 
   long lateness(long now, long limit) {
@@ -144,19 +184,28 @@ final class PeerHealth {
     } else if (isUp()) {
       stalls.begin(member.id(), norm.lateness == 0, now);
     }
-    long lateness = lateness(now, norm.limit);
+    long lateness = lateness(now, limit(norm, now));
     disputedFor = isDisputed && lateness == 0 ? disputedFor + times.round() : 0;
     Optional<Symptom> found = harm(norm, now);
     if (found.isPresent()) {
       if (!isAccused()) {
         relapses = now - sickAt > 2 * times.probationMax() ? 0 : relapses + 1;
+        probation = times.probation(relapses);
+        accusedAt = now;
       }
       accusation.add(found.get());
       sickAt = now;
     } else if (isAccused() && lateness >= Math.max(times.pause(), 2 * norm.lateness)) {
       // Less keeps an accusation than makes one, so that a border case does not come and go.
       sickAt = now;
-    } else if (isAccused() && now - sickAt > Math.max(times.probation(relapses), outages.proof())) {
+    } else if (isAccused() && now - sickAt > Math.max(probation, outages.proof())) {
+      accusation.clear();
+    }
+  }
+
+  /** Ends its probation, unless it was sick in this round. */
+  void pardon(long now) {
+    if (sickAt < now) {
       accusation.clear();
     }
   }
@@ -167,7 +216,7 @@ final class PeerHealth {
 
   private Optional<Symptom> harm(Norm norm, long now) {
     long slow = Math.max(times.slow(), CONTRAST * norm.lateness);
-    long onLink = control.lateness(now, norm.limit);
+    long onLink = control.lateness(now, limit(norm, now));
     if (outages.isFlapping()) {
       return Optional.of(Symptom.FLAPPING);
     }
@@ -178,7 +227,7 @@ final class PeerHealth {
               || accusation.equals(Set.of(Symptom.NO_LARGE_PACKETS));
       return Optional.of(smallOnesPass ? Symptom.NO_LARGE_PACKETS : Symptom.SLOW_REPLIES);
     }
-    if (store.lateness(now, norm.limit) >= slow) {
+    if (store.lateness(now, limit(norm, now)) >= slow) {
       return Optional.of(onLink > 0 ? Symptom.SLOW_REPLIES : Symptom.SLOW_HAZELCAST);
     }
     return stalls.isFlapping() && !isAccused()

@@ -107,9 +107,7 @@ class HealthMachineTest {
   void a_node_is_set_aside_at_its_third_crash_in_a_row() {
     for (int crash = 1; crash <= 3; crash++) {
       assertThat(cluster.everSick).isEmpty();
-      cluster.cut(2, 4_000);
-      cluster.network = JudgedCluster.WELL;
-      cluster.restart(2, true);
+      crashAndRestart(2);
       cluster.run(5_000);
     }
 
@@ -270,6 +268,109 @@ class HealthMachineTest {
     cluster.run(2_000);
 
     assertThat(probes).as("five probes and five replies for each peer").hasSizeBetween(16, 20);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 3, 2, 0", "3, 0, 0, 1", "5, 3, 0, 2", "30, 3, 2, 1"})
+  void a_node_that_is_well_again_makes_room_for_a_sick_one(
+      int nodes, int voters, int well, int sick) {
+    cluster = new JudgedCluster(nodes, voters, 1);
+    relapse(well, 3);
+    cluster.afflict(sick, SLOW);
+    cluster.run(8_000);
+
+    assertThat(cluster.all()).allMatch(it -> cluster.at(it).aside().equals(Set.of(name(sick))));
+    cluster.heal(sick);
+    assertThat(timeToReturn()).isLessThan(20_000);
+  }
+
+  @Test
+  void a_restarted_node_returns_before_its_start_times_out_but_keeps_its_record() {
+    relapse(2, 3);
+    crashAndRestart(2);
+    assertThat(timeToReturn()).isBetween(10_000L, 26_000L);
+
+    relapse(2, 0);
+    cluster.heal(2);
+    assertThat(timeToReturn()).isGreaterThan(90_000);
+  }
+
+  @Test
+  void a_crash_soon_after_a_split_does_not_hold_up_the_restart() {
+    cluster.cut(2, 4_000);
+    cluster.heal(2);
+    cluster.run(5_000);
+    crashAndRestart(2);
+
+    assertThat(timeToReturn()).isLessThanOrEqualTo(1_500);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 3, 2", "3, 0, 0", "30, 3, 20"})
+  void a_node_that_has_always_been_far_away_is_not_sick(int nodes, int voters, int far) {
+    cluster = new JudgedCluster(nodes, voters, 1);
+    cluster.afflict(far, (_, _, _, _) -> 110);
+    cluster.run(10);
+    cluster.restart(far, true);
+    cluster.run(40_000);
+    assertThat(cluster.everSick).isEmpty();
+
+    cluster.afflict(far, SLOW);
+    cluster.restart(far, true);
+    cluster.run(10_000);
+    assertAside(far, Symptom.SLOW_REPLIES);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "400000, 2000, 250, false",
+    "400000, 2000, 600, true",
+    "400000, 300000, 250, true",
+    "50000, 2000, 250, true"
+  })
+  void only_a_node_with_far_more_traffic_than_the_others_may_reply_later(
+      long itsRate, long otherRate, long delay, boolean isSick) {
+    cluster.afflict(2, (_, _, _, _) -> delay);
+    for (int half = 1; half <= 30; half++) {
+      for (int judge = 0; judge < 2; judge++) {
+        cluster.input(judge, 0, new HealthInput.Moved(name(2), half * itsRate / 2));
+        cluster.input(judge, 0, new HealthInput.Moved(name(1 - judge), half * otherRate / 2));
+      }
+      cluster.run(500);
+    }
+    assertThat(cluster.everSick.contains(name(2))).isEqualTo(isSick);
+
+    cluster.run(8_000);
+    assertAside(2, Symptom.SLOW_REPLIES);
+  }
+
+  @Test
+  void a_node_that_is_aside_counts_as_dead_unless_it_keeps_returning() {
+    for (int outage = 1; outage <= 3; outage++) {
+      cluster.heal(2);
+      cluster.run(3_000);
+      cluster.cut(2, 3_000);
+      assertThat(cluster.at(0).dead().contains(name(2))).isEqualTo(outage == 2);
+    }
+    cluster.run(10_000);
+
+    assertThat(cluster.at(0).dead()).containsExactly(name(2));
+  }
+
+  /** Leaves the node sick and aside, after so many earlier verdicts. */
+  private void relapse(int node, int earlier) {
+    for (int i = 0; i <= earlier; i++) {
+      cluster.heal(node);
+      var _ = timeToReturn();
+      cluster.afflict(node, SLOW);
+      cluster.run(5_000);
+    }
+  }
+
+  private void crashAndRestart(int node) {
+    cluster.cut(node, 4_000);
+    cluster.network = JudgedCluster.WELL;
+    cluster.restart(node, true);
   }
 
   private long timeToReturn() {
