@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -66,11 +67,16 @@ abstract class SimCluster {
 
   /** Two seeds of three shrink most limits, each to at most eight times its least size. */
   static ProtocolLimits limitsOf(long seed) {
-    long mixed = SplitMix.next(seed);
-    return (usual, least) -> {
-      int doublings = Math.floorMod(SplitMix.next(mixed + 31L * usual + least), 5);
-      return mixed % 3 == 0 || doublings == 4 ? usual : Math.min(usual, least << doublings);
-    };
+    var random = new SplittableRandom(SplitMix.next(seed));
+    if (random.nextInt(3) == 0) {
+      return ProtocolLimits.USUAL;
+    }
+    // Drawn in the order of use, because some usual sizes depend on the heap, and a run must not.
+    var sizes = new HashMap<Long, Integer>();
+    return (usual, least) ->
+        sizes.computeIfAbsent(
+            (long) usual << 32 | least,
+            _ -> random.nextInt(5) == 0 ? usual : Math.min(usual, least << random.nextInt(4)));
   }
 
   private static NodeName name(int index) {

@@ -2,6 +2,7 @@ package io.roster.node.names.internal.gate;
 
 import com.google.common.collect.Lists;
 import io.roster.core.identity.NodeId;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.quorum.internal.protocol.GateEffect;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
@@ -19,6 +20,11 @@ final class GateOutbox {
 
   private final Map<NodeId, List<Question>> questions = new LinkedHashMap<>();
   private final Map<NodeId, List<Ownership>> ownerships = new LinkedHashMap<>();
+  private final int batchMax;
+
+  GateOutbox(ProtocolLimits limits) {
+    batchMax = limits.of(BATCH_MAX, 1);
+  }
 
   void ask(NodeId peer, Question question) {
     questions.computeIfAbsent(peer, _ -> new ArrayList<>()).add(question);
@@ -44,13 +50,13 @@ final class GateOutbox {
     flush(questions, QuorumMessage.Ask::new, effects);
   }
 
-  private static <T> void flush(
+  private <T> void flush(
       Map<NodeId, List<T>> byPeer,
       Function<List<T>, QuorumMessage> message,
       List<NamesEffect> effects) {
     byPeer.forEach(
         (peer, all) ->
-            Lists.partition(all, BATCH_MAX).stream()
+            Lists.partition(all, batchMax).stream()
                 .map(batch -> new GateEffect.Send(peer, message.apply(batch)))
                 .forEach(send -> effects.add(new NamesEffect.OfGate(send))));
     byPeer.clear();

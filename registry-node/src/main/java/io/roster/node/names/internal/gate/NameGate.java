@@ -72,7 +72,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   private final Inquiries inquiries;
   private final Checkpoints checkpoints;
   private final DoubtUpkeep doubts;
-  private final GateOutbox outbox = new GateOutbox();
+  private final GateOutbox outbox;
   private final List<NamesEffect> effects = new ArrayList<>();
 
   /** Only the first applicant for a name is past {@link Step#QUEUED}. */
@@ -116,6 +116,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     this.voters = voters;
     mayReply = !voters.contains(self.name());
     this.table = table;
+    outbox = new GateOutbox(table.table().limits);
     interests = new Interests(table.table());
     inquiries = new Inquiries(self, voters, interests, outbox);
     checkpoints = new Checkpoints(table);
