@@ -283,6 +283,9 @@ final class LeaseReplication {
       }
     } else if (isHost(from, record.get(), end)
         || (isBidding(record.get()) && !peers.isAside(from))) {
+      if (isBidding(record.get())) {
+        peers.broadcast(end); // those that have promised would wait for this node for ever
+      }
       records.apply(end);
     }
   }
