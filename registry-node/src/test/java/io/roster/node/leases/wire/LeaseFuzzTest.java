@@ -81,7 +81,7 @@ class LeaseFuzzTest {
               new Merged(),
               new Mark(4),
               new Seen(4),
-              new Call(-1, new Renew("id"), 6),
+              new Call(-1, new Renew("id"), 6, Optional.empty()),
               new Offer(1, KEY, TERM, 2),
               new Answer(1, new Granted(9)))
           .map(message -> new LeaseBatch(7, 1, 2, 3, 4, -1, true, List.of(message)))

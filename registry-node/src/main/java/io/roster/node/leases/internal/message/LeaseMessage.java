@@ -78,8 +78,14 @@ public sealed interface LeaseMessage {
 
   record Seen(long round) implements LeaseMessage {}
 
-  /** A request for the host. It fails if its name was released after the version {@code since}. */
-  record Call(long id, OfLease request, long since) implements LeaseMessage {}
+  /**
+   * A request for the host. It fails if its name was released after the version {@code since}.
+   *
+   * @param term the only term that may serve a change. When that is over, the sender repeats the
+   *     change elsewhere, so a delayed copy could undo later ones. Empty from an older node
+   */
+  record Call(long id, OfLease request, long since, Optional<LeaseTerm> term)
+      implements LeaseMessage {}
 
   /** Asks the receiver to adopt a lease of a leaving node. */
   record Offer(long id, LeaseKey key, LeaseTerm term, long remainingNanos)

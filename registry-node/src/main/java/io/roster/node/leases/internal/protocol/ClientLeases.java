@@ -303,12 +303,14 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       case Merged() -> channel.downloads.whenIdle(() -> merged(from));
       case Mark(long round) -> rounds.marked(channel, round);
       case Seen(long round) -> rounds.seen(channel, round);
-      case Call(long id, OfLease request, long since) ->
-          router.serve(
-              LeaseKey.of(request.lease()),
-              request,
-              since,
-              reply -> peers.send(from, new Answer(id, reply)));
+      case Call(long id, OfLease request, long since, Optional<LeaseTerm> term) -> {
+        var key = LeaseKey.of(request.lease());
+        if (term.isEmpty() || term.equals(hosted.find(key).map(it -> it.writer.term))) {
+          router.serve(key, request, since, reply -> peers.send(from, new Answer(id, reply)));
+        } else {
+          peers.send(from, new Answer(id, LeaseReplies.NOT_HERE));
+        }
+      }
       case Offer offer ->
           hosted.offered(offer, reply -> peers.send(from, new Answer(offer.id(), reply)));
       case Answer(long id, RegistryReply reply) -> calls.answered(id, reply);

@@ -9,6 +9,8 @@ import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryWire;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseMessage.Call;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -27,9 +29,14 @@ final class LeaseCalls {
   }
 
   /** Returns the id for {@link #abandon}. The node must be linked. */
-  long call(NodeId node, OfLease request, long since, Consumer<RegistryReply> then) {
+  long call(
+      NodeId node,
+      OfLease request,
+      long since,
+      Optional<LeaseTerm> term,
+      Consumer<RegistryReply> then) {
     if (!peers.isOld(node)) {
-      return send(node, id -> new Call(id, request, since), then);
+      return send(node, id -> new Call(id, request, since, term), then);
     }
     long id = pending.add(node, () -> noReply(node), then);
     effects.accept(new ClientLeaseEffect.SendToOld(node, new RegistryWire.Forwarded(id, request)));

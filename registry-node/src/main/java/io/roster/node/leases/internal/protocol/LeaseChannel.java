@@ -230,7 +230,7 @@ final class LeaseChannel {
       case Delivered end ->
           128 + end.gone().bytes() + end.copy().map(LeaseChannel::bytes).orElse(0);
       case Grant grant -> grant.name().bytes();
-      case Call(_, Acquire acquire, _) -> LeasedName.bytes(acquire.name(), acquire.metadata());
+      case Call(_, Acquire acquire, _, _) -> LeasedName.bytes(acquire.name(), acquire.metadata());
       case Copy copy ->
           128 + 64 * copy.history().size() + copy.origin().map(LeaseOrigin::bytes).orElse(0);
       case End end -> 128 + 64 * end.history().size();

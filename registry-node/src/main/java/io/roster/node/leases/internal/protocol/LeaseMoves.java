@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -162,6 +163,7 @@ final class LeaseMoves {
               node,
               offer,
               LeaseRouter.ALWAYS,
+              Optional.empty(),
               reply -> {
                 if (reply instanceof Opened(_, Pid successor)) {
                   record.movedTo = node;
@@ -170,6 +172,7 @@ final class LeaseMoves {
                           node,
                           new Settle(id),
                           LeaseRouter.ALWAYS,
+                          Optional.empty(),
                           _ -> stop(new ExitReason.Moved(successor)));
                 } else if (reply instanceof Failed failed && failed.problem() == Problem.UNKNOWN) {
                   stop(

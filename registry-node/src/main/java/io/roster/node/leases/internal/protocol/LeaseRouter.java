@@ -267,6 +267,7 @@ final class LeaseRouter {
               node,
               request,
               since,
+              Optional.ofNullable(term).filter(_ -> request instanceof Change),
               result -> {
                 Objects.requireNonNull(timer).cancel();
                 mayHaveRun = hadRun || !(peers.isOld(node) && result instanceof Elsewhere);
