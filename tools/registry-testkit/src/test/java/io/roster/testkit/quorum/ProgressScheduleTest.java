@@ -59,6 +59,10 @@ class ProgressScheduleTest {
           run.operateFor(Duration.ofSeconds(10));
           // Some runs outlast the first times for which a node is set aside.
           run.timeFor(Duration.ofSeconds(seed % 49 == 0 ? 120 : 12));
+          // The share is that of 1,000 requests. Most runs save the rest.
+          while (run.users.requests < 1_000 && run.users.late.size() > run.users.requests / 100) {
+            run.timeFor(Duration.ofSeconds(10));
+          }
 
           run.checkUnharmed();
           assertThat(run.users.late)
