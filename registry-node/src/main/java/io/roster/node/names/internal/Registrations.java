@@ -360,6 +360,7 @@ final class Registrations {
       case StoreAnswer.Indeterminate(String detail) -> {
         attempt.uncertain = true;
         pause(attempt, detail);
+        attempt.untilNanos = state.nowNanos; // the store has waited, so the next tick repeats it
       }
       case StoreAnswer.Ended _, StoreAnswer.Released() ->
           throw new IllegalStateException("invariant: unexpected result of Take: " + answer);
