@@ -96,7 +96,8 @@ class HealthMachineTest {
     for (int stall = 1; stall <= 2; stall++) {
       assertThat(cluster.everSick).isEmpty();
       long end = cluster.now + 1_700;
-      cluster.afflict(2, (_, _, _, _) -> Math.max(1, end - cluster.now));
+      cluster.afflict(
+          2, (_, _, path, _) -> path == ProbePath.CONTROL ? Math.max(1, end - cluster.now) : 1);
       cluster.run(6_000);
     }
 
