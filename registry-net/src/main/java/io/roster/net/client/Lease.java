@@ -68,6 +68,9 @@ public final class Lease implements AutoCloseable {
   /** The regular renewals that were sent since the last confirmation arrived. */
   private final AtomicInteger unconfirmed = new AtomicInteger();
 
+  /** {@link RegistryCalls#confirmations} at the last regular renewal. */
+  private final AtomicLong seenConfirmations = new AtomicLong();
+
   private final AtomicBoolean isRepeatDue = new AtomicBoolean();
 
   /** When the last confirmed renewal was sent. The node counts from later, when that arrived. */
@@ -269,10 +272,15 @@ public final class Lease implements AutoCloseable {
     if (!isAlive()) {
       return;
     }
-    // A node that answers heartbeats can still be unable to reply.
+    // A node that answers heartbeats can still be unable to reply. One that confirms other leases
+    // is
+    // only busy, and says so if it cannot serve this one.
+    long confirmations = calls.confirmations.get();
+    boolean isSilent = seenConfirmations.getAndSet(confirmations) == confirmations;
     if (unconfirmed.getAndIncrement() >= 2
-        && untilExpiry().compareTo(ttl.minus(ttl.dividedBy(4))) < 0) {
-      calls.moveOn();
+        && untilExpiry().compareTo(ttl.minus(ttl.dividedBy(4))) < 0
+        && isSilent
+        && calls.moveOn()) {
       repeatRenewal();
     }
     batch.add(renewal());
@@ -291,6 +299,7 @@ public final class Lease implements AutoCloseable {
           } else {
             lastFailure = "";
             unconfirmed.set(0);
+            calls.confirmations.incrementAndGet();
             renewedNanos.updateAndGet(last -> sentNanos - last > 0 ? sentNanos : last);
           }
           if (RegistryCalls.isTemporary(reply)) {

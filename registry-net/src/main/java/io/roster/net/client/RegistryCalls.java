@@ -1,6 +1,7 @@
 package io.roster.net.client;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import io.roster.core.server.CallFailure;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -36,9 +38,17 @@ final class RegistryCalls {
   static final Duration RETRY = Duration.ofMillis(100);
   static final Duration POLL = Duration.ofMillis(5);
 
+  private static final int MANY = 100;
+  private static final Duration SETTLING_EACH = Duration.ofMillis(5);
+  private static final Duration SETTLING_MAX = Duration.ofSeconds(3);
+
   final Timers timers;
   final boolean isInNode;
   final SharedRenewals renewals;
+
+  /** Counts the confirmed renewals of all leases. */
+  final AtomicLong confirmations = new AtomicLong();
+
   final WatchPolls polls = new WatchPolls(request -> send(request, TIMEOUT));
   final WatchRestarts restarts = new WatchRestarts();
 
@@ -51,6 +61,7 @@ final class RegistryCalls {
   private final BooleanSupplier isOnIoThread;
   private final ChangeWindow changes = new ChangeWindow();
   private final AtomicLong watches = new AtomicLong();
+  private final AtomicBoolean isSettling = new AtomicBoolean();
   private volatile boolean isClosed;
 
   RegistryCalls(
@@ -137,7 +148,7 @@ final class RegistryCalls {
                       ? all.stream().anyMatch(RegistryCalls::isTemporary)
                       : isTemporary(reply);
               if (hasFailed && blamesNode(request)) {
-                moveOn.run();
+                var unused = tryMove(moveOn);
               }
               return reply;
             });
@@ -151,9 +162,26 @@ final class RegistryCalls {
             || request instanceof RegistryRequest.PollAll);
   }
 
-  /** Looks for another node, because this one does not reply. */
-  void moveOn() {
-    departure.get().run();
+  /** Looks for another node, because this one does not reply. Returns false if it is too soon. */
+  boolean moveOn() {
+    return tryMove(departure.get());
+  }
+
+  /**
+   * A move brings all leases and watches to the next node, which then seems slow too. So a client
+   * with many of them gives it time.
+   */
+  private boolean tryMove(Runnable move) {
+    int resources = closers.size();
+    if (resources >= MANY) {
+      if (!isSettling.compareAndSet(false, true)) {
+        return false;
+      }
+      Duration time = Comparators.min(SETTLING_EACH.multipliedBy(resources), SETTLING_MAX);
+      timers.after(time, () -> isSettling.set(false));
+    }
+    move.run();
+    return true;
   }
 
   private RegistryReply replyOf(Result result) {

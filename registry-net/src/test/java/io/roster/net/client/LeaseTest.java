@@ -126,6 +126,31 @@ class LeaseTest {
   }
 
   @Test
+  void a_client_stays_on_a_node_that_confirms_some_of_its_leases() {
+    var _ = List.of(open(), open());
+    var outcomes = List.<RegistryReply>of(new Done(), new RegistryReply.Pending());
+    replies.put(RenewAll.class, completedFuture(reply(new Renewed(outcomes))));
+    replies.put(Renew.class, new CompletableFuture<>());
+
+    advance(8);
+
+    assertThat(moves).isZero();
+  }
+
+  @Test
+  void a_client_with_many_leases_gives_the_next_node_time() {
+    for (int i = 0; i < 1_000; i++) {
+      calls.track(open(), () -> completedFuture(true));
+    }
+    replies.put(RenewAll.class, new CompletableFuture<>());
+
+    advance(5);
+    assertThat(moves).isOne();
+    advance(3);
+    assertThat(moves).isEqualTo(2);
+  }
+
+  @Test
   void an_older_node_gets_single_renewals_without_a_delay() {
     var leases = List.of(open(), open());
     replies.put(RenewAll.class, completedFuture(reply(new Failed(Problem.INVALID, "unknown"))));

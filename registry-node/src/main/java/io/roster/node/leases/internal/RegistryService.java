@@ -15,6 +15,7 @@ import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Open;
+import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.node.groups.Groups;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
@@ -43,6 +44,7 @@ public final class RegistryService implements AutoCloseable {
   private final LeasePart leases;
   private final Allowance acquisitions;
   private final Allowance otherRequests;
+  private final RenewalQueue renewals = new RenewalQueue(this::admit);
   private final NameDirectory directory;
 
   /** The parts of a node that the leases and lookups use. */
@@ -131,6 +133,10 @@ public final class RegistryService implements AutoCloseable {
     if (!LeaseIds.isWellFormed(request.lease())) {
       return completedFuture(new Failed(Problem.ENDED, "this is not the id of a lease"));
     }
+    return request instanceof Renew renew ? renewals.submit(renew) : admit(request);
+  }
+
+  private CompletableFuture<RegistryReply> admit(OfLease request) {
     // A node without room must still renew and release.
     Allowance room = request instanceof Acquire ? acquisitions : otherRequests;
     int bytes =

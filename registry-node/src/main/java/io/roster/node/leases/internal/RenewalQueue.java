@@ -1,0 +1,87 @@
+package io.roster.node.leases.internal;
+
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest.Renew;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Keeps a busy node from getting more work the later it is. Holders go on renewing while they get
+ * no reply, so the renewals of a lease that arrive during one share the next. They cannot share the
+ * running one, because a holder counts from when it has sent its own. Thread-safe.
+ */
+final class RenewalQueue {
+  /** Below this, renewals overlap, which a short lease on a slow network needs. */
+  static final int BUSY = 512;
+
+  /** A Java client sends fewer in the time that a renewal can take. */
+  static final int WAITING_MAX = 256;
+
+  private final Function<Renew, CompletableFuture<RegistryReply>> leases;
+
+  // Guarded by this.
+  private final Map<Renew, OfLease> byLease = new HashMap<>();
+  private int running;
+
+  private static final class OfLease {
+    final List<CompletableFuture<RegistryReply>> waiting = new ArrayList<>();
+    int running;
+  }
+
+  RenewalQueue(Function<Renew, CompletableFuture<RegistryReply>> leases) {
+    this.leases = leases;
+  }
+
+  CompletableFuture<RegistryReply> submit(Renew request) {
+    var result = new CompletableFuture<RegistryReply>();
+    OfLease lease;
+    synchronized (this) {
+      lease = byLease.computeIfAbsent(request, _ -> new OfLease());
+      if (lease.waiting.size() >= WAITING_MAX) {
+        String detail = "the limit of " + WAITING_MAX + " waiting renewals of a lease is reached";
+        return CompletableFuture.completedFuture(new Failed(Problem.FULL, detail));
+      }
+      if (lease.running > 0 && running >= BUSY) {
+        lease.waiting.add(result);
+        return result;
+      }
+      lease.running++;
+      running++;
+    }
+    run(request, lease, List.of(result));
+    return result;
+  }
+
+  private void run(Renew request, OfLease lease, List<CompletableFuture<RegistryReply>> results) {
+    var _ =
+        leases
+            .apply(request)
+            .thenAccept(
+                reply -> {
+                  var next = takeNext(request, lease);
+                  results.forEach(result -> result.complete(reply));
+                  if (!next.isEmpty()) {
+                    run(request, lease, next);
+                  }
+                });
+  }
+
+  private synchronized List<CompletableFuture<RegistryReply>> takeNext(
+      Renew request, OfLease lease) {
+    var next = List.copyOf(lease.waiting);
+    lease.waiting.clear();
+    if (next.isEmpty()) {
+      running--;
+      if (--lease.running == 0) {
+        byLease.remove(request);
+      }
+    }
+    return next;
+  }
+}

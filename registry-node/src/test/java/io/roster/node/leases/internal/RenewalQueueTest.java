@@ -1,0 +1,56 @@
+package io.roster.node.leases.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Done;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryRequest.Renew;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class RenewalQueueTest {
+  private final List<CompletableFuture<RegistryReply>> started = new ArrayList<>();
+  private final RenewalQueue queue =
+      new RenewalQueue(
+          _ -> {
+            started.add(new CompletableFuture<>());
+            return started.getLast();
+          });
+
+  @Test
+  void on_a_busy_node_the_later_renewals_of_a_lease_share_one_that_starts_after_them() {
+    var _ = renew("other", RenewalQueue.BUSY);
+    var first = renew("a", 1);
+    var later = renew("a", RenewalQueue.WAITING_MAX);
+    assertThat(renew("a", 1).getFirst()).isCompletedWithValueMatching(it -> it instanceof Failed);
+    assertThat(started).hasSize(RenewalQueue.BUSY + 1);
+
+    started.getLast().complete(new Done());
+    assertThat(first).allMatch(CompletableFuture::isDone);
+    assertThat(later).noneMatch(CompletableFuture::isDone);
+
+    started.getLast().complete(new Done());
+    assertThat(later).allMatch(CompletableFuture::isDone);
+    assertThat(started).hasSize(RenewalQueue.BUSY + 2);
+  }
+
+  @Test
+  void renewals_overlap_again_when_the_node_has_caught_up() {
+    var _ = renew("a", RenewalQueue.BUSY + 10);
+    while (!started.isEmpty()) {
+      started.removeFirst().complete(new Done());
+    }
+
+    var _ = renew("a", RenewalQueue.BUSY);
+
+    assertThat(started).hasSize(RenewalQueue.BUSY);
+  }
+
+  private List<CompletableFuture<RegistryReply>> renew(String lease, int times) {
+    return Stream.generate(() -> queue.submit(new Renew(lease))).limit(times).toList();
+  }
+}
