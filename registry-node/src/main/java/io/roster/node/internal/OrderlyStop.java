@@ -47,6 +47,7 @@ final class OrderlyStop {
     for (Pid root : roots(system)) {
       if (!isSpared.test(root)
           && !callers.contains(root)
+          && system.info(root).isPresent() // a stop would follow it if it has moved
           && system.stop(root, reason, restOf.apply(mostOf(timeout))).isEmpty()) {
         late.add(root);
       }

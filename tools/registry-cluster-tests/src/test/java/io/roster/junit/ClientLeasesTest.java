@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.naming.Registration;
+import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Changes;
 import io.roster.net.wire.RegistryReply.Done;
@@ -94,6 +95,23 @@ class ClientLeasesTest {
     await()
         .atMost(TIMEOUT)
         .until(() -> on("c").directory().name("svc").isEmpty() && budget("a").usedBytes() == 0);
+  }
+
+  @Test
+  void a_lease_outlasts_the_stop_of_its_former_node_that_has_followed_its_move() {
+    var opened = (Opened) result(on("b").open(TTL));
+    assertThat(ask("b", name(opened.lease(), "svc"))).isInstanceOf(Granted.class);
+    var leaving = new ExitReason.NodeLeaving(cluster.node("a").id().name());
+
+    assertThat(cluster.node("a").system().stop(opened.owner(), leaving, TIMEOUT)).contains(leaving);
+
+    await()
+        .atMost(TIMEOUT)
+        .until(
+            () -> {
+              assertThat(ask("b", new Renew(opened.lease()))).isEqualTo(new Done());
+              return !on("c").directory().name("svc").orElseThrow().owner().equals(opened.owner());
+            });
   }
 
   @Test

@@ -288,7 +288,9 @@ final class HostedLeases {
     find(process)
         .ifPresent(
             lease -> {
-              if (reason instanceof ExitReason.QuorumLost) {
+              // The stop of a leaving node can follow a lease that has just moved here.
+              if (reason instanceof ExitReason.QuorumLost
+                  || reason instanceof ExitReason.NodeLeaving) {
                 resign(lease);
               } else {
                 lease.exited(why);
