@@ -9,6 +9,7 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.health.internal.protocol.Diagnosis;
 import io.roster.node.health.internal.protocol.Symptom;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -30,7 +31,9 @@ class JudgesIT {
                 NodeOptions.loopback("c", HostPort.of(a.gossipAddress())).withSetAside(false))) {
       for (var judge : List.of(a, b)) {
         SickNodes.of(judge.system())
-            .probeStoreWith(peer -> peer.equals(name) ? new CompletableFuture<>() : null);
+            .probeStoreWith(
+                peer ->
+                    peer.equals(name) ? CompletableFuture.failedFuture(new IOException()) : null);
       }
 
       Diagnosis told =

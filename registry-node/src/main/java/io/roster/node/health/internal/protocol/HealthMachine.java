@@ -160,6 +160,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
   }
 
   private void onStore(PeerHealth peer, HealthInput.Outcome outcome) {
+    peer.awaitsStore &= outcome == HealthInput.Outcome.SKIPPED;
     RoundTrips trips = peer.store;
     switch (outcome) {
       case REPLIED -> trips.replied(now, peer.limit(norm, now));
@@ -225,7 +226,8 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
 
   /**
    * If only the link between two nodes is bad, neither gets a majority, yet one has to yield. The
-   * other judges then side with a judge against another node, and else with the first by name.
+   * other judges then side with a judge against another node, and else with the first by name. A
+   * judge that doubts several nodes is the likelier cause itself.
    */
   private boolean isDisputed(NodeName node) {
     for (var entry : heard.entrySet()) {
@@ -233,6 +235,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
       Opinion its = entry.getValue().opinion;
       if (its.accuses(node)
           && its.doubted().contains(node)
+          && its.doubted().stream().allMatch(it -> it.equals(node) || its.aside().contains(it))
           && !its.of(node).contains(Symptom.BAD_LINK)
           && (!jury.judges().contains(node) || judge.compareTo(node) < 0)
           && peer(judge).filter(it -> !it.isAccused() && lateness(it) == 0).isPresent()) {

@@ -37,6 +37,9 @@ final class PeerHealth {
   boolean lacksUdp;
   long paddedAt;
 
+  /** It was seen starting, and either its Hazelcast member or this node's has yet to join. */
+  boolean awaitsStore;
+
   private final HealthSettings times;
   private final Outages outages;
 
@@ -83,6 +86,7 @@ final class PeerHealth {
       onRestart(now);
     }
     member = next;
+    awaitsStore |= !member.metadata().arbiterReady();
 
     if (isAlive()) {
       outages.end(now);
@@ -103,10 +107,10 @@ final class PeerHealth {
     probation = Math.min(probation, times.probation(1));
   }
 
-  /** A start ends soon after both Hazelcast and the links work, in either order. */
+  /** A start ends soon after Hazelcast and the links work at both ends. */
   void onReply(long took, long now) {
     distance = Math.min(distance, took);
-    if (member.metadata().arbiterReady()) {
+    if (member.metadata().arbiterReady() && !awaitsStore) {
       warmAt = Math.min(warmAt, now + times.slow());
     }
   }
@@ -237,7 +241,7 @@ final class PeerHealth {
 
   Set<Symptom> symptoms() {
     var all = EnumSet.copyOf(accusation);
-    if (disputedFor >= times.slow()) {
+    if (!isAccused() && disputedFor >= times.slow()) {
       all.add(Symptom.BAD_LINK);
     }
     if (isUp() && lacksUdp) {

@@ -358,6 +358,40 @@ class HealthMachineTest {
     assertThat(cluster.at(0).dead()).containsExactly(name(2));
   }
 
+  @Test
+  void the_founder_is_not_judged_while_its_judges_still_join_it() {
+    var ready = JudgedCluster.metadata(HealthMessage.PROTOCOL);
+    cluster.storeOutcome = HealthInput.Outcome.SKIPPED;
+    cluster.run(1_000);
+    cluster.startsWith(0, ready.withArbiterReady(false));
+    cluster.gossip(0, MemberState.ALIVE);
+    cluster.afflict(0, SLOW);
+    cluster.run(15_000);
+    assertThat(cluster.everSick).isEmpty();
+
+    cluster.storeOutcome = HealthInput.Outcome.REPLIED;
+    cluster.run(8_000);
+    assertAside(0, Symptom.SLOW_REPLIES);
+  }
+
+  @Test
+  void a_judge_that_finds_several_nodes_slow_gets_none_of_them_set_aside() {
+    cluster = new JudgedCluster(7, 3, 1);
+    cluster.afflict(0, (from, to, _, _) -> Math.max(from, to) >= 5 ? 300 : 1);
+    cluster.run(10_000);
+
+    assertThat(cluster.everSick).doesNotContain(name(5), name(6));
+  }
+
+  @Test
+  void a_node_whose_links_recover_one_by_one_gets_no_further_symptom() {
+    relapse(2, 0);
+    cluster.afflict(2, (from, to, _, _) -> from == 0 || to == 0 ? 150 : 1);
+    cluster.run(10_000);
+
+    assertThat(cluster.at(0).lines()).containsExactly("n102 is sick and set aside: slow replies");
+  }
+
   /** Leaves the node sick and aside, after so many earlier verdicts. */
   private void relapse(int node, int earlier) {
     for (int i = 0; i <= earlier; i++) {

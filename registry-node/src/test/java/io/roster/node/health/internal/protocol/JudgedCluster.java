@@ -39,6 +39,7 @@ final class JudgedCluster {
   final long[] clockOffset;
   final int[] sent;
   Network network = WELL;
+  Outcome storeOutcome = Outcome.REPLIED;
   long now;
 
   private final Random random;
@@ -206,7 +207,7 @@ final class JudgedCluster {
           long delay =
               network.delay(node, index(peer), ProbePath.HAZELCAST, 0)
                   + network.delay(index(peer), node, ProbePath.HAZELCAST, 0);
-          input(node, delay, new HealthInput.StoreProbed(peer, id, Outcome.REPLIED));
+          input(node, delay, new HealthInput.StoreProbed(peer, id, storeOutcome));
         }
         case HealthEffect.Publish(var diagnosis) -> {
           diagnoses[node] = diagnosis;
