@@ -126,7 +126,7 @@ final class PeerStream {
       applyOrHold(change);
     }
     wanting = incoming != null;
-    if (!hasSkipped && applied >= firstDigest) {
+    if (!hasSkipped && applied >= firstDigest && missed.isEmpty()) {
       onComplete();
     }
   }

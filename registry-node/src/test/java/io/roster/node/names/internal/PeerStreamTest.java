@@ -101,6 +101,22 @@ class PeerStreamTest {
     assertThat(sent()).isEmpty();
   }
 
+  @Test
+  void a_peer_is_not_complete_while_its_missed_changes_are_held_back() {
+    remote.hold(claim(PEER, 1));
+    stream.compare(remote.own.digest(false));
+    IntStream.rangeClosed(2, OwnStream.BATCH_MAX + 1).forEach(i -> remote.hold(claim(PEER, i)));
+    stream.compare(remote.own.digest(false));
+    var missed = remote.own.since(0);
+
+    stream.delta((Delta) missed.getFirst());
+    assertThat(state.index.table.count("")).isZero();
+    assertThat(state.index.table.isComplete(PEER)).isFalse();
+
+    stream.delta((Delta) missed.getLast());
+    assertThat(state.index.table.isComplete(PEER)).isTrue();
+  }
+
   private List<NamesMessage> sent() {
     state.outbox.flush(List.of(), List.of());
     return state.outbox.take().stream()

@@ -125,6 +125,31 @@ class DoubtsTest {
     assertThat(a.isCertain("other/")).isTrue();
   }
 
+  @Test
+  void a_node_that_has_started_doubts_all_names_until_it_has_the_leases_of_a_majority() {
+    cluster.restart(0);
+    SimQuorumNode started = cluster.nodes.getFirst();
+    started.clients.thread.pause();
+    runFor(7_000);
+    assertThat(started.status.isHeld()).isTrue();
+    assertThat(started.isCertain("")).isFalse();
+
+    started.clients.thread.resume();
+    runFor(1_500);
+    assertThat(started.isCertain("")).isTrue();
+  }
+
+  @Test
+  void a_resumed_node_doubts_all_names_even_if_its_leases_learn_late_of_the_lost_links() {
+    loseAndRegain();
+
+    a.deliver(new NamesInput.Merged(b.id, false));
+    a.deliver(new NamesInput.Merged(c.id, false));
+    runFor(1);
+
+    assertThat(a.isCertain("")).isFalse();
+  }
+
   private void loseAndRegain() {
     cluster.after(4_000, a.pause());
     runFor(7_000);

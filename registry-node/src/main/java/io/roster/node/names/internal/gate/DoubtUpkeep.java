@@ -20,9 +20,6 @@ final class DoubtUpkeep {
   private final Doubts doubts;
   private GateInput.Held lease = new GateInput.Held(Long.MIN_VALUE, Set.of(), Set.of());
 
-  /** Whether a majority may have confirmed reservations while this node lacked the quorum. */
-  private boolean lacksRecords;
-
   DoubtUpkeep(NodeId self, Set<NodeName> voters, NameTable table) {
     this.self = self;
     this.voters = voters;
@@ -35,19 +32,11 @@ final class DoubtUpkeep {
     switch (input) {
       case NamesInput.ForGate(GateInput.Held held) -> {
         lease = held;
-        // A node of an older release may have no leases of clients.
-        lacksRecords =
-            lacksRecords
-                && !isEnough(
-                    it ->
-                        table.table().reservations.isMerged(it) || !held.skippable().contains(it));
         doubts.setReach(reach());
         doubts.renewed(held.untilNanos(), held.otherHolders());
       }
-      case NamesInput.ForGate(GateInput.Lost _) -> {
-        lacksRecords = true;
-        doubts.quorumLost();
-      }
+      case NamesInput.ForGate(GateInput.Lost _) -> doubts.quorumLost();
+      case NamesInput.Merged _ -> doubts.setReach(reach());
       case NamesInput.MemberDown(NodeId node) -> {
         doubts.memberDown(node, nowNanos);
         doubts.setReach(reach());
@@ -64,10 +53,18 @@ final class DoubtUpkeep {
   }
 
   private Reach reach() {
-    if (lacksRecords || !isEnough(table::follows)) {
+    if (!isEnough(this::hasLeasesOf) || !isEnough(table::follows)) {
       return Reach.MINORITY;
     }
     return lease.otherHolders().stream().allMatch(table::follows) ? Reach.ALL : Reach.MAJORITY;
+  }
+
+  /**
+   * Only its record shows the names of a lease that waits for its adoption. A node of an older
+   * release may have no leases of clients.
+   */
+  private boolean hasLeasesOf(NodeId holder) {
+    return table.table().reservations.isMerged(holder) || !lease.skippable().contains(holder);
   }
 
   /** Whether the test holds for all holders, or with this node for a majority of the voters. */
