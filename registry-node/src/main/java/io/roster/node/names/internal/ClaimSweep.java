@@ -44,6 +44,11 @@ final class ClaimSweep {
     }
   }
 
+  /** Its adopter must continue above the stored epoch, and the store may drop a tombstone. */
+  private boolean isLeasedLock(ProcessName name) {
+    return Claim.isLock(name) && state.index.table.reservations.of(name.value()).isPresent();
+  }
+
   void step() {
     if (isIdle()) {
       return;
@@ -51,7 +56,7 @@ final class ClaimSweep {
     for (int i = 0; i < state.limits.of(STEP_ROWS, 1) && rows.hasNext(); i++) {
       for (Claim claim : state.index.removeDeparted(rows.next())) {
         state.countBulk(1); // the store has its own failover to do first
-        if (share.test(claim.name())) {
+        if (share.test(claim.name()) && !isLeasedLock(claim.name())) {
           store.releaseLater(claim.name(), claim.id());
         }
       }

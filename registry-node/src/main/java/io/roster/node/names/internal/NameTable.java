@@ -173,6 +173,11 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     registrations.hasEnded = hasEnded;
   }
 
+  /** Such a local lock has had no later holder, whatever epoch the store has. */
+  public void keepLocks(Predicate<Claim> isUnbroken) {
+    store.isUnbroken = isUnbroken;
+  }
+
   public int localOwnerCount() {
     return state.own.ownerCount();
   }

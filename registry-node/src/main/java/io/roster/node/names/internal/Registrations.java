@@ -124,7 +124,7 @@ final class Registrations {
           timedOut(attempt);
         } else if (attempt.phase == Phase.PAUSING && state.nowNanos - attempt.untilNanos >= 0) {
           decide(attempt);
-        } else if (attempt.phase == Phase.VERIFYING && state.nowNanos - attempt.untilNanos >= 0) {
+        } else if (attempt.takesSilenceForOwner() && state.nowNanos - attempt.untilNanos >= 0) {
           // The queued attempts would each wait as long for the same result.
           var holder = attempt.verifying.orElseThrow();
           confirmed(attempt, holder);
@@ -143,7 +143,7 @@ final class Registrations {
 
   private void timedOut(Attempt attempt) {
     var holder = attempt.verifying;
-    boolean held = attempt.phase == Phase.VERIFYING && holder.isPresent();
+    boolean held = attempt.takesSilenceForOwner() && holder.isPresent();
     finish(attempt, held ? attempt.taken(holder.get()) : attempt.timedOut());
   }
 
@@ -441,6 +441,11 @@ final class Registrations {
       this.request = request;
       this.name = request.name();
       this.id = id;
+    }
+
+    /** A lease ends if its name is taken, so it needs the word of the owner's node. */
+    boolean takesSilenceForOwner() {
+      return phase == Phase.VERIFYING && !(request.mode() instanceof Mode.Restore);
     }
 
     boolean isQueuedToRegister() {

@@ -66,6 +66,8 @@ final class StoreSync {
   private long pausedUntilNanos;
   private boolean paused;
 
+  Predicate<Claim> isUnbroken = _ -> false;
+
   StoreSync(TableState state) {
     lastScanNanos = state.nowNanos;
     this.state = state;
@@ -278,7 +280,9 @@ final class StoreSync {
     var current = state.own.claim(claim.name()).orElseThrow();
     switch (answer) {
       case StoreAnswer.Granted(Claim stored) -> {
-        if (stored.epoch() > current.epoch() && Claim.isLock(claim.name())) {
+        if (stored.epoch() > current.epoch()
+            && Claim.isLock(claim.name())
+            && !isUnbroken.test(current)) {
           // Another process has held the lock since, so this token is stale.
           state.lose(current, stored);
           release(claim.name(), claim.id());

@@ -123,6 +123,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     doubts = new DoubtUpkeep(self, voters, table);
     table.onRemoval(this::removed);
     table.skipVerifying(this::isLeftOver);
+    table.keepLocks(this::isUnbroken);
     this.nowNanos = nowNanos;
     scanNanos = nowNanos;
   }
@@ -411,6 +412,12 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
         && first(stored.name())
             .filter(it -> it.request.mode() instanceof Mode.Unique && !it.isTooLate)
             .isPresent();
+  }
+
+  /** No gate admits a rival of a lease, but its former hosts can leave higher epochs behind. */
+  private boolean isUnbroken(Claim own) {
+    return isInTime()
+        && table.reservation(own.name()).filter(it -> it.owner().equals(own.owner())).isPresent();
   }
 
   private void admit(Applicant applicant) {
