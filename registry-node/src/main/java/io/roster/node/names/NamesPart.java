@@ -56,6 +56,7 @@ import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.internal.QuorumLease;
 import io.roster.node.quorum.internal.QuorumPart;
+import io.roster.node.quorum.internal.protocol.GateInput;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -178,7 +179,13 @@ final class NamesPart {
   }
 
   void start() {
-    lines.start(SickNodes.of(system));
+    SickNodes sick = SickNodes.of(system);
+    lines.start(sick);
+    if (quorum.isPresent()) {
+      sick.onChange(
+          () ->
+              host.send(new NamesInput.ForGate(new GateInput.SetAside(sick.isAside(self.name())))));
+    }
     Consumer<NodeId> linkUp = peer -> host.send(new NamesInput.LinkUp(peer));
     transport.onFrames(
         Feature.NAMES, quorum.map(it -> it.start(this::receive)).orElse(this::receive));

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -141,6 +142,38 @@ class GateTest {
     assertThat(first.outcome).isNull();
 
     assertThat(outcome(first, 1_000)).isEqualTo(refused("waited for node c"));
+  }
+
+  @Test
+  void a_node_that_is_set_aside_leaves_a_contended_name_to_the_others_until_it_returns() {
+    var repairs = List.of(cluster.delay(2, 0, 700), cluster.delay(2, 1, 700));
+    c.setAside(Set.of(c.id.name()));
+    for (int turn = 0; turn < 3; turn++) {
+      a.kill(granted(register(a), 400).pid);
+      var sick = register(c);
+      runFor(800);
+      assertThat(sick.outcome).isInstanceOf(Registration.Refused.class);
+    }
+    granted(c.register(new ProcessName("own"), new Mode.Unique()), 4_000);
+
+    repairs.forEach(Runnable::run);
+    c.setAside(Set.of());
+    granted(register(c), 2_000);
+  }
+
+  @Test
+  void a_node_that_is_set_aside_takes_no_lock_soon_after_it_has_lost_the_quorum() {
+    var lock = new ProcessName(Claim.LOCK_PREFIX + "l");
+    cluster.after(4_000, c.pause());
+    runFor(6_000);
+    c.setAside(Set.of(c.id.name()));
+
+    assertThat(outcome(c.register(lock, new Mode.Unique()), 400))
+        .isInstanceOf(Registration.Refused.class);
+    granted(register(c), 400);
+
+    runFor(14_000);
+    granted(c.register(lock, new Mode.Unique()), 400);
   }
 
   @Test

@@ -192,6 +192,9 @@ final class SimQuorumNode {
 
   void setAside(Set<NodeName> aside) {
     isAside = aside.contains(id.name());
+    if (!voters.isEmpty()) {
+      names.send(new NamesInput.ForGate(new GateInput.SetAside(isAside)));
+    }
     clients.send(new ClientLeaseInput.Aside(aside));
     lines.host.send(new LineInput.Aside(aside));
   }

@@ -73,6 +73,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   private final Checkpoints checkpoints;
   private final DoubtUpkeep doubts;
   private final GateOutbox outbox;
+  private final CededNames ceded;
   private final List<NamesEffect> effects = new ArrayList<>();
 
   /** Only the first applicant for a name is past {@link Step#QUEUED}. */
@@ -121,6 +122,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     inquiries = new Inquiries(self, voters, interests, outbox);
     checkpoints = new Checkpoints(table);
     doubts = new DoubtUpkeep(self, voters, table);
+    ceded = new CededNames(table.table().limits);
     table.onRemoval(this::removed);
     table.skipVerifying(this::isLeftOver);
     table.keepLocks(this::isUnbroken);
@@ -206,6 +208,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
       checkpoints.released(claim.name(), nowNanos);
     } else {
       interests.removed(claim);
+      ceded.usedElsewhere(claim.name());
       table.table().doubts.removed(claim);
     }
   }
@@ -230,6 +233,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     switch (input) {
       case GateInput.Held held -> renewed(held);
       case GateInput.Lost() -> lost();
+      case GateInput.SetAside(boolean isAside) -> ceded.setAside(isAside);
       case GateInput.Ended() -> {
         isEnding = false;
         checkpoints.changed(nowNanos);
@@ -271,6 +275,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   private void lost() {
     lease = null;
     isEnding = true;
+    ceded.quorumLost(nowNanos);
     waiting().forEach(one -> finish(one, new Registration.Refused(one.name(), NO_QUORUM)));
     var owners = new LinkedHashSet<>(lostNames.keySet());
     for (var applicant : admitted.values()) {
@@ -324,6 +329,10 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   }
 
   private void repeat(Applicant applicant) {
+    if (ceded.covers(applicant, nowNanos) && localOwner(applicant.name()).isEmpty()) {
+      finish(applicant, new Registration.Refused(applicant.name(), CededNames.REASON));
+      return;
+    }
     applicant.retryNanos = nowNanos + REPEAT_NANOS;
     applicant.asked.clear();
     decide(applicant);
@@ -346,6 +355,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   private void asked(NodeId by, Question question) {
     lastTicket = Math.max(lastTicket, question.ticket());
     interests.asked(by, question);
+    ceded.usedElsewhere(question.name());
     var rival = first(question.name()).filter(local -> local.precedes(by, question.ticket()));
     if (rival.isPresent()) {
       rival.get().deferred.merge(by, question.ticket(), Math::max);

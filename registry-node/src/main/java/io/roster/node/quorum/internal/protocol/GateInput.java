@@ -18,6 +18,9 @@ public sealed interface GateInput {
 
   record Ended() implements GateInput {}
 
+  /** Whether this node knows that it is set aside. */
+  record SetAside(boolean isAside) implements GateInput {}
+
   record Asked(NodeId by, List<QuorumMessage.Question> questions) implements GateInput {}
 
   /** {@code isVote} if this run of a voter has granted a round, so that its silence is over. */
