@@ -95,6 +95,7 @@ final class HazelcastConfigs {
         .setAttribute(MemberAttributes.NODE, self.toString())
         .setAttribute(MemberAttributes.REPLICATES, "true")
         .setAttribute(MemberAttributes.NAME_WRITES, "true")
+        .setAttribute(MemberAttributes.FLOOR, "true")
         .setAttribute(MemberAttributes.RANGES, "true")
         .setAttribute(MemberAttributes.SHARDS, String.valueOf(HazelcastPartitions.BYTES_MAX));
     var addresses = new MemberAddresses(bound, options.advertised(bound));

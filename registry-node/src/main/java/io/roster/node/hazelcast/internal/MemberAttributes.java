@@ -20,5 +20,8 @@ public final class MemberAttributes {
    */
   public static final String SHARDS = "roster.shards";
 
+  /** Members without it run an older version that ignores the floor of dropped tombstones. */
+  public static final String FLOOR = "roster.floor";
+
   private MemberAttributes() {}
 }

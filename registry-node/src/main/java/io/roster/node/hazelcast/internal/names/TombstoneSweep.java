@@ -9,6 +9,7 @@ import com.hazelcast.spi.impl.PartitionSpecificRunnable;
 import io.roster.core.internal.log.Loggers;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
+import io.roster.node.hazelcast.internal.MemberAttributes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,11 +29,16 @@ final class TombstoneSweep implements Runnable {
   /** A tombstone is at least so much shorter than the record that it replaces. */
   private static final int SHRINK_BYTES = 16;
 
+  /** An older member ignores the floor. This holds about the 100,000 that it keeps itself. */
+  private static final int BESIDE_OLDER_BYTES = 32 << 20;
+
   private final HazelcastInternals member;
   private final String map;
 
   /** Half of a replica's share. The rest is for what arrives between two trims. */
-  private final int keptBytes;
+  private final int usualBytes;
+
+  private volatile int keptBytes;
 
   private final List<Replica> replicas =
       IntStream.range(0, MemoryPartitions.COUNT).mapToObj(Replica::new).toList();
@@ -40,7 +46,7 @@ final class TombstoneSweep implements Runnable {
   TombstoneSweep(HazelcastInternals member, String map, int bytesMax) {
     this.member = member;
     this.map = map;
-    keptBytes = bytesMax / MemoryPartitions.COUNT / 2;
+    usualBytes = bytesMax / MemoryPartitions.COUNT / 2;
   }
 
   @Override
@@ -55,8 +61,12 @@ final class TombstoneSweep implements Runnable {
     }
   }
 
-  private boolean startTrims() {
+  boolean startTrims() {
     try {
+      keptBytes =
+          member.doAllHave(MemberAttributes.FLOOR)
+              ? usualBytes
+              : Math.max(usualBytes, BESIDE_OLDER_BYTES / MemoryPartitions.COUNT);
       List<Replica> due = replicas.stream().filter(Replica::isDue).toList();
       for (Replica replica : due) {
         replica.isQueued = true;

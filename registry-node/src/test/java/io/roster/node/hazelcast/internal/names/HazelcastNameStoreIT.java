@@ -3,6 +3,8 @@ package io.roster.node.hazelcast.internal.names;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Maps;
+import com.hazelcast.cluster.impl.AbstractMember;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.impl.MapService;
 import io.roster.core.identity.ProcessName;
@@ -12,6 +14,7 @@ import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.hazelcast.HazelcastMembers;
 import io.roster.node.hazelcast.HazelcastOptions;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
+import io.roster.node.hazelcast.internal.MemberAttributes;
 import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.names.InMemoryCluster;
 import io.roster.node.names.claim.Claim;
@@ -194,6 +197,33 @@ public class HazelcastNameStoreIT implements NameStoreContract {
         var behind = (StoreAnswer.Granted) ask(other, take(order(i, 30_000)));
         assertThat(behind.claim().epoch()).isGreaterThan(orders.get(i).epoch());
       }
+    }
+  }
+
+  @Test
+  void more_tombstones_stay_beside_a_member_that_ignores_the_floor()
+      throws ReflectiveOperationException {
+    var member = HazelcastMembers.memberOf("a#1");
+    var field = AbstractMember.class.getDeclaredField("attributes");
+    field.setAccessible(true);
+    var other =
+        member.getCluster().getMembers().stream()
+            .filter(it -> !it.localMember())
+            .findAny()
+            .orElseThrow();
+    Object attributes = field.get(other);
+    try (var store = new HazelcastNameStore("mixed", () -> null)) {
+      store.use(member);
+      localClaims(member).forEach(claim -> ask(store, take(claim)));
+      var sweep = new TombstoneSweep(new HazelcastInternals(member), "mixed", 0);
+
+      field.set(
+          other, Maps.filterKeys(other.getAttributes(), it -> !MemberAttributes.FLOOR.equals(it)));
+      boolean trimsBesideOlder = sweep.startTrims();
+      field.set(other, attributes);
+
+      assertThat(trimsBesideOlder).isFalse();
+      assertThat(sweep.startTrims()).isTrue();
     }
   }
 
