@@ -76,6 +76,9 @@ public final class Lease implements AutoCloseable {
   /** When the last confirmed renewal was sent. The node counts from later, when that arrived. */
   private final AtomicLong renewedNanos = new AtomicLong();
 
+  /** For so long after that, a slow node gets no renewal, and has time for leases that need it. */
+  private volatile Duration respite = Duration.ZERO;
+
   private volatile String lastFailure = "";
   private volatile boolean mayHoldLock;
 
@@ -272,13 +275,17 @@ public final class Lease implements AutoCloseable {
     if (!isAlive()) {
       return;
     }
+    if (unconfirmed.get() == 0 && ttl.minus(untilExpiry()).compareTo(respite) < 0) {
+      scheduleRenewal();
+      return;
+    }
     // A node that answers heartbeats can still be unable to reply. One that confirms other leases
     // is
-    // only busy, and says so if it cannot serve this one.
+    // only busy, and says so if it cannot serve this one. Many renewals take longer.
     long confirmations = calls.confirmations.get();
     boolean isSilent = seenConfirmations.getAndSet(confirmations) == confirmations;
     if (unconfirmed.getAndIncrement() >= 2
-        && untilExpiry().compareTo(ttl.minus(ttl.dividedBy(4))) < 0
+        && untilExpiry().compareTo(ttl.minus(ttl.dividedBy(calls.awaitsManyRenewals() ? 2 : 4))) < 0
         && isSilent
         && calls.moveOn()) {
       repeatRenewal();
@@ -299,6 +306,7 @@ public final class Lease implements AutoCloseable {
           } else {
             lastFailure = "";
             unconfirmed.set(0);
+            respite = respiteAfter(Duration.ofNanos(ticker.nowNanos() - sentNanos));
             calls.confirmations.incrementAndGet();
             renewedNanos.updateAndGet(last -> sentNanos - last > 0 ? sentNanos : last);
           }
@@ -306,6 +314,11 @@ public final class Lease implements AutoCloseable {
             repeatRenewal();
           }
         });
+  }
+
+  /** Even with the gap after it, a respite ends within a quarter of the time to live. */
+  private Duration respiteAfter(Duration replyTime) {
+    return Comparators.min(replyTime.multipliedBy(3), ttl.dividedBy(4).minus(RENEWAL_GAP_MAX));
   }
 
   private void repeatRenewal() {

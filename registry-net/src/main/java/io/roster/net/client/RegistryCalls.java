@@ -50,7 +50,7 @@ final class RegistryCalls {
   final AtomicLong confirmations = new AtomicLong();
 
   final WatchPolls polls = new WatchPolls(request -> send(request, TIMEOUT));
-  final WatchRestarts restarts = new WatchRestarts();
+  final WatchRestarts restarts = new WatchRestarts(this::awaitsManyRenewals);
 
   /** What to run when the client closes. Each result completes when the nodes have confirmed. */
   private final Map<Object, Supplier<CompletableFuture<?>>> closers = new ConcurrentHashMap<>();
@@ -172,16 +172,19 @@ final class RegistryCalls {
    * with many of them gives it time.
    */
   private boolean tryMove(Runnable move) {
-    int resources = closers.size();
-    if (resources >= MANY) {
+    if (closers.size() >= MANY) {
       if (!isSettling.compareAndSet(false, true)) {
         return false;
       }
-      Duration time = Comparators.min(SETTLING_EACH.multipliedBy(resources), SETTLING_MAX);
+      Duration time = Comparators.min(SETTLING_EACH.multipliedBy(closers.size()), SETTLING_MAX);
       timers.after(time, () -> isSettling.set(false));
     }
     move.run();
     return true;
+  }
+
+  boolean awaitsManyRenewals() {
+    return renewals.unanswered() >= RegistryRequest.RenewAll.LEASES_MAX / 2;
   }
 
   private RegistryReply replyOf(Result result) {

@@ -1,11 +1,14 @@
 package io.roster.net.client;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -18,6 +21,10 @@ final class WatchRestarts {
   /** Each reader of a group also sends a request, which ends its former watch. */
   private static final int GROUP_MAX = 256;
 
+  /** How long a snapshot yields to a crowd of renewals, which can expire while a watch cannot. */
+  private static final Duration YIELD = Duration.ofMillis(100);
+
+  private final BooleanSupplier shouldYield;
   private final Semaphore turns = new Semaphore(4, true);
 
   /** The groups whose first reader waits for its turn, by prefix. Guarded by this. */
@@ -28,6 +35,10 @@ final class WatchRestarts {
       NameReader first,
       List<NameReader> others,
       CompletableFuture<Map<NameReader, List<NameEntry>>> shared) {}
+
+  WatchRestarts(BooleanSupplier shouldYield) {
+    this.shouldYield = shouldYield;
+  }
 
   /** {@code read} takes the reader's own snapshot, if it gets no other. */
   List<NameEntry> snapshot(NameReader reader, Supplier<List<NameEntry>> read) {
@@ -71,6 +82,9 @@ final class WatchRestarts {
   private List<NameEntry> inTurn(Supplier<List<NameEntry>> read) {
     turns.acquireUninterruptibly();
     try {
+      if (shouldYield.getAsBoolean()) {
+        Uninterruptibles.sleepUninterruptibly(YIELD);
+      }
       return read.get();
     } finally {
       turns.release();

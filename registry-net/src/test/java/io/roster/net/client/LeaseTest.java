@@ -145,9 +145,26 @@ class LeaseTest {
     replies.put(RenewAll.class, new CompletableFuture<>());
 
     advance(5);
-    assertThat(moves).isOne();
+    assertThat(moves).isZero();
     advance(3);
-    assertThat(moves).isEqualTo(2);
+    assertThat(moves).isOne();
+  }
+
+  @Test
+  void a_slow_node_gets_fewer_renewals_until_it_is_quick_again() {
+    replies.put(Open.class, completedFuture(reply(new Opened("id", OWNER))));
+    var lease = new Lease(calls, () -> nowNanos, Duration.ofSeconds(16), "");
+    var slow = new CompletableFuture<Result>();
+    replies.put(Renew.class, slow);
+    advance(1);
+    nowNanos = 1_900_000_000;
+    slow.complete(reply(new Done()));
+
+    advance(2);
+    assertThat(count(Renew.class)).isOne();
+    advance(3);
+    assertThat(count(Renew.class)).isEqualTo(4);
+    assertThat(lease.isAlive()).isTrue();
   }
 
   @Test

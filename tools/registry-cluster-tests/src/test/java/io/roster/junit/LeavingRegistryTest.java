@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.NodeName;
-import io.roster.core.internal.budget.ByteBudget;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Changes;
 import io.roster.net.wire.RegistryReply.Failed;
@@ -66,7 +65,7 @@ class LeavingRegistryTest {
   private List<String> otherNodesWithLeases() {
     cluster.settle();
     return Stream.of("b", "c")
-        .filter(name -> ByteBudget.of(cluster.node(name).system()).usedBytes() > 0)
+        .filter(name -> RegistryService.of(cluster.node(name).system()).leases().hosted() > 0)
         .toList();
   }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
@@ -34,6 +35,7 @@ public final class SharedRenewals {
   /** By their time. Guarded by itself. */
   private final TreeMap<Long, List<Task>> due = new TreeMap<>();
 
+  private final AtomicInteger unanswered = new AtomicInteger();
   private volatile boolean isSingly;
 
   /** {@code onReply} gets what a {@link Renew} would. */
@@ -66,6 +68,11 @@ public final class SharedRenewals {
     timers.after(delay, () -> run(latest));
   }
 
+  /** The renewals in the shared requests that have no reply yet. */
+  public int unanswered() {
+    return unanswered.get();
+  }
+
   private void run(long atNanos) {
     List<Task> tasks;
     synchronized (due) {
@@ -85,12 +92,14 @@ public final class SharedRenewals {
         Duration timeout =
             part.stream().map(Renewal::timeout).max(Duration::compareTo).orElseThrow();
         var request = new RenewAll(part.stream().map(Renewal::lease).toList());
+        unanswered.addAndGet(part.size());
         var unused = node.apply(request, timeout).thenAccept(reply -> onReply(part, reply));
       }
     }
   }
 
   private void onReply(List<Renewal> sent, RegistryReply reply) {
+    unanswered.addAndGet(-sent.size());
     if (reply instanceof Renewed(List<RegistryReply> replies) && replies.size() == sent.size()) {
       var pending = new ArrayList<Renewal>();
       for (int i = 0; i < sent.size(); i++) {

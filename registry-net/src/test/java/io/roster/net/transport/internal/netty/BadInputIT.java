@@ -121,8 +121,8 @@ class BadInputIT {
     try (var socket = dial()) {
       var future =
           new Hello(
-              7,
-              9,
+              Handshake.PROTOCOL_MAX + 1,
+              Handshake.PROTOCOL_MAX + 3,
               "test",
               new Dialler.Client("raw"),
               new LaneInfo(0, 0, 1, Optional.empty()),

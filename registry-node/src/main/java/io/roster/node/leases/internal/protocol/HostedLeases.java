@@ -26,8 +26,11 @@ import java.util.function.LongSupplier;
 final class HostedLeases {
   private static final int LEASES_MAX = 65_536;
 
-  /** The adoptions at a time, which is all of them that a renewal can wait behind. */
-  private static final int BIDS_MAX = 512;
+  /**
+   * The adoptions at a time, which is all of them that a renewal can wait behind. Fewer would take
+   * too many rounds, each of which waits for the renewals of all other leases.
+   */
+  private static final int BIDS_MAX = 1_536;
 
   private final LeasePeers peers;
   private final LeaseAgenda agenda;
@@ -200,6 +203,8 @@ final class HostedLeases {
       Consumer<RegistryReply> reply) {
     HostedLease lease = host(record, after.next(process));
     LeaseTerm rival = record.promised;
+    // A lease can expire while it waits for its bid, and a name cannot. So bids displace restores.
+    Runnable done = table.startRestoring(0);
     bids.request(
         () -> {
           if (!mayBid(lease) || record.promised.isAfter(rival.vacated())) {
@@ -209,6 +214,7 @@ final class HostedLeases {
             lease.writer.bid(after);
             confirmBid(lease, remainingNanos, reply);
           }
+          rounds.confirm(_ -> done.run());
           return false;
         });
   }

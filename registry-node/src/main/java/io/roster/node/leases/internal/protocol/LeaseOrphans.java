@@ -71,7 +71,8 @@ final class LeaseOrphans {
     if (peers.isSick() || (peers.isStrict() && peers.hasJustReturned()) || !peers.holdsQuorum()) {
       unfitNanos = agenda.now();
     }
-    for (var entry : List.copyOf(orphans.entrySet())) {
+    // Renewals bring the oldest first. In the same order, two nodes would bid for the same leases.
+    for (var entry : List.copyOf(orphans.entrySet()).reversed()) {
       long nanos = agenda.now() - Math.max(unfitNanos, entry.getValue().sinceNanos);
       records
           .live(entry.getKey())
@@ -85,7 +86,8 @@ final class LeaseOrphans {
 
   private void handle(LeaseRecord record, long nanos) {
     if (peers.isStrict()) {
-      if (nanos >= TURN_NANOS * (1 + Math.min(peers.rank(record.key), TURNS_MAX))
+      long turnNanos = TURN_NANOS + 2 * rounds.delayNanos();
+      if (nanos >= turnNanos * (1 + Math.min(peers.rank(record.key), TURNS_MAX))
           && hosted.canBidNow()
           && rounds.isInTouch()) {
         hosted.adopt(record);

@@ -41,7 +41,7 @@ public record FleetDrill(int leases, int faults) {
         users.start();
         long earlyHeap = 0;
         for (int fault = 1; fault <= faults; fault++) {
-          String done = inject(fault, nodes);
+          String done = inject(fault, nodes, users);
           Thread.sleep(CALM);
           users.awaitRenewals();
           int lost = users.count(FleetSeat.Problem.LEASE_LOST);
@@ -59,7 +59,8 @@ public record FleetDrill(int leases, int faults) {
   }
 
   /** Returns what it did, once the node runs again. */
-  private static String inject(int fault, FleetNodes nodes) throws InterruptedException {
+  private static String inject(int fault, FleetNodes nodes, FleetUsers users)
+      throws InterruptedException {
     if (fault % 3 == 0) {
       String name = FleetNodes.NAMES.getLast();
       nodes.node(name).pause();
@@ -74,6 +75,7 @@ public record FleetDrill(int leases, int faults) {
     } else if (!nodes.node(name).stop(FleetNodes.TIMEOUT)) {
       throw new IllegalStateException("node " + name + ": did not stop after SIGTERM");
     }
+    users.awaitRenewals(); // the two others must do without it
     nodes.start(List.of(name));
     return (isKill ? "killed " : "restarted ") + name;
   }

@@ -54,6 +54,7 @@ final class FleetSeat {
             Problem.STALE_TOKEN, next.name + ": " + locked.getAsLong() + " after " + token);
       }
       token = locked.orElse(token);
+      next.isRegistered = true;
     } catch (IllegalStateException e) {
       report.accept(Problem.FAILED_REQUEST, prefix + ": " + e.getMessage());
     }
@@ -93,6 +94,9 @@ final class FleetSeat {
     private final Set<String> seen = ConcurrentHashMap.newKeySet();
     private @Nullable NameWatch watch;
 
+    /** Until then, a failover may take back an attempt that a watch has seen. */
+    private volatile boolean isRegistered;
+
     Holder(String name, Lease lease) {
       this.name = name;
       this.lease = lease;
@@ -119,7 +123,7 @@ final class FleetSeat {
     @Override
     public void onUnregistered(String gone) {
       seen.remove(gone);
-      if (gone.equals(name) && equals(holder) && lease.isAlive()) {
+      if (gone.equals(name) && isRegistered && equals(holder) && lease.isAlive()) {
         report.accept(Problem.FALSE_ABSENCE, name);
       }
     }
