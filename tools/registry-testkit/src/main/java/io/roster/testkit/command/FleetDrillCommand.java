@@ -30,7 +30,7 @@ final class FleetDrillCommand implements RosterCommand {
       names = "--faults",
       paramLabel = "N",
       defaultValue = "30",
-      description = "Number of faults, at about 15 s each. Default: ${DEFAULT-VALUE}.")
+      description = "Number of faults, at about 20 s each. Default: ${DEFAULT-VALUE}.")
   private int faults;
 
   @Override
