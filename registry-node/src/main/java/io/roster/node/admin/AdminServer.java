@@ -17,7 +17,9 @@ import io.roster.node.config.NodeOptions;
 import io.roster.node.http.internal.HttpSocket;
 import io.roster.node.http.internal.HttpTokens;
 import io.roster.node.http.internal.JsonCall;
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +39,7 @@ import org.slf4j.Logger;
 public final class AdminServer implements AutoCloseable {
 
   private static final Logger LOG = Loggers.of(AdminServer.class);
+  private static final String JSON_TYPE = "application/json; charset=utf-8";
   static final int CONNECTIONS_MAX = 256;
 
   /** With this header, a request reaches Roster's route even if a module's route matches too. */
@@ -216,12 +219,7 @@ public final class AdminServer implements AutoCloseable {
       switch (answer) {
         case StreamingHandler.Streams _ -> {}
         case AdminRoutes.Answer(int status, Object body) -> respond(context, status, body);
-        case ListPage<?> page -> {
-          page.next()
-              .map(query -> "<%s?%s>; rel=\"next\"".formatted(context.path(), query))
-              .ifPresent(link -> context.header("Link", link));
-          respond(context.header(ListPage.HEADER, "1"), 200, page.body());
-        }
+        case ListPage<?> page -> list(context, page);
         default -> respond(context, 200, answer);
       }
     } catch (IllegalArgumentException e) {
@@ -229,6 +227,22 @@ public final class AdminServer implements AutoCloseable {
     } catch (Exception e) {
       LOG.warn("admin request {} {} failed", context.method(), context.path(), e);
       respond(context, 500, Map.of("error", "the request failed; see the node's log"));
+    }
+  }
+
+  private static void list(Context context, ListPage<?> page) {
+    page.next()
+        .map(query -> "<%s?%s>; rel=\"next\"".formatted(context.path(), query))
+        .ifPresent(link -> context.header("Link", link));
+    context.header(ListPage.HEADER, "1").contentType(JSON_TYPE);
+    try {
+      var out =
+          new BufferedWriter(
+              new OutputStreamWriter(context.outputStream(), StandardCharsets.UTF_8));
+      page.writeTo(out);
+      out.flush();
+    } catch (IOException e) {
+      LOG.debug("admin request {}: the client has not read the list", context.path(), e);
     }
   }
 
@@ -251,7 +265,7 @@ public final class AdminServer implements AutoCloseable {
       case AdminRoutes.Text(String type, String text) -> context.contentType(type).result(text);
       default ->
           context
-              .contentType("application/json; charset=utf-8")
+              .contentType(JSON_TYPE)
               .result((Json.line(body) + "\n").getBytes(StandardCharsets.UTF_8));
     }
   }

@@ -3,6 +3,7 @@ package io.roster.node.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.roster.node.admin.internal.list.ListPager;
 import io.roster.node.admin.internal.metrics.NodeMetrics;
 import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.config.ClusterSecurity;
@@ -13,10 +14,13 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +50,30 @@ class AdminServerIT {
   void answers_are_json_with_the_components_of_the_records() throws IOException {
     assertThat(get("/members")).contains("200 OK", "application/json", "\"viewsAgree\":true");
     assertThat(get("/names/orders%2F%C3%A9t%C3%A9")).contains("200 OK", "\"pid\":\"<a#1.7>\"");
+  }
+
+  /** A node whose heap is full of names has no room for a copy of them. */
+  @Test
+  void a_list_is_sent_while_its_rows_are_read() throws IOException {
+    var hasBegun = new CompletableFuture<String>();
+    var rows =
+        IntStream.rangeClosed(0, 1_000)
+            .mapToObj(i -> i < 1_000 ? "é".repeat(100) : hasBegun.join());
+    var routes = new RouteTable();
+    routes.get(
+        "/all", it -> new ListPager<>(String.class, row -> row).answerSorted(it, rows.iterator()));
+
+    try (var listing = AdminServer.start(OPTIONS, routes)) {
+      var connection =
+          URI.create("http://127.0.0.1:" + listing.port() + "/all").toURL().openConnection();
+      connection.setReadTimeout(30_000);
+      try (var body = connection.getInputStream()) {
+        hasBegun.complete("last");
+
+        assertThat(new String(body.readAllBytes(), StandardCharsets.UTF_8))
+            .isEqualTo("[" + ('"' + "é".repeat(100) + "\",").repeat(1_000) + "\"last\"]\n");
+      }
+    }
   }
 
   @Test

@@ -2,7 +2,6 @@ package io.roster.node.admin.internal.list;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Lists;
 import com.google.gson.JsonObject;
 import io.roster.core.time.Ticker;
 import io.roster.node.admin.AdminRoutes.Request;
@@ -67,7 +66,7 @@ public record ListPager<R>(Class<R> type, Function<R, String> name, Function<R, 
     Ticker stopped = () -> 0; // fills the page, however long that takes
     return ListQuery.isIn(request)
         ? search(ListQuery.of(request), rows, ListQuery.NO_LIMIT, stopped)
-        : new ListPage<>(Lists.newArrayList(rows), Optional.empty());
+        : new ListPage<R>(() -> rows, Optional.empty());
   }
 
   /** For a short list whose order matters, such as newest first. The key is the row's number. */

@@ -2,7 +2,6 @@ package io.roster.node.admin.internal.registry;
 
 import io.roster.node.names.claim.Claim;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** A row of {@code GET /names}. The components are JSON keys. */
 record ListedName(String name, String node, String pid, long epoch, Map<String, String> metadata) {
@@ -13,7 +12,7 @@ record ListedName(String name, String node, String pid, long epoch, Map<String, 
         claim.owner().nodeName().value(),
         claim.owner().toString(),
         claim.epoch(),
-        claim.metadata().size() < 2 ? claim.metadata() : new TreeMap<>(claim.metadata()));
+        claim.metadata()); // packed, so its keys are in order
   }
 
   /** Applies {@code ListQuery.text} without the cost of converting the row to JSON. */

@@ -50,6 +50,11 @@ public final class RecordedNames extends AbstractMap<ProcessName, LeasedName> {
         : -1;
   }
 
+  /** The names as they are now, for any thread. Only those that are read become objects. */
+  public List<ProcessName> frozenKeys() {
+    return Lists.transform(List.copyOf(sorted), it -> it.expanded().name());
+  }
+
   @Override
   public boolean containsKey(Object key) {
     return search(key) >= 0;

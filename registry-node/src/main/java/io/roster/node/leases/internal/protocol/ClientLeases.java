@@ -126,7 +126,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
 
   /** The names and locks of a lease; none if it has ended. */
   public List<ProcessName> namesOf(LeaseKey key) {
-    return records.live(key).map(it -> List.copyOf(it.names.keySet())).orElse(List.of());
+    return records.live(key).map(it -> it.names.frozenKeys()).orElse(List.of());
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
-import io.roster.core.identity.ProcessName;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseHistory;
 import io.roster.node.leases.internal.message.LeaseKey;
@@ -14,7 +13,6 @@ import io.roster.node.leases.internal.message.LeaseVersion;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.RecordedNames;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +24,7 @@ final class LeaseRecord {
 
   final LeaseKey key;
   final long ttlNanos;
-  final Map<ProcessName, LeasedName> names = new RecordedNames();
+  final RecordedNames names = new RecordedNames();
 
   /** The highest term that this node has heard of. It is above {@link #term} during a bid. */
   LeaseTerm promised;
