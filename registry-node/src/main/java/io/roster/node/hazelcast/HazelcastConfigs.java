@@ -13,6 +13,7 @@ import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.hazelcast.internal.MemberAddresses;
 import io.roster.node.hazelcast.internal.MemberAttributes;
 import io.roster.node.hazelcast.internal.TypeIds;
+import io.roster.node.hazelcast.internal.names.MergeRelief;
 import io.roster.node.hazelcast.internal.workers.Departure;
 import io.roster.node.hazelcast.internal.workers.HazelcastPartitions;
 import java.net.InetSocketAddress;
@@ -108,6 +109,7 @@ final class HazelcastConfigs {
         .addDataSerializableFactory(TypeIds.FACTORY_ID, new Serializables())
         .setJavaSerializationFilterConfig(filter());
     config.addMapConfig(map(NAMES_MAP, NameMergePolicy.class, 500));
+    MergeRelief.addTo(config, NAMES_MAP);
     config.addMapConfig(map(RECORDS_MAP, RecordMergePolicy.class, 100));
     return config;
   }

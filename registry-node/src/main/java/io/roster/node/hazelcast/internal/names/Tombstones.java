@@ -74,15 +74,31 @@ final class Tombstones {
     for (Found found : all) {
       bytes += ENTRY_BYTES + found.key.totalSize() + found.bytes;
       if (bytes > bytesMax) {
-        StoredName dropped = decode(value(found.record));
-        if (dropped.epoch() > floor) {
-          floor = dropped.epoch();
-          byte[] raised = StoreCodec.encode(new StoredName.Freed(FLOOR, floor, dropped.id()));
-          store.set(floorKey, context.toData(raised), 0, Record.UNSET);
-        }
-        store.evict(found.key, true);
+        floor = drop(found.key, found.record, floor);
       }
     }
+  }
+
+  /** Leaves only the tombstones. See {@link MergeRelief}. */
+  void dropHeld() throws IOException {
+    long floor = floor();
+    for (var entries = store.iterator(); entries.hasNext(); ) {
+      var entry = entries.next();
+      if (!StoreCodec.isFreed(value(entry.getValue()))) {
+        floor = drop(entry.getKey(), entry.getValue(), floor);
+      }
+    }
+  }
+
+  /** Returns the new floor. */
+  private long drop(Data key, Record<?> record, long floor) throws IOException {
+    StoredName dropped = decode(value(record));
+    if (dropped.epoch() > floor) {
+      byte[] raised = StoreCodec.encode(new StoredName.Freed(FLOOR, dropped.epoch(), dropped.id()));
+      store.set(floorKey, context.toData(raised), 0, Record.UNSET);
+    }
+    store.evict(key, true);
+    return Math.max(floor, dropped.epoch());
   }
 
   private byte[] value(Record<?> record) {

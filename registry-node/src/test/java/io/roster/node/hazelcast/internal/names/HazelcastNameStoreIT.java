@@ -31,6 +31,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.TimeUnit;
@@ -225,6 +227,38 @@ public class HazelcastNameStoreIT implements NameStoreContract {
       assertThat(trimsBesideOlder).isFalse();
       assertThat(sweep.startTrims()).isTrue();
     }
+  }
+
+  @Test
+  void a_member_without_room_for_a_merge_drops_its_held_names_and_tokens_still_grow() {
+    var member = HazelcastMembers.memberOf("a#1");
+    try (var store = new HazelcastNameStore("merging", () -> null)) {
+      store.use(member);
+      var claims = localClaims(member);
+      Claim held = claims.getFirst().withEpoch(1_000_000);
+      Claim released = claims.getLast();
+      ask(store, take(held));
+      ask(store, take(released));
+      ask(store, new StoreOperation.Release(released.name(), released.id()));
+
+      prepareMerge(member, 1_000_000);
+      assertThat(ask(store, new StoreOperation.Find(held.name())))
+          .isEqualTo(new StoreAnswer.Taken(held));
+      prepareMerge(member, 1);
+
+      assertThat(ask(store, new StoreOperation.Find(held.name())))
+          .isEqualTo(new StoreAnswer.Released());
+      assertThat(ask(store, new StoreOperation.WriteBack(released, Set.of())))
+          .isInstanceOf(StoreAnswer.Ended.class);
+      var behind = (StoreAnswer.Granted) ask(store, take(claims.getFirst()));
+      assertThat(behind.claim().epoch()).isGreaterThan(held.epoch());
+    }
+  }
+
+  private static void prepareMerge(HazelcastInstance member, long bytesMax) {
+    var relief = new MergeRelief("merging", bytesMax);
+    relief.init(new HazelcastInternals(member).node().getNodeEngine(), new Properties());
+    var _ = relief.prepareMergeRunnable();
   }
 
   private static Claim order(int number, long millis) {
