@@ -12,22 +12,31 @@ import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.NameVersions;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The records whose names one peer wants. They take turns, piece by piece, and a new one goes
- * first, so that a small difference never waits for a large one.
+ * The records whose names one peer wants. The smallest difference goes first, so that it never
+ * waits for a large one. They do not take turns, because both nodes keep a further copy of the
+ * names of each record that is under way.
  */
 public final class NameUploads {
+  private static final int UNCOUNTED = -1;
+
   private final Consumer<LeaseMessage> send;
   private final int pieceNames;
-  private final SequencedMap<LeaseKey, Upload> active = new LinkedHashMap<>();
+  private final Map<LeaseKey, Upload> active = new HashMap<>();
+  private final Queue<Upload> smallestFirst =
+      new PriorityQueue<>(
+          Comparator.<Upload>comparingInt(it -> it.size).thenComparingLong(it -> it.id));
 
   /** This node's records. */
   public interface Source {
@@ -54,22 +63,30 @@ public final class NameUploads {
   }
 
   public void received(Want want) {
-    active.putFirst(want.key(), new Upload(want));
+    var upload = new Upload(want);
+    Optional.ofNullable(active.put(want.key(), upload)).ifPresent(smallestFirst::remove);
+    smallestFirst.add(upload);
   }
 
   /** Sends the next piece. It must not be idle. */
   public void step(Source source) {
-    Upload upload = active.pollFirstEntry().getValue();
+    while (smallestFirst.element().size == UNCOUNTED) {
+      Upload added = smallestFirst.remove();
+      added.size = added.lacking(source.names(added.key)).size();
+      smallestFirst.add(added);
+    }
+    Upload upload = smallestFirst.element();
     if (upload.pieces.hasNext() || upload.startPass(source.names(upload.key))) {
       upload.sendPiece();
-      active.putLast(upload.key, upload);
     } else {
+      active.remove(smallestFirst.remove().key);
       upload.finish(source);
     }
   }
 
   private final class Upload {
     final LeaseKey key;
+    int size = UNCOUNTED;
     Iterator<List<LeasedName>> pieces = Collections.emptyIterator();
     private final long id;
     private final Set<LeaseVersion> theirs;
@@ -86,11 +103,15 @@ public final class NameUploads {
      * small or no smaller than that one, and goes at once.
      */
     boolean startPass(Collection<LeasedName> names) {
-      var lacking = names.stream().filter(it -> !theirs.contains(it.version())).toList();
+      List<LeasedName> lacking = lacking(names);
       boolean isShrinking = lacking.size() < passNames;
       passNames = lacking.size();
       pieces = Iterables.partition(lacking, pieceNames).iterator();
       return isShrinking && passNames > pieceNames;
+    }
+
+    List<LeasedName> lacking(Collection<LeasedName> names) {
+      return names.stream().filter(it -> !theirs.contains(it.version())).toList();
     }
 
     void sendPiece() {

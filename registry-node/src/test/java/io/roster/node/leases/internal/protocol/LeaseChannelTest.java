@@ -2,6 +2,7 @@ package io.roster.node.leases.internal.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class LeaseChannelTest {
@@ -97,6 +99,27 @@ class LeaseChannelTest {
     messages.forEach(piece -> downloads.received((Piece) piece));
     downloads.received(end, arrived::addAll);
     assertThat(arrived).containsExactlyInAnyOrderElementsOf(record.names.values());
+  }
+
+  /** A node that joins a full cluster has no room for all records half received from each peer. */
+  @Test
+  void records_are_sent_one_after_another_and_a_smaller_difference_overtakes() {
+    var all = IntStream.range(0, 6).mapToObj(this::grant).toList();
+    var messages = new ArrayList<LeaseMessage>();
+    var uploads = new NameUploads(messages::add, 2);
+    var downloads = new NameDownloads(want -> uploads.received((Want) want));
+    downloads.start(LeaseKey.of("first"), List.of());
+    downloads.start(LeaseKey.of("second"), List.of());
+    uploads.step(source);
+    downloads.start(LeaseKey.of("smaller"), all.subList(0, 2));
+
+    while (!uploads.isIdle()) {
+      uploads.step(source);
+    }
+
+    assertThat(Iterables.filter(messages, Piece.class))
+        .extracting(Piece::id)
+        .containsExactly(1L, 3L, 3L, 1L, 1L, 2L, 2L, 2L);
   }
 
   private LeasedName grant(int number) {
