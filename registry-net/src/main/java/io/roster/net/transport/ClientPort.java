@@ -42,6 +42,11 @@ public interface ClientPort {
       return "";
     }
 
+    /** Whether nothing has arrived for several of the client's heartbeats. */
+    default boolean isSilent() {
+      return false;
+    }
+
     void close(String reason);
   }
 }

@@ -147,7 +147,9 @@ public record NodeServices(
             listeners,
             types,
             new WorkerResolver(registry.directory(), fleet.refs(), fleet.search()),
-            address -> new ClientRegistrySession(registry, ownable, timers, address));
+            client ->
+                new ClientRegistrySession(
+                    registry, ownable, timers, client.address(), client::isSilent));
     clients.serve(port);
     return clients;
   }

@@ -524,7 +524,8 @@ class ClientLeasesTest {
   void a_connection_has_a_limit_of_watches_and_loses_those_that_it_does_not_poll()
       throws Exception {
     var session =
-        new ClientRegistrySession(on("a"), List.of(), cluster.node("a").system().timers(), "");
+        new ClientRegistrySession(
+            on("a"), List.of(), cluster.node("a").system().timers(), "", () -> false);
     for (int watch = 0; watch < 256; watch++) {
       assertThat(poll(session, watch, true)).isInstanceOf(Changes.class);
     }
@@ -536,6 +537,23 @@ class ClientLeasesTest {
     assertThat(poll(session, 256, true)).isInstanceOf(Changes.class);
     session.close();
     await().atMost(TIMEOUT).until(() -> budget("a").usedBytes() == 0);
+  }
+
+  @Test
+  void a_client_that_is_silent_in_its_turn_is_skipped() throws Exception {
+    String holder = open("a");
+    assertThat(ask("a", lock(holder, 0))).isInstanceOf(Granted.class);
+    var paused =
+        new ClientRegistrySession(
+            on("a"), List.of("*"), cluster.node("a").system().timers(), "", () -> true);
+    var skipped = new CompletableFuture<ByteString>();
+    paused.serve(RegistryWire.REQUESTS.encode(lock(open("a"), 60_000)), skipped::complete);
+    var next = on("a").submit(lock(open("a"), 60_000));
+
+    assertThat(ask("a", new Release(holder, "leader", true, 0))).isEqualTo(new Done());
+
+    assertFailed(RegistryWire.REPLIES.decode(skipped.get()), Problem.UNKNOWN, "silent");
+    assertThat(result(next)).isInstanceOf(Granted.class);
   }
 
   private static RegistryReply poll(ClientRegistrySession session, long watch, boolean isFirst)

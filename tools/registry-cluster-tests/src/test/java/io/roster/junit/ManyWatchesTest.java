@@ -36,7 +36,7 @@ class ManyWatchesTest {
   private final ByteBudget budget = ByteBudget.of(node.system());
   private final Pid owner = node.system().spawn(self -> self.receive());
   private final ClientRegistrySession connection =
-      new ClientRegistrySession(registry, List.of(), node.system().timers(), "");
+      new ClientRegistrySession(registry, List.of(), node.system().timers(), "", () -> false);
   private long session;
 
   @AfterEach

@@ -36,20 +36,20 @@ public final class ClientAcceptor {
   final MessageTypes types;
   final NameResolver names;
   final Part part;
-  final Function<String, RegistrySession> registry;
+  final Function<ClientSession, RegistrySession> registry;
   final ClientSearches searches;
   private final Map<ClientSession, ClientConversation> conversations = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> deserted = new CompletableFuture<>();
   private volatile ByteString members = announcement(new Result.Members(List.of()));
   private volatile boolean leaving;
 
-  /** {@code registry} makes the session for a client's address. */
+  /** {@code registry} makes the session for a client's connection. */
   public ClientAcceptor(
       ProcessSystem system,
       TopicListeners listeners,
       MessageTypes types,
       NameResolver names,
-      Function<String, RegistrySession> registry) {
+      Function<ClientSession, RegistrySession> registry) {
     this.registry = registry;
     this.system = system;
     this.listeners = listeners;

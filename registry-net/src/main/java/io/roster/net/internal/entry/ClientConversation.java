@@ -71,7 +71,7 @@ final class ClientConversation {
   ClientConversation(ClientSession session, ClientAcceptor node) {
     this.session = session;
     this.node = node;
-    this.registry = node.registry.apply(session.address());
+    this.registry = node.registry.apply(session);
     this.memory = node.listeners.budget();
     this.feed = new ClientFeed(session, node.listeners);
     this.order = new SendOrder<>(node.part);

@@ -17,6 +17,7 @@ import io.roster.net.wire.WireException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** The registry for one connection of a Java client. Thread-safe and non-blocking. */
@@ -24,12 +25,18 @@ public final class ClientRegistrySession implements RegistrySession {
   private final RegistryService registry;
   private final List<String> ownable;
   private final String address;
+  private final BooleanSupplier isSilent;
   private final ClientWatches watches;
   private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
 
   /** {@code ownable} has the prefixes of the names and locks that clients may own, or "*". */
   public ClientRegistrySession(
-      RegistryService registry, List<String> ownable, Timers timers, String address) {
+      RegistryService registry,
+      List<String> ownable,
+      Timers timers,
+      String address,
+      BooleanSupplier isSilent) {
+    this.isSilent = isSilent;
     this.address = address;
     watches = new ClientWatches(registry.directory(), timers);
     this.registry = registry;
@@ -75,7 +82,7 @@ public final class ClientRegistrySession implements RegistrySession {
       case Acquire acquire when !mayOwn(acquire.name()) ->
           reply.accept(forbidden(RegistryInput.name(acquire.name()).value()));
       case OfLease forLease -> {
-        var result = registry.submit(forLease);
+        var result = registry.submit(forLease, isSilent);
         if (forLease instanceof Acquire acquire && acquire.waitMillis() > 0) {
           Runnable cancel = () -> result.cancel(false);
           cancellations.add(cancel);

@@ -25,6 +25,7 @@ import io.roster.net.transport.Transport;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Release;
@@ -55,6 +56,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -63,6 +65,10 @@ import org.slf4j.Logger;
 final class LeasePart {
   private static final Logger LOG = Loggers.of(LeasePart.class);
   private static final Failed STOPPING = new Failed(Problem.UNKNOWN, "the node is stopping");
+
+  /** As after a lost connection, the client repeats the request and fences off this copy. */
+  private static final Failed SKIPPED =
+      new Failed(Problem.UNKNOWN, "the client was silent in its turn");
 
   final LeaseDirectory directory;
   private final ProcessSystem system;
@@ -77,6 +83,9 @@ final class LeasePart {
   private final PendingRequests<NodeId, RegistryReply> pending = new PendingRequests<>();
   private final Set<Pid> processes = ConcurrentHashMap.newKeySet();
   private final CountDownLatch left = new CountDownLatch(1);
+
+  /** Tells for the ticket of each wait whether its program is silent. */
+  private final Map<Long, BooleanSupplier> silences = new ConcurrentHashMap<>();
 
   /** Confined to the part. */
   private final ClientLeases machine;
@@ -110,7 +119,7 @@ final class LeasePart {
         Transport.LinkListener.of(
             peer -> host.send(new ClientLeaseInput.LinkUp(peer, transport.protocol(peer.name()))),
             peer -> host.send(new ClientLeaseInput.LinkDown(peer))));
-    lines.onTurnOfLease(ticket -> host.send(new ClientLeaseInput.Turn(ticket)));
+    lines.onTurnOfLease(this::onTurn);
     membership.subscribe(this::memberEvent);
     SickNodes sick = SickNodes.of(system);
     sick.onChange(() -> host.send(new ClientLeaseInput.Aside(sick.aside())));
@@ -122,6 +131,19 @@ final class LeasePart {
           }
         });
     system.whenExited(Part.supervisor(system), _ -> close());
+  }
+
+  /** A paused program would keep the name from all others until its lease expires. */
+  private void onTurn(long ticket) {
+    if (silences.getOrDefault(ticket, () -> false).getAsBoolean()) {
+      part.execute(
+          () -> {
+            pending.complete(ticket, SKIPPED);
+            host.handle(new ClientLeaseInput.Cancel(ticket));
+          });
+    } else {
+      host.send(new ClientLeaseInput.Turn(ticket));
+    }
   }
 
   private void memberEvent(MemberEvent event) {
@@ -147,13 +169,18 @@ final class LeasePart {
   }
 
   /** Cancelling the result ends a wait. {@code onEnd} runs when the request is over here. */
-  CompletableFuture<RegistryReply> submit(OfLease request, Runnable onEnd) {
+  CompletableFuture<RegistryReply> submit(
+      OfLease request, BooleanSupplier isSilent, Runnable onEnd) {
     var call = ask(ticket -> new ClientLeaseInput.Request(ticket, request));
+    if (request instanceof Acquire acquire && acquire.waitMillis() > 0) {
+      silences.put(call.id(), isSilent);
+    }
     var result = new CompletableFuture<RegistryReply>();
     var _ =
         call.result()
             .thenAccept(
                 reply -> {
+                  silences.remove(call.id());
                   onEnd.run();
                   if (request instanceof Release || request instanceof Revoke) {
                     table.afterInputs(() -> result.complete(reply));

@@ -37,7 +37,7 @@ public final class OwnSession implements InNodeLink, AutoCloseable {
   public OwnSession(NodeName node, RegistryService registry) {
     this.node = node;
     this.registry = registry;
-    session = new ClientRegistrySession(registry, List.of("*"), timers(), "");
+    session = new ClientRegistrySession(registry, List.of("*"), timers(), "", () -> false);
     busyUntilNanos = ticker().nowNanos();
   }
 

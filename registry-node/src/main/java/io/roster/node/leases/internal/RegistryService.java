@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -44,7 +45,7 @@ public final class RegistryService implements AutoCloseable {
   private final LeasePart leases;
   private final Allowance acquisitions;
   private final Allowance otherRequests;
-  private final RenewalQueue renewals = new RenewalQueue(this::admit);
+  private final RenewalQueue renewals = new RenewalQueue(renew -> admit(renew, () -> false));
   private final NameDirectory directory;
 
   /** The parts of a node that the leases and lookups use. */
@@ -125,6 +126,11 @@ public final class RegistryService implements AutoCloseable {
    * ends a wait.
    */
   public CompletableFuture<RegistryReply> submit(OfLease request) {
+    return submit(request, () -> false);
+  }
+
+  /** A wait fails if its program {@code isSilent} when its turn comes. */
+  CompletableFuture<RegistryReply> submit(OfLease request, BooleanSupplier isSilent) {
     try {
       RegistryInput.check(request, isWorker);
     } catch (IllegalArgumentException e) {
@@ -133,10 +139,10 @@ public final class RegistryService implements AutoCloseable {
     if (!LeaseIds.isWellFormed(request.lease())) {
       return completedFuture(new Failed(Problem.ENDED, "this is not the id of a lease"));
     }
-    return request instanceof Renew renew ? renewals.submit(renew) : admit(request);
+    return request instanceof Renew renew ? renewals.submit(renew) : admit(request, isSilent);
   }
 
-  private CompletableFuture<RegistryReply> admit(OfLease request) {
+  private CompletableFuture<RegistryReply> admit(OfLease request, BooleanSupplier isSilent) {
     // A node without room must still renew and release.
     Allowance room = request instanceof Acquire ? acquisitions : otherRequests;
     int bytes =
@@ -147,7 +153,7 @@ public final class RegistryService implements AutoCloseable {
     if (refusal.isPresent()) {
       return completedFuture(refusal.get());
     }
-    return leases.submit(request, () -> room.giveBack(bytes));
+    return leases.submit(request, isSilent, () -> room.giveBack(bytes));
   }
 
   /** Has the clock of the leases. */

@@ -36,7 +36,13 @@ final class ClientSessions {
   private volatile @Nullable ByteBudget budget;
   private volatile @Nullable PartialFrames turns;
 
-  private record Session(String label, LaneConnection lane) implements ClientSession {
+  private record Session(String label, LaneConnection lane, LinkTimes times)
+      implements ClientSession {
+    @Override
+    public boolean isSilent() {
+      return lane.isSilentFor(times.heartbeat());
+    }
+
     @Override
     public String address() {
       return lane.channel.remoteAddress() instanceof InetSocketAddress peer
@@ -94,7 +100,7 @@ final class ClientSessions {
       lane.refuse(RefusalCode.FULL, self + " already has " + sessions.size() + " clients");
     } else {
       var label = name + "@" + lane.channel.remoteAddress();
-      open(new Session(label, lane), listener);
+      open(new Session(label, lane, times), listener);
     }
   }
 
