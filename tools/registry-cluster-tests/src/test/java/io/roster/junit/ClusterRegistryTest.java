@@ -9,6 +9,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.client.Announcement;
 import io.roster.net.client.ClusterRegistry;
@@ -17,7 +18,10 @@ import io.roster.net.client.Lease;
 import io.roster.net.client.LiveNames;
 import io.roster.net.client.NameEntry;
 import io.roster.node.RosterNode;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.turns.LineHost;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,8 +32,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -119,6 +125,30 @@ class ClusterRegistryTest {
 
     until(() -> !tokens.isEmpty() && host(leaders).equals(Optional.of("b")));
     assertThat(tokens.take()).isGreaterThan(first);
+  }
+
+  @Test
+  @Tag("slow") // a stall of a second would skip a candidate
+  void candidates_lead_in_the_order_of_their_arrival_without_one_that_has_closed()
+      throws Exception {
+    var lock = new ProcessName(Claim.LOCK_PREFIX + "leader");
+    var candidates = new ArrayList<Election>();
+    for (RosterNode node : List.of(a, b, b, a, b, a, a)) {
+      int waiting = candidates.size();
+      candidates.add(node.elect("leader", Map.of(), Duration.ofHours(1), this::sendInvoices));
+      untilAtOneTime(
+          () ->
+              !tokens.isEmpty()
+                  && Stream.of(a, b)
+                      .allMatch(it -> LineHost.of(it.system()).table.count(lock) == waiting));
+    }
+    candidates.remove(2).close();
+
+    for (Election next : candidates) {
+      untilAtOneTime(() -> candidates.stream().anyMatch(Election::isLeader));
+      assertThat(next.isLeader()).isTrue();
+      next.close();
+    }
   }
 
   @Test
@@ -221,6 +251,10 @@ class ClusterRegistryTest {
 
   private static Optional<String> host(LiveNames leaders) {
     return leaders.get("leader").map(entry -> entry.metadata().get("host"));
+  }
+
+  private static void untilAtOneTime(Callable<Boolean> condition) {
+    await().atMost(WAIT).pollInterval(Duration.ofMillis(5)).until(condition);
   }
 
   /** Moves the clock meanwhile, on which requests are repeated. */
