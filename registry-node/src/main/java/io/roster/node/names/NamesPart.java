@@ -154,6 +154,7 @@ final class NamesPart {
     budget = NameBudget.of(system);
     budget.watch(replica.table);
     lines = new LineHost(transport, new LineTable(replica::whereis), part);
+    table.followWaiters(lines.table::hasLine);
     leases = QuorumLease.of(system);
     gate = StartGate.of(system);
     searchPart = Part.start(system, "lookups");

@@ -178,6 +178,11 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     store.isUnbroken = isUnbroken;
   }
 
+  /** See {@link AwaitedNames}. */
+  public void followWaiters(Predicate<ProcessName> hasWaiters) {
+    state.awaited.hasWaiters = hasWaiters;
+  }
+
   public int localOwnerCount() {
     return state.own.ownerCount();
   }
@@ -197,6 +202,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         && !state.isBusy()
         && registrations.isIdle()
         && disputes.isIdle()
+        && state.awaited.isIdle()
         && store.isIdle();
   }
 
@@ -358,6 +364,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     state.forgetReplaced();
     registrations.tick();
     disputes.tick();
+    state.awaited.releaseAll(store::releaseLater);
     if (nowNanos - lastDigestNanos >= DIGEST_NANOS) {
       lastDigestNanos = nowNanos;
       store.expireVerifications();

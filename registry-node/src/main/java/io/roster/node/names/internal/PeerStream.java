@@ -216,7 +216,10 @@ final class PeerStream {
     }
     switch (change) {
       case Change.Hold(var claim) -> add(claim);
-      case Change.Drop _ -> remove(name);
+      case Change.Drop(_, var id) -> {
+        state.awaited.dropped(name, id);
+        remove(name);
+      }
       case Change.Lost(var lost, var winner) -> {
         remove(name);
         onLost.accept(lost, winner);

@@ -327,6 +327,7 @@ final class Registrations {
     // A copy: if this operation fails, the claim to be replaced is still valid.
     var ended = new HashSet<>(attempt.ended);
     candidate.replaces().ifPresent(ended::add);
+    state.awaited.lastDropped(attempt.name).ifPresent(ended::add);
     store.taking.add(attempt.id);
     store.submit(new StoreOperation.Take(candidate, ended), answer -> answered(attempt, answer));
   }

@@ -167,6 +167,9 @@ final class StoreSync {
     if (over != null) {
       write(claim, over);
     }
+    if (state.awaited.postpone(claim.name(), claim.id())) {
+      return;
+    }
     if (callbacks.size() < state.limits.of(OPERATIONS_MAX, 8)) {
       release(claim.name(), claim.id());
     } else {

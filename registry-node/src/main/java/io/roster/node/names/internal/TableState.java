@@ -28,6 +28,7 @@ final class TableState {
   final OwnStream own;
   final Peers peers;
   final ClaimIndex index;
+  final AwaitedNames awaited;
   final Outbox outbox = new Outbox();
 
   /** Names whose local claim may have gained or lost a rival since the last check. */
@@ -45,6 +46,7 @@ final class TableState {
   TableState(NodeId self, Resolver resolver, ProtocolLimits limits) {
     this.self = self;
     this.limits = limits;
+    this.awaited = new AwaitedNames(limits);
     this.peers = new Peers(self, limits);
     this.index =
         new ClaimIndex(new ClaimTable(self.incarnation(), limits), resolver, this::rowChanged);

@@ -56,6 +56,7 @@ final class SimQuorumNode {
   final List<Candidate> overdue = new ArrayList<>();
 
   LeaseStatus status = LeaseStatus.alone(false);
+  int storeOperations;
 
   /** How long each input and each timer occupies its thread. */
   Duration taskTime = Duration.ZERO;
@@ -97,6 +98,7 @@ final class SimQuorumNode {
     var machine = voters.isEmpty() ? table : new NameGate(id, voters, table, now);
     names = new Host<>(machine, namesThread, this::performForNames);
     lines = new SimLines(cluster, this, namesThread);
+    table.followWaiters(lines.table::hasLine);
     clients = new SimClientLeases(cluster, this, threads.get());
     leases = new Host<>(new LeaseMachine(id, voters, now), quorumThread, this::performForLeases);
     if (!voters.isEmpty()) {
@@ -311,8 +313,10 @@ final class SimQuorumNode {
           case GateEffect.EndOwners(var owners) -> owners.forEach(this::end);
         }
       }
-      case NamesEffect.Submit(long ticket, var operation) ->
-          cluster.submit(this, operation, reply -> deliver(new NamesInput.Stored(ticket, reply)));
+      case NamesEffect.Submit(long ticket, var operation) -> {
+        storeOperations++;
+        cluster.submit(this, operation, reply -> deliver(new NamesInput.Stored(ticket, reply)));
+      }
 
       case NamesEffect.Publish(var name, Optional<Claim> before, Optional<Claim> now) -> {
         if (lines.table.hasLine(name)) {

@@ -47,8 +47,12 @@ class WaitersTest {
     boolean roams;
 
     Program(int node) {
+      this(node, Duration.ofHours(1));
+    }
+
+    Program(int node, Duration timeToLive) {
       this.node = node;
-      long ttl = Duration.ofHours(1).toNanos();
+      long ttl = timeToLive.toNanos();
       cluster
           .nodes
           .get(node)
@@ -116,6 +120,17 @@ class WaitersTest {
   }
 
   @Test
+  void a_busy_lock_changes_hands_with_little_more_than_one_write_to_the_store() {
+    Program holder = start(0);
+    var _ = queue(100, i -> i / 50, _ -> {});
+
+    holder.unlock();
+    awaitGrants(100);
+
+    assertThat(cluster.nodes.stream().mapToInt(it -> it.storeOperations).sum()).isBetween(110, 140);
+  }
+
+  @Test
   void a_lease_keeps_its_place_when_each_request_goes_to_another_node() {
     Program holder = start(3);
     var all =
@@ -180,6 +195,57 @@ class WaitersTest {
     simulation.runFor(Duration.ofSeconds(2));
 
     assertThat(replies).hasSize(2).allMatch(Granted.class::isInstance);
+  }
+
+  @Test
+  void the_order_outlasts_a_long_wait_among_programs_that_keep_giving_up() {
+    Program holder = start(3);
+    var patient = queue(6, i -> i % 3, _ -> {});
+    var _ =
+        queue(
+            30,
+            i -> i % 3,
+            it -> {
+              it.roams = true;
+              it.waitMillis = 500;
+            });
+    simulation.runFor(Duration.ofSeconds(25));
+
+    holder.unlock();
+
+    assertThat(awaitGrants(36)).isLessThan(Duration.ofSeconds(3));
+    assertThat(grants.subList(0, 6)).isEqualTo(patient);
+  }
+
+  @Test
+  void an_expiry_ends_a_wait_at_once_and_passes_a_held_lock_on() {
+    start(3).unlock();
+    var holder = new Program(0, Duration.ofSeconds(5));
+    var waiter = new Program(1, Duration.ofSeconds(2));
+    var replies = new ArrayList<RegistryReply>();
+    for (Program program : List.of(holder, waiter)) {
+      simulation.runFor(Duration.ofMillis(100));
+      program.send(new Acquire(program.id, LOCK, true, Map.of(), 60_000, 0), replies::add);
+    }
+    var _ = queue(1, _ -> 2, _ -> {});
+
+    simulation.runFor(Duration.ofSeconds(2));
+
+    assertThat(replies).hasExactlyElementsOfTypes(Granted.class, RegistryReply.Failed.class);
+    assertThat(awaitGrants(1)).isBetween(Duration.ofSeconds(2), Duration.ofMillis(3_200));
+  }
+
+  @Test
+  void the_waiters_of_a_crashed_node_delay_the_others_once() {
+    Program holder = start(3);
+    var _ = queue(300, _ -> 2, _ -> {});
+    var healthy = queue(4, i -> i % 2, _ -> {});
+    cluster.nodes.get(2).crash();
+
+    holder.unlock();
+
+    assertThat(awaitGrants(4)).isLessThan(Duration.ofSeconds(2));
+    assertThat(grants).isEqualTo(healthy);
   }
 
   /** Returns the holder of the lock. */
