@@ -1,5 +1,6 @@
 package io.roster.node.names.internal.turns;
 
+import com.google.common.primitives.Longs;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -45,6 +46,10 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
   private static final long HEAD_START_NANOS = 50_000_000L;
 
   private static final long HEAD_START_GAP_NANOS = 5 * HEAD_START_NANOS;
+
+  /** A peer needs a departure only when the name is free, so it can travel with the release. */
+  private static final long DEPARTURE_NANOS = 20_000_000L;
+
   private static final int LEAD_MAX = 16;
   private static final int BATCH_MAX = 100;
 
@@ -62,6 +67,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
           Comparator.<WaitingLine>comparingLong(it -> it.reviewNanos).thenComparing(it -> it.name));
 
   private long nowNanos;
+  private long flushNanos = NEVER;
 
   private static final class Waiter {
     final LineInput.Join request;
@@ -132,9 +138,8 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
 
   @Override
   public long wakeNanos() {
-    return unsent.isEmpty()
-        ? Math.min(table.expiryNanos(), timed.isEmpty() ? NEVER : timed.first().reviewNanos)
-        : nowNanos;
+    return Longs.min(
+        flushNanos, table.expiryNanos(), timed.isEmpty() ? NEVER : timed.first().reviewNanos);
   }
 
   private void enter(LineInput.Join request) {
@@ -149,7 +154,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
     waiters.put(request.id(), waiter);
     if (table.hasRoom()) {
       waiter.announced = joined;
-      unsent.add(joined);
+      announce(joined, 0);
     }
     touched.add(table.add(new LinePlace(self, joined)));
   }
@@ -158,9 +163,17 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
     var left = new Left(waiter.request.id(), mayReturn);
     if (waiter.announced != null) {
       waiter.announced = null;
-      unsent.add(left);
+      ProcessName name = waiter.request.name();
+      // Without other waiters, the line ends and hears of no release.
+      boolean mayWait = !mayReturn && table.count(name) > 1 && table.owner(name).isPresent();
+      announce(left, mayWait ? DEPARTURE_NANOS : 0);
     }
     remove(self, left);
+  }
+
+  private void announce(LineChange change, long delayNanos) {
+    unsent.add(change);
+    flushNanos = Math.min(flushNanos, nowNanos + delayNanos);
   }
 
   private void missed(Waiter waiter) {
@@ -178,6 +191,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
   }
 
   private void ownerChanged(WaitingLine line) {
+    flush();
     Optional<NodeId> owner = table.owner(line.name).map(Pid::node);
     LinePlace head = line.head;
     // Another node's second may have ended first. Without this, ours would never end.
@@ -308,6 +322,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
     if (!unsent.isEmpty()) {
       send(List.copyOf(peers.current()), unsent, false);
       unsent.clear();
+      flushNanos = NEVER;
     }
   }
 

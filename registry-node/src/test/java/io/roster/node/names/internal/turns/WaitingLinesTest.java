@@ -8,6 +8,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Machine;
 import io.roster.node.names.internal.NamesMessage.Joined;
+import io.roster.node.names.internal.NamesMessage.Left;
 import io.roster.node.names.internal.NamesMessage.LineChange;
 import io.roster.node.names.internal.NamesMessage.Waiters;
 import java.util.ArrayDeque;
@@ -129,6 +130,21 @@ class WaitingLinesTest {
     assertThat(round()).isZero();
     assertThat(round()).isZero();
     assertThat(round()).isPositive();
+  }
+
+  @Test
+  void the_departure_of_a_new_owner_travels_with_its_release_or_soon_without_it() {
+    LongStream.of(1, 2, 3).forEach(this::join);
+    perform(lines.tick(now));
+    sent.clear();
+
+    handle(new LineInput.Quit(1, false));
+    assertThat(lines.wakeNanos()).isBetween(now + 1, now + SECOND / 10);
+    setOwner(Optional.empty());
+
+    assertThat(sent).flatMap(Waiters::changes).containsExactly(new Left(1, false));
+    handle(new LineInput.Quit(2, false));
+    assertThat(lines.wakeNanos()).isEqualTo(now);
   }
 
   @Test
