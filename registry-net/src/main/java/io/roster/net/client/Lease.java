@@ -280,8 +280,7 @@ public final class Lease implements AutoCloseable {
       return;
     }
     // A node that answers heartbeats can still be unable to reply. One that confirms other leases
-    // is
-    // only busy, and says so if it cannot serve this one. Many renewals take longer.
+    // is only busy, and says so if it cannot serve this one. Many renewals take longer.
     long confirmations = calls.confirmations.get();
     boolean isSilent = seenConfirmations.getAndSet(confirmations) == confirmations;
     if (unconfirmed.getAndIncrement() >= 2
