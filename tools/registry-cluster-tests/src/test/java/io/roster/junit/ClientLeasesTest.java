@@ -110,7 +110,11 @@ class ClientLeasesTest {
         .until(
             () -> {
               assertThat(ask("b", new Renew(opened.lease()))).isEqualTo(new Done());
-              return !on("c").directory().name("svc").orElseThrow().owner().equals(opened.owner());
+              return on("c")
+                  .directory()
+                  .name("svc")
+                  .filter(it -> !it.owner().equals(opened.owner()))
+                  .isPresent();
             });
   }
 
