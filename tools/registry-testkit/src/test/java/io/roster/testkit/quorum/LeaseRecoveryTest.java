@@ -114,6 +114,26 @@ class LeaseRecoveryTest {
   }
 
   @Test
+  void a_node_that_returns_gets_no_names_of_small_leases_again() {
+    start(3);
+    var metadata = Map.of("k", "x".repeat(120));
+    for (int i = 0; i < 200; i++) {
+      script.open(0, "n" + i);
+      script.send(0, new Acquire("n" + i, "n" + i, false, metadata, 0, 0), _ -> {});
+    }
+    script.run(500);
+    script.cluster.setBandwidth(BITS_PER_SECOND);
+
+    for (boolean isUp : List.of(false, true)) {
+      script.cluster.nodes.get(1).setLink(script.cluster.nodes.get(2).id, isUp);
+      script.cluster.nodes.get(2).setLink(script.cluster.nodes.get(1).id, isUp);
+      script.run(500);
+    }
+
+    assertThat(script.cluster.sentBytes()).isLessThan(2 * 200 * 200);
+  }
+
+  @Test
   void a_requested_name_and_a_small_lease_are_restored_before_the_rest() {
     start(3);
     fill(0, NAMES);

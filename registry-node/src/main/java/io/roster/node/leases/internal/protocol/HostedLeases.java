@@ -32,6 +32,9 @@ final class HostedLeases {
    */
   private static final int BIDS_MAX = 1_536;
 
+  /** So many overdue bids count as one, because they have less time left than those they delay. */
+  private static final int BID_WEIGHT = 4;
+
   private final LeasePeers peers;
   private final LeaseAgenda agenda;
   private final LeaseRecords records;
@@ -59,7 +62,7 @@ final class HostedLeases {
     this.table = table;
     this.resources = resources;
     this.effects = effects;
-    bids = new WorkWindow(agenda.limits.of(BIDS_MAX, 2));
+    bids = new WorkWindow(BID_WEIGHT * agenda.limits.of(BIDS_MAX, 2));
   }
 
   Optional<HostedLease> find(LeaseKey key) {
@@ -203,6 +206,7 @@ final class HostedLeases {
       Consumer<RegistryReply> reply) {
     HostedLease lease = host(record, after.next(process));
     LeaseTerm rival = record.promised;
+    long overdueNanos = agenda.now() + record.ttlNanos / 8;
     // A lease can expire while it waits for its bid, and a name cannot. So bids displace restores.
     Runnable done = table.startRestoring(0);
     bids.request(
@@ -212,6 +216,7 @@ final class HostedLeases {
             reply.accept(LeaseReplies.NOT_HERE);
           } else {
             lease.writer.bid(after);
+            occupyWindow(agenda.now() < overdueNanos ? BID_WEIGHT : 1);
             confirmBid(lease, remainingNanos, reply);
           }
           rounds.confirm(_ -> done.run());
@@ -219,12 +224,15 @@ final class HostedLeases {
         });
   }
 
+  /** These rounds wait for no transfer of names, so large leases cannot hold the window. */
+  private void occupyWindow(int weight) {
+    bids.take(weight);
+    rounds.confirm(_ -> rounds.confirm(_ -> bids.giveBack(weight)));
+  }
+
   /** The first round collects the latest record, and the second stores it under the new term. */
   private void confirmBid(
       HostedLease lease, LongSupplier remainingNanos, Consumer<RegistryReply> reply) {
-    bids.take(1);
-    // These rounds wait for no transfer of names, so large leases cannot hold the window.
-    rounds.confirm(_ -> rounds.confirm(_ -> bids.giveBack(1)));
     Runnable serve =
         () -> {
           lease.activate();

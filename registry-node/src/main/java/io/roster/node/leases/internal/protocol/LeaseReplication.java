@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import io.roster.core.identity.NodeId;
+import io.roster.node.common.internal.RecentMap;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseMessage.Drop;
@@ -36,6 +37,7 @@ final class LeaseReplication {
   /** A new session sends a smaller record whole, which costs less than a request for its names. */
   private static final int SMALL_BYTES = 1_024;
 
+  private static final int LOST_MAX = 256;
   private static final long LEFTOVER_NANOS = 30_000_000_000L;
 
   private final LeasePeers peers;
@@ -51,6 +53,9 @@ final class LeaseReplication {
 
   private LeaseAgenda.@Nullable Timer leftoversEnd;
 
+  /** The peers that were lost after a sync. If one returns, it still has most names. */
+  private final RecentMap<NodeId, Boolean> lost = new RecentMap<>(LOST_MAX, (_, _) -> 1);
+
   /** {@code isHosted} gives {@link Copy#isHosted}. */
   LeaseReplication(
       LeasePeers peers, LeaseAgenda agenda, LeaseRecords records, Predicate<LeaseKey> isHosted) {
@@ -62,8 +67,9 @@ final class LeaseReplication {
 
   /** Adds all that this node knows, also of the leases of others, whose hosts may be gone. */
   void sync(LeaseChannel channel) {
+    boolean isReturning = lost.get(channel.peer) != null;
     for (LeaseRecord record : records.allLive()) {
-      if (isSmall(record)) {
+      if (!isReturning && isSmall(record)) {
         channel.addWhole(header(record), record.names.values());
       } else {
         sendCopy(channel.peer, record);
@@ -108,6 +114,9 @@ final class LeaseReplication {
   }
 
   void linkLost(LeaseChannel channel) {
+    if (channel.isSynced) {
+      lost.put(channel.peer, true);
+    }
     var unfinished = channel.downloads.unfinished();
     if (!unfinished.isEmpty()) {
       dropLeftovers();

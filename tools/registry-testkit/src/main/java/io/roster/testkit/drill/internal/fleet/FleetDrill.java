@@ -46,7 +46,8 @@ public record FleetDrill(int leases, int faults) {
           users.awaitRenewals();
           int lost = users.count(FleetSeat.Problem.LEASE_LOST);
           progress.accept(
-              "fault %d of %d: %s; %d leases lost so far".formatted(fault, faults, done, lost));
+              "fault %2d of %d: %-12s  least time left %5d ms, %d leases lost so far"
+                  .formatted(fault, faults, done, users.takeLeastMillis(), lost));
           if (fault == EARLY_FAULT) {
             earlyHeap = nodes.liveHeapBytes();
           }

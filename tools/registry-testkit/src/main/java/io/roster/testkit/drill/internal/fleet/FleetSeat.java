@@ -83,6 +83,12 @@ final class FleetSeat {
         || System.nanoTime() - TTL.minus(now.lease.remaining()).toNanos() - nanos > 0;
   }
 
+  Duration remaining() {
+    Holder now = holder;
+    Duration left = now == null ? TTL : now.lease.remaining();
+    return left.isZero() ? TTL : left; // an end is counted elsewhere
+  }
+
   boolean isWatchRight() {
     Holder now = holder;
     return now == null || now.seen.equals(now.lease.isAlive() ? Set.of(now.name) : Set.of());

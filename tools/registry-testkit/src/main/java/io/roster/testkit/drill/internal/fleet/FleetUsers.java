@@ -13,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -32,6 +33,8 @@ final class FleetUsers implements AutoCloseable {
   private final ExecutorService replacements = Executors.newVirtualThreadPerTaskExecutor();
   private final AtomicInteger replaced = new AtomicInteger();
   private final SetMultimap<Problem, String> problems = HashMultimap.create();
+  private final LongAccumulator leastMillis =
+      new LongAccumulator(Math::min, FleetSeat.TTL.toMillis());
   private volatile boolean isClosed;
 
   FleetUsers(List<String> addresses, int leases, Consumer<String> progress) {
@@ -54,8 +57,18 @@ final class FleetUsers implements AutoCloseable {
           int turn = replaced.getAndIncrement();
           replacements.execute(() -> replace(turn % Math.ceilDiv(seats.size(), 2), turn + 1));
         };
+    var _ = churn.scheduleWithFixedDelay(this::sampleTimeLeft, 0, 500, TimeUnit.MILLISECONDS);
     long gap = TURNOVER.dividedBy(seats.size()).toNanos();
     var _ = churn.scheduleWithFixedDelay(replaceNext, 0, gap, TimeUnit.NANOSECONDS);
+  }
+
+  private void sampleTimeLeft() {
+    seats.forEach(seat -> leastMillis.accumulate(seat.remaining().toMillis()));
+  }
+
+  /** How near a lease has come to its end since the last call. */
+  long takeLeastMillis() {
+    return leastMillis.getThenReset();
   }
 
   private void replace(int seat, int client) {
