@@ -145,6 +145,28 @@ class LeaseFailoverTest {
         .allMatch(metadata::equals);
   }
 
+  @ParameterizedTest(name = "crashes: {0}")
+  @ValueSource(booleans = {false, true})
+  void without_a_quorum_a_cut_off_node_loses_only_its_new_grants_in_a_crash(boolean crashes) {
+    start(0);
+    openWithName(0, "split");
+    Runnable heal = cluster.isolate(0);
+    simulation.runFor(Duration.ofSeconds(10));
+    assertThat(ask(0, new Acquire("split", "new", false, Map.of(), 0, 0)))
+        .isInstanceOf(Granted.class);
+
+    if (crashes) {
+      cluster.restart(0);
+    }
+    heal.run();
+    simulation.runFor(Duration.ofSeconds(15));
+
+    assertThat(ask(1, new Renew("split"))).isEqualTo(new Done());
+    assertThat(cluster.nodes)
+        .allMatch(LeaseFailoverTest::showsName)
+        .allMatch(node -> node.table.table().claim("new").isEmpty() == crashes);
+  }
+
   @Test
   void a_token_grows_across_a_stop_of_all_nodes() {
     start(3);
