@@ -10,6 +10,7 @@ import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
+import io.roster.net.wire.RegistryRequest.Settle;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
@@ -204,6 +205,9 @@ final class LeaseRouter {
         toHost(record.get());
       } else if (records.ended(key).filter(End::isFinal).isPresent()) {
         tellEnded();
+      } else if (request instanceof Settle) {
+        // Its sender would only point back here, and its further moves wait for this reply.
+        fail(new Failed(Problem.UNAVAILABLE, "the lease has expired during its move"));
       } else {
         asked = peers.oldHosts();
         askOld(asked.iterator());
