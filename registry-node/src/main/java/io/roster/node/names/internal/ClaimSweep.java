@@ -54,7 +54,7 @@ final class ClaimSweep {
       return;
     }
     for (int i = 0; i < state.limits.of(STEP_ROWS, 1) && rows.hasNext(); i++) {
-      for (Claim claim : state.index.removeDeparted(rows.next())) {
+      for (Claim claim : state.removeDeparted(rows.next())) {
         state.countBulk(1); // the store has its own failover to do first
         if (share.test(claim.name()) && !isLeasedLock(claim.name())) {
           store.releaseLater(claim.name(), claim.id());

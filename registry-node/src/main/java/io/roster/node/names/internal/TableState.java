@@ -7,6 +7,7 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.table.ClaimIndex;
+import io.roster.node.names.internal.table.ClaimRow;
 import io.roster.node.names.internal.table.ClaimTable;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -102,6 +103,16 @@ final class TableState {
     List<Claim> doubted = index.doubtHiddenBy(claim, self);
     index.remove(claim);
     doubted.forEach(this::verifyDoubted);
+  }
+
+  /** Like {@link #remove}, for the claims of departed nodes, which it returns. */
+  List<Claim> removeDeparted(ClaimRow row) {
+    if (row.mayHaveRivals()) {
+      row.winner()
+          .filter(shown -> index.isDeparted(shown.owner().node()))
+          .ifPresent(shown -> index.doubtHiddenBy(shown, self).forEach(this::verifyDoubted));
+    }
+    return index.removeDeparted(row);
   }
 
   void lose(Claim lost, Claim winner) {

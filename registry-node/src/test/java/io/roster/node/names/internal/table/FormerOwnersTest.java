@@ -21,6 +21,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lookups and listeners do not go back to an owner that has ended. */
@@ -82,19 +83,25 @@ class FormerOwnersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void a_lock_returns_to_an_earlier_holder_only_if_its_node_confirms_it(boolean isValid) {
+  @CsvSource({"false,false", "true,false", "false,true", "true,true"})
+  void a_lock_returns_to_an_earlier_holder_only_if_its_node_confirms_it(
+      boolean isValid, boolean laterNodeDies) {
     var lock = new ProcessName(Claim.LOCK_PREFIX + "l");
     Claim first = claim(lock, B, 1);
     Claim second = claim(lock, C, 2);
     receive(B, new NamesMessage.Delta(0, List.of(hold(first))));
     receive(C, new NamesMessage.Delta(0, List.of(hold(second))));
-    receive(C, new NamesMessage.Delta(1, List.of(drop(second))));
+    if (laterNodeDies) {
+      handle(new NamesInput.MemberDown(C));
+    } else {
+      receive(C, new NamesMessage.Delta(1, List.of(drop(second))));
+    }
+    List<NamesEffect> effects = table.tick(0);
+    collect(effects);
     assertThat(shown)
         .containsExactly(Optional.of(first.owner()), Optional.of(second.owner()), Optional.empty());
     var asked = List.of(new NamesMessage.Registered(lock, first.id()));
-    assertThat(table.tick(0))
-        .contains(new NamesEffect.Send(List.of(B), new NamesMessage.Verify(asked)));
+    assertThat(effects).contains(new NamesEffect.Send(List.of(B), new NamesMessage.Verify(asked)));
 
     receive(B, new NamesMessage.Verified(asked, List.of(isValid)));
 
@@ -144,7 +151,11 @@ class FormerOwnersTest {
   }
 
   private void handle(NamesInput input) {
-    for (NamesEffect effect : table.handle(input, 0)) {
+    collect(table.handle(input, 0));
+  }
+
+  private void collect(List<NamesEffect> effects) {
+    for (NamesEffect effect : effects) {
       if (effect instanceof NamesEffect.Publish(_, _, Optional<Claim> now)) {
         shown.add(now.map(Claim::owner));
       }
