@@ -49,10 +49,10 @@ public record FleetDrill(int leases, int faults) {
               "fault %2d of %d: %-12s  least time left %5d ms, %d leases lost so far"
                   .formatted(fault, faults, done, users.takeLeastMillis(), lost));
           if (fault == EARLY_FAULT) {
-            earlyHeap = nodes.liveHeapBytes();
+            earlyHeap = nodes.settledHeapBytes();
           }
         }
-        long lastHeap = nodes.liveHeapBytes();
+        long lastHeap = nodes.settledHeapBytes();
         FleetVerdict.Harm harm = users.finish();
         return new FleetVerdict(leases, faults, users.replaced(), harm, earlyHeap, lastHeap);
       }

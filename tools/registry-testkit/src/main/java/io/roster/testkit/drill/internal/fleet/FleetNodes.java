@@ -7,6 +7,7 @@ import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.drill.NodeReplies;
+import io.roster.testkit.drill.Poll;
 import io.roster.testkit.internal.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,8 @@ import java.util.Objects;
 final class FleetNodes implements AutoCloseable {
   static final List<String> NAMES = List.of("n1", "n2", "n3");
   static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+  private static final Duration SETTLING = Duration.ofSeconds(5);
 
   private final JvmCluster jvms;
   private final FreePorts ports = new FreePorts();
@@ -48,8 +51,29 @@ final class FleetNodes implements AutoCloseable {
     return addresses(100);
   }
 
+  /** A recovery holds further copies for a while, so this waits until the heap stops shrinking. */
+  long settledHeapBytes() throws InterruptedException {
+    for (String name : NAMES) {
+      Poll.Check<RuntimeException> hasAllCopies =
+          () ->
+              replies.ask(node(name), "hazelcast").await(TIMEOUT, name).words().size()
+                  > NAMES.size();
+      if (!Poll.everyMillis(250).until(TIMEOUT, hasAllCopies)) {
+        throw new IllegalStateException("node " + name + ": has not recovered its copies");
+      }
+    }
+    long before;
+    long bytes = Long.MAX_VALUE;
+    do {
+      before = bytes;
+      Thread.sleep(SETTLING);
+      bytes = liveHeapBytes();
+    } while (bytes < before - before / 100);
+    return bytes;
+  }
+
   /** The sum over all nodes, because leases and watches move between them. */
-  long liveHeapBytes() throws InterruptedException {
+  private long liveHeapBytes() throws InterruptedException {
     long sum = 0;
     for (String name : NAMES) {
       sum += replies.ask(node(name), "heap").await(TIMEOUT, "node " + name).longNumber(1);
