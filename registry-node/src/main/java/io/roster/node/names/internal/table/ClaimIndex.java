@@ -280,7 +280,7 @@ public final class ClaimIndex {
         }
       }
     }
-    table.set(name.value(), before, row);
+    table.setDecided(name.value(), before, row);
     boolean hasRivals =
         (before != null && before.mayHaveRivals()) || (row != null && row.mayHaveRivals());
     listener.changed(name, shown, winner, hasRivals);

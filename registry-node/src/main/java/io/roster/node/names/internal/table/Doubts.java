@@ -65,6 +65,7 @@ public final class Doubts {
   /** The rows come first, because the sweep records a name before it removes its row. */
   public boolean covers(NameSpan span) {
     return table.hides(span, lost::mayHold)
+        || table.hidesReserved(span)
         || lost.covers(span, _ -> true, name -> table.owner(name) == null);
   }
 
