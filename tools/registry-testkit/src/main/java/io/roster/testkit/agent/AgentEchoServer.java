@@ -7,6 +7,7 @@ import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.ExitReason;
 import io.roster.net.codec.MessageTypes;
 import io.roster.node.RosterNode;
 import java.time.Duration;
@@ -30,15 +31,24 @@ public final class AgentEchoServer implements GenServer<Long, AgentEchoServer.As
     return MessageTypes.builder().register(ALIAS, Ask.class).build();
   }
 
-  /** Starts the server, and retries its registration until it succeeds. */
+  /** Starts the server, again after each loss of the quorum, and registers it. */
   static void start(RosterNode node) {
     var name = new ProcessName(nameOn(node.id().name().value()));
     var echo = node.system().start(new AgentEchoServer()).pid().orElseThrow();
+    node.system()
+        .whenExited(
+            echo,
+            reason -> {
+              if (reason instanceof ExitReason.QuorumLost) {
+                Thread.startVirtualThread(() -> start(node));
+              }
+            });
     var _ =
         node.system()
             .spawn(
                 self -> {
-                  while (!(node.names().register(name, echo) instanceof Registration.Registered)) {
+                  while (node.system().isAlive(echo)
+                      && !(node.names().register(name, echo) instanceof Registration.Registered)) {
                     self.receive(Object.class, RETRY_DELAY);
                   }
                 });
