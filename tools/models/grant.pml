@@ -80,7 +80,7 @@ inline killOwners() {
 /* The registration. */
 
 inline start() {
-  (phase[n] == HELD || WITHOUT_OWN_LEASE) && !ticket[n] && lastTicket[n] < TICKETS ->
+  (phase[n] == HELD || WITHOUT_OWN_TENURE) && !ticket[n] && lastTicket[n] < TICKETS ->
   lastTicket[n]++;
   ticket[n] = lastTicket[n]
 }

@@ -1,4 +1,4 @@
-/* What lease.pml and grant.pml share. docs/contributors/internals/quorum.md explains both.
+/* What tenure.pml and grant.pml share. docs/contributors/internals/quorum.md explains both.
  * .ci/models sets each WITHOUT_RULE and REACH to 0 or 1. With REACH, progress fails an assertion. */
 
 /* There are two nodes, and n is the one that acts. */
@@ -8,7 +8,7 @@
 bool sentInTenure[2]; /* n sent its round during the other's present tenure */
 bool hasOmitted[2];   /* a round of n's present tenure has omitted the other */
 
-/* Whether a majority can omit the other in n's round. lease.pml asserts it, grant.pml assumes it. */
+/* Whether a majority can omit the other in n's round. tenure.pml asserts it, grant.pml assumes it. */
 #define mayOmit (!sentInTenure[n] && !hasOmitted[other])
 
 inline endTenure(node) {

@@ -37,7 +37,7 @@ inline finish(node) {
   listed[node] = false; unleased[node] = false; newEra[node] = false
 }
 
-/* Of two holders, one knows the other, as lease.pml shows. */
+/* Of two holders, one knows the other, as tenure.pml shows. */
 inline acceptRound() {
   phase[n] != ENDING ->
   phase[n] = HELD;

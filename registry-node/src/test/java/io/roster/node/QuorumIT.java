@@ -9,7 +9,7 @@ import io.roster.core.process.ExitWatch;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,11 +43,7 @@ class QuorumIT {
     await()
         .atMost(TIMEOUT)
         .until(
-            () ->
-                QuorumLease.of(a.system())
-                    .status()
-                    .disagreeing()
-                    .contains(withoutQuorum.id().name()));
+            () -> Tenure.of(a.system()).status().disagreeing().contains(withoutQuorum.id().name()));
 
     b.crash();
 

@@ -34,7 +34,7 @@ import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.internal.LeasedNames;
 import io.roster.node.names.internal.table.Replica;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.quorum.internal.Tenure;
 import io.roster.node.toolbox.Toolbox;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +50,7 @@ public record NodeServices(
     Toolbox toolbox,
     NodeFleet fleet,
     NodeMeters meters,
-    QuorumLease quorum,
+    Tenure quorum,
     Replica replica,
     LockHolders locks,
     RegistryService registry,
@@ -65,7 +65,7 @@ public record NodeServices(
       modules.addInternalMessages(JobMessage.ALIAS, JobMessage.class);
     }
     MessageTypes types = modules.messageTypes();
-    var quorum = QuorumLease.create(system, options.quorumVoters());
+    var quorum = Tenure.create(system, options.quorumVoters());
     var budget = ByteBudget.of(system);
     RemoteSignals.connect(system, budget, transport, types);
 

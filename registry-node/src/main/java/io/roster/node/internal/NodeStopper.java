@@ -142,9 +142,9 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
   }
 
   private void announceLeave() {
-    var leaseGivenUp = parts.services().quorum().leave();
+    var quorumGivenUp = parts.services().quorum().leave();
     handOverCopies();
-    var _ = await(leaseGivenUp, ANNOUNCE_TIMEOUT);
+    var _ = await(quorumGivenUp, ANNOUNCE_TIMEOUT);
     // The other nodes close their links now. Reconnecting would look like a rejoin.
     parts.transport().stopLinking();
     try {

@@ -17,7 +17,7 @@ import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.names.internal.turns.LineHost;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.quorum.Quorum;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class Locks {
 
   private final ProcessSystem system;
   private final GlobalNames names;
-  private final QuorumLease leases;
+  private final Tenure tenure;
   private final StartGate gate;
   private final LockHolders held;
   private final HeadStarts headStarts = new HeadStarts();
@@ -86,11 +86,11 @@ public final class Locks {
   public Locks(ProcessSystem system, GlobalNames names) {
     this.system = system;
     this.names = names;
-    leases = QuorumLease.of(system);
+    tenure = Tenure.of(system);
     gate = StartGate.of(system);
     held = LockHolders.of(system);
     lines = LineHost.of(system);
-    var _ = leases.onChange(() -> alarms.forEach(Semaphore::release));
+    var _ = tenure.onChange(() -> alarms.forEach(Semaphore::release));
   }
 
   /** Takes the lock if it is free. Waits for the name store, but not for another holder. */
@@ -120,7 +120,7 @@ public final class Locks {
 
   private LockResult<HeldLock> acquire(Owned wanted, Duration timeout, long startNanos)
       throws InterruptedException {
-    if (!leases.isHeld()) {
+    if (!tenure.isHeld()) {
       return new LockResult.Unavailable<>(NameGate.NO_QUORUM);
     }
     LockHolder holder = held.find(wanted);
@@ -212,7 +212,7 @@ public final class Locks {
       for (long left = deadline - System.nanoTime();
           left > 0;
           left = deadline - System.nanoTime()) {
-        if (!leases.isHeld()) {
+        if (!tenure.isHeld()) {
           return new LockResult.Unavailable<>(NameGate.NO_QUORUM);
         }
         if (held.refuses(wanted)) {
@@ -253,7 +253,7 @@ public final class Locks {
 
   private LockResult<HeldLock> attempt(Owned wanted, long nanos) throws InterruptedException {
     Runnable onRelease = headStarts.onAttempt(wanted.name());
-    var holder = LockHolder.start(system, leases, wanted.owner());
+    var holder = LockHolder.start(system, tenure, wanted.owner());
     LockResult<HeldLock> result =
         new LockResult.Unavailable<>("no reply from the name store in time");
     try {
@@ -308,7 +308,7 @@ public final class Locks {
 
     @Override
     public boolean isHeld() {
-      return !isClosed.get() && holder.isAlive() && leases.isHeld() && !held.isClosed();
+      return !isClosed.get() && holder.isAlive() && tenure.isHeld() && !held.isClosed();
     }
 
     @Override

@@ -54,8 +54,8 @@ import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
-import io.roster.node.quorum.internal.QuorumLease;
 import io.roster.node.quorum.internal.QuorumPart;
+import io.roster.node.quorum.internal.Tenure;
 import io.roster.node.quorum.internal.protocol.GateInput;
 import java.time.Duration;
 import java.util.List;
@@ -105,7 +105,7 @@ final class NamesPart {
   private final Part part;
   private final NameTable table;
   private final NameBudget budget;
-  private final QuorumLease leases;
+  private final Tenure tenure;
   private final StartGate gate;
   private final Optional<QuorumPart> quorum;
   private final Host<NamesInput, NamesEffect> host;
@@ -155,25 +155,25 @@ final class NamesPart {
     budget.watch(replica.table);
     lines = new LineHost(transport, new LineTable(replica::whereis), part);
     table.followWaiters(lines.table::hasLine);
-    leases = QuorumLease.of(system);
+    tenure = Tenure.of(system);
     gate = StartGate.of(system);
     searchPart = Part.start(system, "lookups");
     search =
         new OwnerSearch(
             self,
             new OwnerSearch.Ports(
-                replica::claim, store::submit, membership, leases.voters(), this::sendIfUp),
+                replica::claim, store::submit, membership, tenure.voters(), this::sendIfUp),
             searchPart);
     var machine =
-        leases.isEnabled() ? new NameGate(self, leases.voters(), table, part.nowNanos()) : table;
+        tenure.isEnabled() ? new NameGate(self, tenure.voters(), table, part.nowNanos()) : table;
     host = new Host<>(machine, part, this::perform);
     quorum =
-        leases.isEnabled()
+        tenure.isEnabled()
             ? Optional.of(
                 new QuorumPart(
                     system,
                     transport,
-                    leases,
+                    tenure,
                     it -> host.send(new NamesInput.ForGate(it)),
                     table::localOwners))
             : Optional.empty();
@@ -244,7 +244,7 @@ final class NamesPart {
       return completedFuture(
           new Registration.Refused(name, "node " + self.name() + " is stopping"));
     }
-    if (!leases.isHeld()) {
+    if (!tenure.isHeld()) {
       return completedFuture(new Registration.Refused(name, NameGate.NO_QUORUM));
     }
     Optional<String> obstacle =

@@ -3,7 +3,7 @@ package io.roster.node.quorum;
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.internal.ListenerQueue;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.SortedSet;
 import java.util.concurrent.CountDownLatch;
@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class Quorum {
   private final ProcessSystem system;
-  private final QuorumLease leases;
+  private final Tenure tenure;
 
   /** Called on a virtual thread, one change at a time and in order. It may block. */
   @FunctionalInterface
@@ -35,7 +35,7 @@ public final class Quorum {
 
   private Quorum(ProcessSystem system) {
     this.system = system;
-    leases = QuorumLease.of(system);
+    tenure = Tenure.of(system);
   }
 
   /** The quorum of the node that runs {@code system}. */
@@ -45,12 +45,12 @@ public final class Quorum {
 
   /** Whether the node was started with voters. */
   public boolean isEnabled() {
-    return leases.isEnabled();
+    return tenure.isEnabled();
   }
 
   /** Whether this node may own names and locks now. Always true if the quorum is not enabled. */
   public boolean isHeld() {
-    return leases.isHeld();
+    return tenure.isHeld();
   }
 
   /** Waits until this node holds the quorum. Returns false on timeout. */
@@ -62,7 +62,7 @@ public final class Quorum {
             held.countDown();
           }
         };
-    try (Subscription _ = leases.onChange(check)::run) {
+    try (Subscription _ = tenure.onChange(check)::run) {
       check.run();
       return held.await(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS);
     }
@@ -70,26 +70,26 @@ public final class Quorum {
 
   /** The configured voters. Empty if the quorum is not enabled. */
   public SortedSet<NodeName> voters() {
-    return leases.voters();
+    return tenure.voters();
   }
 
   /** The voters that have recently renewed this node's lease. May include this node. */
   public SortedSet<NodeName> reachableVoters() {
-    return leases.status().reachableVoters();
+    return tenure.status().reachableVoters();
   }
 
   /** Subscribes to future changes of {@link #isHeld}. */
   public Subscription watch(Listener listener) {
     // A listener that blocks must delay neither the renewal of the lease nor the end of the owners.
     var calls = ListenerQueue.of(system, "quorum listener");
-    var wasHeld = new AtomicBoolean(leases.status().isHeld());
+    var wasHeld = new AtomicBoolean(tenure.status().isHeld());
     Runnable onChange =
         () -> {
-          boolean isHeld = leases.status().isHeld();
+          boolean isHeld = tenure.status().isHeld();
           if (wasHeld.getAndSet(isHeld) != isHeld) {
             calls.execute(() -> system.guarded("quorum listener", () -> listener.onChange(isHeld)));
           }
         };
-    return leases.onChange(onChange)::run;
+    return tenure.onChange(onChange)::run;
   }
 }

@@ -20,7 +20,7 @@ import io.roster.node.leases.internal.CannotKnowException;
 import io.roster.node.leases.internal.NameDirectory;
 import io.roster.node.leases.internal.NameFeed;
 import io.roster.node.leases.internal.RegistryService;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.quorum.internal.Tenure;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -129,14 +129,14 @@ class OutsideLookupsTest {
 
   @Test
   @Tag("slow")
-  void a_group_loses_the_members_of_a_crashed_node_only_with_its_quorum_lease() {
+  void a_group_loses_the_members_of_a_crashed_node_only_with_its_tenure() {
     var b = cluster.node("b");
     var id = b.system().node();
     b.groups().join("group", b.system().spawn(self -> self.receive()));
     await().atMost(TIMEOUT).until(() -> on("a").members("group").size() == 1);
     var a = cluster.node("a");
     NameDirectory directory = on("a");
-    var quorum = QuorumLease.of(a.system());
+    var quorum = Tenure.of(a.system());
     await().atMost(TIMEOUT).until(() -> quorum.mayHold(id));
 
     var kill = CompletableFuture.runAsync(() -> cluster.kill("b"));

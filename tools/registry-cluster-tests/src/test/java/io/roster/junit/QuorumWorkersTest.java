@@ -11,7 +11,7 @@ import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.RosterNode;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.quorum.internal.Tenure;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
@@ -97,7 +97,7 @@ class QuorumWorkersTest {
     var calls = new CopyOnWriteArrayList<CompletableFuture<CallResult<Integer>>>();
     // Runs on the thread that renews the lease, so the workers' thread has not seen it yet.
     var _ =
-        QuorumLease.of(c.system())
+        Tenure.of(c.system())
             .onChange(
                 () -> {
                   if (c.quorum().isHeld() && calls.isEmpty()) {

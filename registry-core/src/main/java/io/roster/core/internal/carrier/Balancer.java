@@ -54,7 +54,7 @@ final class Balancer implements Runnable {
     carriers.resize(rule.current());
     carriers.setSpreads(false);
     probedNanos = System.nanoTime();
-    while (quiet <= QUIET_CHECKS || carriers.isLeased() || !carriers.tryStop()) {
+    while (quiet <= QUIET_CHECKS || carriers.isHeld() || !carriers.tryStop()) {
       LockSupport.parkNanos(CHECK_NANOS);
       balance();
       if (++checks % PROBE_EVERY == 0) {
@@ -103,11 +103,11 @@ final class Balancer implements Runnable {
   /** A carrier is counted as active before it reads `sleeps`, so no wake-up is lost. */
   private void sleep() {
     sleeps = true;
-    while (carriers.areAllIdle() && carriers.isLeased()) {
+    while (carriers.areAllIdle() && carriers.isHeld()) {
       LockSupport.park(this);
     }
     sleeps = false;
-    quiet = carriers.isLeased() ? 0 : quiet;
+    quiet = carriers.isHeld() ? 0 : quiet;
     probedNanos = System.nanoTime();
   }
 }

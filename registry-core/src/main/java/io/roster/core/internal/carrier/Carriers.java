@@ -29,7 +29,7 @@ public final class Carriers implements Executor {
    * to a third. Lowering the JDK's parallelism instead would affect all virtual threads of the JVM.
    * Virtual threads that a process creates use these carriers too.
    *
-   * Without a lease, all threads end as soon as they are idle, so that a closed application's class
+   * Without a hold, all threads end as soon as they are idle, so that a closed application's class
    * loader can be collected. A virtual thread may outlive its process system, so any task starts
    * them again. A producer adds its task and then reads `stopped`; the balancer does the reverse.
    */
@@ -47,7 +47,7 @@ public final class Carriers implements Executor {
   private final AtomicInteger active = new AtomicInteger();
 
   private final int min;
-  private final AtomicInteger leases = new AtomicInteger(1);
+  private final AtomicInteger holds = new AtomicInteger(1);
   private final AtomicBoolean stopped = new AtomicBoolean();
 
   private volatile Balancer balancer;
@@ -68,7 +68,7 @@ public final class Carriers implements Executor {
   /** The first shared task at the last check. Confined to the balancer. */
   private @Nullable Runnable lastShared;
 
-  /** The caller holds the first lease. */
+  /** The caller has the first hold. */
   Carriers(int min) {
     this.min = min;
     balancer = new Balancer(this, min);
@@ -104,22 +104,22 @@ public final class Carriers implements Executor {
   }
 
   /** Keeps the threads of Roster's carriers, or the monitor of the JDK's, until it is closed. */
-  public static CarrierHold lease() {
+  public static CarrierHold hold() {
     if (INSTANCE == null) {
       return JdkCarrierMonitor.acquireForJvm();
     }
-    INSTANCE.leases.incrementAndGet();
+    INSTANCE.holds.incrementAndGet();
     INSTANCE.restartIfStopped();
     return new CarrierHold(INSTANCE::release);
   }
 
   void release() {
-    leases.decrementAndGet();
+    holds.decrementAndGet();
     balancer.wake();
   }
 
-  boolean isLeased() {
-    return leases.get() > 0;
+  boolean isHeld() {
+    return holds.get() > 0;
   }
 
   /** Makes sure that a carrier will see the I/O that the caller has queued. */
@@ -141,7 +141,7 @@ public final class Carriers implements Executor {
   synchronized boolean tryStop() {
     stopped.set(true);
     var installed = io;
-    if (isLeased()
+    if (isHeld()
         || !shared.isEmpty()
         || !areAllIdle()
         || (installed != null && installed.isDue())) {

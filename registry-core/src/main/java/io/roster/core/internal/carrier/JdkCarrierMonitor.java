@@ -33,7 +33,7 @@ final class JdkCarrierMonitor {
   private final JdkCarriers carriers;
   private final Ticker ticker;
   private final Supplier<Timers> timers;
-  private int leases;
+  private int holds;
   private @Nullable CheckLoop loop;
 
   private JdkCarrierMonitor(Jdk.Scheduler scheduler) {
@@ -61,9 +61,9 @@ final class JdkCarrierMonitor {
     return OF_JVM == null ? new CarrierHold(() -> {}) : OF_JVM.acquire();
   }
 
-  /** Runs the monitor until all leases are closed. */
+  /** Runs the monitor until all holds are closed. */
   synchronized CarrierHold acquire() {
-    leases++;
+    holds++;
     if (loop == null) {
       loop = new CheckLoop(timers.get());
       loop.scheduleNext();
@@ -72,8 +72,8 @@ final class JdkCarrierMonitor {
   }
 
   private synchronized void release() {
-    leases--;
-    if (leases == 0 && loop != null) {
+    holds--;
+    if (holds == 0 && loop != null) {
       loop.end();
       loop = null;
     }

@@ -27,7 +27,7 @@ public final class Dispatcher implements AutoCloseable {
   private final ThreadFactory virtual;
   private final VirtualThreadPool pool;
   private final CallThreads callThreads;
-  private final CarrierHold carriers = Carriers.lease();
+  private final CarrierHold carriers = Carriers.hold();
   private final ExecutorService platform;
   private final ThreadFactory separate;
 

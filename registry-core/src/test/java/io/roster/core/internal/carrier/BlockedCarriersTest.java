@@ -40,7 +40,7 @@ class BlockedCarriersTest {
     var other = new CountDownLatch(1);
     var threads = new ArrayList<Thread>();
 
-    try (var _ = Carriers.lease()) {
+    try (var _ = Carriers.hold()) {
       try {
         for (int i = 0; i < THREADS; i++) {
           threads.add(Carriers.threads().start(() -> read(read, pipe.get(JAVA_INT, 0), began)));

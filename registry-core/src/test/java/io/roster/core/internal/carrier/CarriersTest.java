@@ -190,7 +190,7 @@ class CarriersTest {
   }
 
   @Test
-  void the_threads_end_without_a_lease_and_return_for_a_virtual_thread_that_is_left() {
+  void the_threads_end_without_a_hold_and_return_for_a_virtual_thread_that_is_left() {
     var carriers = new Carriers(2);
     var balancer = BalancerThread.start(carriers);
     var threads = new HashSet<Thread>(carriers.carriers());

@@ -92,7 +92,7 @@ class JdkCarrierMonitorTest {
   }
 
   @Test
-  void the_monitor_runs_until_the_last_lease_is_closed() {
+  void the_monitor_runs_until_the_last_hold_is_closed() {
     var first = monitor.acquire();
     var second = monitor.acquire();
     assertThat(made).hasSize(1);
@@ -225,7 +225,7 @@ class JdkCarrierMonitorTest {
   }
 
   @Test
-  void all_leases_share_one_thread() {
+  void all_holds_share_one_thread() {
     var first = JdkCarrierMonitor.acquireForJvm();
     var second = JdkCarrierMonitor.acquireForJvm();
     assertThat(watchers()).isEqualTo(1);

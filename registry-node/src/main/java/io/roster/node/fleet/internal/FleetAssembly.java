@@ -31,13 +31,13 @@ import io.roster.node.fleet.internal.host.ShardLinks;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.host.cluster.Declarations;
 import io.roster.node.fleet.internal.host.cluster.FrameReceiver;
-import io.roster.node.fleet.internal.host.cluster.LeasedVoters;
 import io.roster.node.fleet.internal.host.cluster.MemberWatch;
 import io.roster.node.fleet.internal.host.cluster.ShardDrain;
 import io.roster.node.fleet.internal.host.cluster.SideGossip;
 import io.roster.node.fleet.internal.host.cluster.StandingWatch;
 import io.roster.node.fleet.internal.host.cluster.StoreIdentity;
 import io.roster.node.fleet.internal.host.cluster.StorePeers;
+import io.roster.node.fleet.internal.host.cluster.TenureVoters;
 import io.roster.node.fleet.internal.host.cluster.TrafficReceiver;
 import io.roster.node.fleet.internal.host.delivery.Alarms;
 import io.roster.node.fleet.internal.host.delivery.MailTransport;
@@ -476,14 +476,14 @@ final class FleetAssembly {
   }
 
   private WorkingSide newSide(WorkingSide.Host host) {
-    var leases = ports.quorum();
+    var tenure = ports.quorum();
     if (memory.isEmpty()) {
       var gossip = new SideGossip(ports.membership(), ports.network(), identity);
       return new DatabaseSide(
-          host, storage.database().orElseThrow()::nodes, lanes, gossip, leases.voters());
+          host, storage.database().orElseThrow()::nodes, lanes, gossip, tenure.voters());
     }
-    return leases.isEnabled()
-        ? new QuorumSide(host, memory.get()::side, new LeasedVoters(leases))
+    return tenure.isEnabled()
+        ? new QuorumSide(host, memory.get()::side, new TenureVoters(tenure))
         : new MemorySide(host, memory.get()::side);
   }
 

@@ -11,7 +11,7 @@ import io.roster.node.groups.Topics;
 import io.roster.node.groups.internal.PublicationTap;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.internal.table.WorkerNames;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.quorum.internal.Tenure;
 import java.time.InstantSource;
 import java.util.Map;
 
@@ -34,6 +34,6 @@ public record FleetPorts(
     PublicationTap publications,
     MessageCodec messages,
     NodeMeters meters,
-    QuorumLease quorum,
+    Tenure quorum,
     Map<Class<?>, Object> provided,
     InstantSource clock) {}

@@ -15,7 +15,7 @@ import io.roster.node.names.internal.table.Doubts;
 import io.roster.node.names.internal.table.LostNames;
 import io.roster.node.names.internal.table.NameSpan;
 import io.roster.node.names.internal.table.Replica;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -43,7 +43,7 @@ final class Certainty {
   /** After a pause, the table looks complete before the peers have sent what it has missed. */
   private static final Duration CATCH_UP = Duration.ofSeconds(1);
 
-  private final QuorumLease quorum;
+  private final Tenure quorum;
   private final Membership membership;
   private final NodeName self;
   private final Replica replica;
@@ -69,7 +69,7 @@ final class Certainty {
     doubts = replica.table.doubts;
     groups = LostNames.ofGroups(system);
     sick = SickNodes.of(system);
-    quorum = QuorumLease.of(system);
+    quorum = Tenure.of(system);
     caughtUpNanos = clock.nowNanos();
     wasHeld = quorum.isHeld();
     var _ = quorum.onChange(() -> onQuorum(onLost));

@@ -47,7 +47,7 @@ import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.turns.LineHost;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +76,7 @@ final class LeasePart {
   private final Membership membership;
   private final LineHost lines;
   private final LeasedNames table;
-  private final QuorumLease quorum;
+  private final Tenure quorum;
   private final NameBudget budget;
   final Part part;
   private final Host<ClientLeaseInput, ClientLeaseEffect> host;

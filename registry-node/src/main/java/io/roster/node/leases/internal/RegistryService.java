@@ -22,7 +22,7 @@ import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.internal.LeasedNames;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ public final class RegistryService implements AutoCloseable {
       Membership membership,
       GlobalNames names,
       LeasedNames table,
-      QuorumLease quorum,
+      Tenure quorum,
       Groups groups,
       ByteBudget budget,
       Optional<Duration> longestLease) {}

@@ -11,7 +11,7 @@ import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.quorum.internal.Tenure;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 public final class LockHolder {
 
   private final ProcessSystem system;
-  private final QuorumLease leases;
+  private final Tenure tenure;
   private final Pid pid;
   private final CountDownLatch exited = new CountDownLatch(1);
   private volatile boolean isReleased;
@@ -34,9 +34,9 @@ public final class LockHolder {
   private int unreleased;
   private long closedInStep;
 
-  private LockHolder(ProcessSystem system, QuorumLease leases, Pid pid) {
+  private LockHolder(ProcessSystem system, Tenure tenure, Pid pid) {
     this.system = system;
-    this.leases = leases;
+    this.tenure = tenure;
     this.pid = pid;
   }
 
@@ -57,8 +57,8 @@ public final class LockHolder {
   }
 
   /** Starts a holder that exits with {@code owner}, a {@link Pid} or a {@link Thread}. */
-  public static LockHolder start(ProcessSystem system, QuorumLease leases, Object owner) {
-    var holder = new LockHolder(system, leases, system.spawn(new Waiting(owner)));
+  public static LockHolder start(ProcessSystem system, Tenure tenure, Object owner) {
+    var holder = new LockHolder(system, tenure, system.spawn(new Waiting(owner)));
     system.whenExited(holder.pid, _ -> holder.exited.countDown());
     if (owner instanceof Pid process) {
       holder.tieTo(process);
@@ -79,7 +79,7 @@ public final class LockHolder {
             return;
           }
           if (reason instanceof ExitReason.QuorumLost) {
-            leases.end(owner);
+            tenure.end(owner);
           } else {
             signal(owner, reason);
           }

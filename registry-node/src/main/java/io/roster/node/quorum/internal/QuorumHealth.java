@@ -23,12 +23,12 @@ public record QuorumHealth(
   public static final QuorumHealth OFF =
       new QuorumHealth(false, true, List.of(), List.of(), List.of());
 
-  public static QuorumHealth of(QuorumLease leases) {
-    var status = leases.status();
+  public static QuorumHealth of(Tenure tenure) {
+    var status = tenure.status();
     return new QuorumHealth(
-        leases.isEnabled(),
-        leases.isHeld(),
-        names(leases.voters()),
+        tenure.isEnabled(),
+        tenure.isHeld(),
+        names(tenure.voters()),
         names(status.reachableVoters()),
         names(status.disagreeing()));
   }

@@ -13,11 +13,11 @@ import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
 import io.roster.node.quorum.internal.protocol.GateEffect;
 import io.roster.node.quorum.internal.protocol.GateInput;
-import io.roster.node.quorum.internal.protocol.LeaseEffect;
-import io.roster.node.quorum.internal.protocol.LeaseInput;
-import io.roster.node.quorum.internal.protocol.LeaseMachine;
-import io.roster.node.quorum.internal.protocol.LeaseStatus;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
+import io.roster.node.quorum.internal.protocol.TenureEffect;
+import io.roster.node.quorum.internal.protocol.TenureInput;
+import io.roster.node.quorum.internal.protocol.TenureMachine;
+import io.roster.node.quorum.internal.protocol.TenureStatus;
 import io.roster.node.quorum.wire.QuorumCodec;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Runs the {@link LeaseMachine}. It has its own thread, so that a busy names thread delays neither
+ * Runs the {@link TenureMachine}. It has its own thread, so that a busy names thread delays neither
  * the renewal of the lease nor the end of the owners.
  */
 public final class QuorumPart {
@@ -36,9 +36,9 @@ public final class QuorumPart {
   private final Transport transport;
   private final Consumer<GateInput> gate;
   private final Supplier<List<Pid>> owners;
-  private final QuorumLease leases;
+  private final Tenure tenure;
   private final Part part;
-  private final Host<LeaseInput, LeaseEffect> host;
+  private final Host<TenureInput, TenureEffect> host;
   private final CompletableFuture<Boolean> left = new CompletableFuture<>();
   private volatile long heldUntilNanos = Long.MIN_VALUE;
   private volatile boolean isLeaving;
@@ -52,27 +52,27 @@ public final class QuorumPart {
   public QuorumPart(
       ProcessSystem system,
       Transport transport,
-      QuorumLease leases,
+      Tenure tenure,
       Consumer<GateInput> gate,
       Supplier<List<Pid>> owners) {
     this.system = system;
     this.transport = transport;
     this.gate = gate;
     this.owners = owners;
-    this.leases = leases;
+    this.tenure = tenure;
     part = Part.start(system, "quorum");
-    var machine = new LeaseMachine(system.node(), leases.voters(), part.nowNanos());
+    var machine = new TenureMachine(system.node(), tenure.voters(), part.nowNanos());
     host = new Host<>(machine, part, this::perform);
   }
 
   /** Starts to renew the lease. Returns a listener that passes other frames to {@code names}. */
   public Transport.FrameListener start(Transport.FrameListener names) {
-    leases.runBy(() -> part.nowNanos() < heldUntilNanos, this::leave);
-    Consumer<NodeId> linkUp = peer -> host.send(new LeaseInput.LinkUp(peer));
+    tenure.runBy(() -> part.nowNanos() < heldUntilNanos, this::leave);
+    Consumer<NodeId> linkUp = peer -> host.send(new TenureInput.LinkUp(peer));
     transport.onLinks(
-        Transport.LinkListener.of(linkUp, peer -> host.send(new LeaseInput.LinkDown(peer))));
+        Transport.LinkListener.of(linkUp, peer -> host.send(new TenureInput.LinkDown(peer))));
     transport.peers().forEach(linkUp);
-    host.send(new LeaseInput.Start());
+    host.send(new TenureInput.Start());
     // Nothing renews the lease or watches its end after that.
     system.whenExited(Part.supervisor(system), _ -> endOwners());
     return (from, frame) -> {
@@ -90,14 +90,14 @@ public final class QuorumPart {
       case GateEffect.Send(var to, var message) -> {
         var _ = transport.send(to.name(), Lane.control(), frame(to, message));
       }
-      case GateEffect.ToLeases(var input) -> host.send(input);
-      case GateEffect.EndOwners(var pids) -> pids.forEach(leases::end);
+      case GateEffect.ToTenure(var input) -> host.send(input);
+      case GateEffect.EndOwners(var pids) -> pids.forEach(tenure::end);
     }
   }
 
   private CompletableFuture<Boolean> leave() {
     isLeaving = true;
-    host.send(new LeaseInput.Leave());
+    host.send(new TenureInput.Leave());
     return left;
   }
 
@@ -105,52 +105,52 @@ public final class QuorumPart {
     try {
       var addressed = QuorumCodec.decode(frame.payload());
       if (addressed.incarnation() == system.node().incarnation()) {
-        host.send(new LeaseInput.Received(from, addressed.message()));
+        host.send(new TenureInput.Received(from, addressed.message()));
       }
     } catch (WireException e) {
       LOG.warn("node {}: {}", from, e.getMessage());
     }
   }
 
-  private void perform(LeaseEffect effect) {
+  private void perform(TenureEffect effect) {
     switch (effect) {
-      case LeaseEffect.Send(var to, var message) -> {
+      case TenureEffect.Send(var to, var message) -> {
         var _ = transport.sendOrBreak(to.name(), Lane.control(), frame(to, message));
       }
-      case LeaseEffect.ToGate(var input) -> toGate(input);
-      case LeaseEffect.Publish(var status) -> {
-        log(leases.status(), status);
-        leases.publish(status);
+      case TenureEffect.ToGate(var input) -> toGate(input);
+      case TenureEffect.Publish(var status) -> {
+        log(tenure.status(), status);
+        tenure.publish(status);
       }
-      case LeaseEffect.WarnOwners() -> endOwners();
-      case LeaseEffect.KillOwners() -> leases.ending.endGrace();
-      case LeaseEffect.Left() -> left.complete(true);
+      case TenureEffect.WarnOwners() -> endOwners();
+      case TenureEffect.KillOwners() -> tenure.ending.endGrace();
+      case TenureEffect.Left() -> left.complete(true);
     }
   }
 
   private void toGate(GateInput input) {
     if (input instanceof GateInput.Held held) {
       heldUntilNanos = held.untilNanos();
-      leases.renewalListeners.forEach(listener -> listener.accept(held.untilNanos()));
+      tenure.renewalListeners.forEach(listener -> listener.accept(held.untilNanos()));
     } else if (input instanceof GateInput.Lost) {
-      leases.renewalListeners.forEach(listener -> listener.accept(Long.MIN_VALUE));
-      leases.ending.beginGrace();
+      tenure.renewalListeners.forEach(listener -> listener.accept(Long.MIN_VALUE));
+      tenure.ending.beginGrace();
     }
     gate.accept(input);
   }
 
   private void endOwners() {
-    owners.get().forEach(leases::end);
+    owners.get().forEach(tenure::end);
   }
 
-  private void log(LeaseStatus before, LeaseStatus now) {
+  private void log(TenureStatus before, TenureStatus now) {
     if (now.isHeld() && !before.isHeld()) {
-      LOG.info("{}: holds the quorum of {}", system.node(), leases.voters());
+      LOG.info("{}: holds the quorum of {}", system.node(), tenure.voters());
     } else if (before.isHeld() && !now.isHeld() && !isLeaving) {
       LOG.warn(
           "{}: lost the quorum of {}; its owners of names and locks end",
           system.node(),
-          leases.voters());
+          tenure.voters());
     }
     if (!before.disagreeing().containsAll(now.disagreeing())) {
       LOG.error(
@@ -158,7 +158,7 @@ public final class QuorumPart {
               + " Start all nodes with the same --quorum",
           system.node(),
           now.disagreeing(),
-          leases.voters());
+          tenure.voters());
     }
   }
 

@@ -6,10 +6,10 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.wire.IdentityWire;
 import io.roster.net.wire.WireException;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
 import io.roster.node.quorum.internal.protocol.QuorumMessage.Ownership;
 import io.roster.node.quorum.internal.protocol.QuorumMessage.Question;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.proto.names.NamesFrame;
 import io.roster.proto.names.UnregisterAnswer;
 import io.roster.proto.quorum.QuorumFrame;
@@ -112,7 +112,7 @@ public final class QuorumCodec {
         long extensions = Integer.toUnsignedLong(frame.getRenew().getExtensions());
         yield new QuorumMessage.Renew(
             frame.getRenew().getRound(),
-            Math.clamp(extensions, 0, LeaseTiming.EXTENSIONS_MAX),
+            Math.clamp(extensions, 0, TenureTiming.EXTENSIONS_MAX),
             frame.getRenew().getSkippable());
       }
       case GRANT -> decode(frame.getGrant());

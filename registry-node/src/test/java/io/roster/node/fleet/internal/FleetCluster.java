@@ -52,7 +52,7 @@ import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
 import io.roster.node.names.internal.table.WorkerNames;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.quorum.internal.Tenure;
 import io.roster.proto.memory.wire.MemoryCommand.Kind;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import java.net.InetAddress;
@@ -342,7 +342,7 @@ final class FleetCluster implements AutoCloseable {
                   PublicationTap.of(processes),
                   codec,
                   new NodeMeters(id.name().value()),
-                  QuorumLease.of(processes),
+                  Tenure.of(processes),
                   Map.of(),
                   InstantSource.system()),
               new FleetStorage(

@@ -24,7 +24,7 @@ class DoubtsTest {
   }
 
   @Test
-  void a_crash_puts_only_the_names_of_its_node_in_doubt_until_its_lease_expires() {
+  void a_crash_puts_only_the_names_of_its_node_in_doubt_until_its_tenure_expires() {
     register("svc/c");
     crash();
 

@@ -128,7 +128,7 @@ class GateTest {
   }
 
   @Test
-  void a_node_with_a_lease_that_does_not_reply_blocks_only_its_own_names() {
+  void a_node_with_a_tenure_that_does_not_reply_blocks_only_its_own_names() {
     var released = granted(c.register(new ProcessName("released"), new Mode.Unique()), 400);
     granted(register(c), 400);
     c.kill(released.pid);
@@ -186,7 +186,7 @@ class GateTest {
   }
 
   @Test
-  void only_the_names_of_a_crashed_node_wait_until_its_lease_expires() {
+  void only_the_names_of_a_crashed_node_wait_until_its_tenure_expires() {
     granted(register(c), 400);
     cluster.crash(2);
     var other = a.register(new ProcessName("other"), new Mode.Unique());
@@ -292,7 +292,7 @@ class GateTest {
 
   @ParameterizedTest(name = "after {0} ms")
   @ValueSource(ints = {2, 6, 8})
-  void a_registration_outlasts_a_stall_in_which_the_lease_is_renewed(int millis) {
+  void a_registration_outlasts_a_stall_in_which_the_tenure_is_renewed(int millis) {
     var candidate = register(c);
     Runnable resume = stallDuring(candidate, millis);
     runFor(4_000);
@@ -304,7 +304,7 @@ class GateTest {
 
   @ParameterizedTest(name = "after {0} ms")
   @ValueSource(ints = {2, 6, 8})
-  void a_registration_fails_after_a_stall_in_which_the_lease_was_lost(int millis) {
+  void a_registration_fails_after_a_stall_in_which_the_tenure_was_lost(int millis) {
     var candidate = register(c);
     Runnable resume = stallDuring(candidate, millis);
     var _ = cluster.split(List.of(0, 0, 1));
@@ -317,7 +317,7 @@ class GateTest {
 
   @ParameterizedTest(name = "after {0} ms")
   @ValueSource(ints = {1_700, 1_900, 2_100})
-  void a_lock_is_granted_as_soon_as_its_holder_without_a_lease_has_ended(int millis) {
+  void a_lock_is_granted_as_soon_as_its_holder_without_a_tenure_has_ended(int millis) {
     var lock = new ProcessName(Claim.LOCK_PREFIX + "l");
     var holder = granted(c.register(lock, new Mode.Unique()), 400);
     // The grants are late, so c loses its lease while the voters still count it.

@@ -53,7 +53,7 @@ class LateGrantTest {
   }
 
   @Test
-  void a_grant_that_is_handled_before_the_news_of_an_expired_lease_is_refused() {
+  void a_grant_that_is_handled_before_the_news_of_an_expired_tenure_is_refused() {
     var candidate = admit(NAME);
     Runnable resume = node.pause();
     runFor(3_300);
@@ -65,7 +65,7 @@ class LateGrantTest {
   }
 
   @Test
-  void a_grant_that_arrives_after_the_end_of_the_lease_is_refused() {
+  void a_grant_that_arrives_after_the_end_of_the_tenure_is_refused() {
     var candidate = admit(NAME);
 
     node.leave();

@@ -6,7 +6,7 @@ import com.google.common.collect.Iterables;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -24,7 +24,7 @@ final class LeaseChecker {
   private static final int HOLDERS = 4;
 
   /** A node that is cut off misses new names until its quorum lease ends. */
-  private static final long LAG_NANOS_MAX = LeaseTiming.HOLD.plus(LeaseTiming.GRACE).toNanos();
+  private static final long LAG_NANOS_MAX = TenureTiming.HOLD.plus(TenureTiming.GRACE).toNanos();
 
   final List<SimHolder> holders = new ArrayList<>();
 

@@ -38,7 +38,7 @@ class NextOwnerTest {
   }
 
   @Test
-  void a_node_that_leaves_frees_its_names_long_before_its_lease_expires() {
+  void a_node_that_leaves_frees_its_names_long_before_its_tenure_expires() {
     var owner = c.register(NAME, new Mode.Unique());
     simulation.runUntil("registered on c", LIMIT, owner::isOwner);
 
@@ -52,7 +52,7 @@ class NextOwnerTest {
   }
 
   @Test
-  void the_lease_of_a_node_with_many_owners_runs_longer() {
+  void the_tenure_of_a_node_with_many_owners_runs_longer() {
     var owners =
         IntStream.range(0, 40_000)
             .mapToObj(i -> c.register(new ProcessName("n" + i), new Mode.Unique()))

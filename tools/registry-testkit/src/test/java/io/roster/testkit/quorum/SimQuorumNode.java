@@ -22,11 +22,11 @@ import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.internal.protocol.GateEffect;
 import io.roster.node.quorum.internal.protocol.GateInput;
-import io.roster.node.quorum.internal.protocol.LeaseEffect;
-import io.roster.node.quorum.internal.protocol.LeaseInput;
-import io.roster.node.quorum.internal.protocol.LeaseMachine;
-import io.roster.node.quorum.internal.protocol.LeaseStatus;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
+import io.roster.node.quorum.internal.protocol.TenureEffect;
+import io.roster.node.quorum.internal.protocol.TenureInput;
+import io.roster.node.quorum.internal.protocol.TenureMachine;
+import io.roster.node.quorum.internal.protocol.TenureStatus;
 import io.roster.node.quorum.wire.QuorumCodec;
 import io.roster.testkit.quorum.Owners.Candidate;
 import io.roster.testkit.sim.SimScheduler;
@@ -55,7 +55,7 @@ final class SimQuorumNode {
   /** Owners that have outlived their lease because this node is paused. */
   final List<Candidate> overdue = new ArrayList<>();
 
-  LeaseStatus status = LeaseStatus.alone(false);
+  TenureStatus status = TenureStatus.alone(false);
   int storeOperations;
 
   /** How long each input and each timer occupies its thread. */
@@ -70,7 +70,7 @@ final class SimQuorumNode {
   final NameTable table;
   final SimLines lines;
   final SimClientLeases clients;
-  private final Host<LeaseInput, LeaseEffect> leases;
+  private final Host<TenureInput, TenureEffect> tenure;
   private final Host<NamesInput, NamesEffect> names;
   private final Map<Pid, Candidate> alive = new LinkedHashMap<>();
   private final Map<Long, Candidate> requests = new HashMap<>();
@@ -100,9 +100,9 @@ final class SimQuorumNode {
     lines = new SimLines(cluster, this, namesThread);
     table.followWaiters(lines.table::hasLine);
     clients = new SimClientLeases(cluster, this, threads.get());
-    leases = new Host<>(new LeaseMachine(id, voters, now), quorumThread, this::performForLeases);
+    tenure = new Host<>(new TenureMachine(id, voters, now), quorumThread, this::performForTenure);
     if (!voters.isEmpty()) {
-      leases.send(new LeaseInput.Start());
+      tenure.send(new TenureInput.Start());
     }
   }
 
@@ -157,12 +157,12 @@ final class SimQuorumNode {
   }
 
   void leave() {
-    leases.send(new LeaseInput.Leave());
+    tenure.send(new TenureInput.Leave());
   }
 
   void setLink(NodeId peer, boolean isUp) {
     if (!voters.isEmpty()) {
-      leases.send(isUp ? new LeaseInput.LinkUp(peer) : new LeaseInput.LinkDown(peer));
+      tenure.send(isUp ? new TenureInput.LinkUp(peer) : new TenureInput.LinkDown(peer));
     }
     int protocol = cluster.protocol(id, peer);
     clients.send(
@@ -262,18 +262,18 @@ final class SimQuorumNode {
   }
 
   private void send(NodeId to, QuorumMessage message) {
-    var input = new LeaseInput.Received(id, isCurrent(to) ? message : OlderLink.pass(message));
+    var input = new TenureInput.Received(id, isCurrent(to) ? message : OlderLink.pass(message));
     cluster.send(
         this,
         to,
         () -> QuorumCodec.encode(new QuorumCodec.Addressed(to.incarnation(), message)).size(),
-        peer -> peer.quorumThread.deliver(() -> peer.leases.handle(input)));
+        peer -> peer.quorumThread.deliver(() -> peer.tenure.handle(input)));
   }
 
-  private void performForLeases(LeaseEffect effect) {
+  private void performForTenure(TenureEffect effect) {
     switch (effect) {
-      case LeaseEffect.Send(var to, var message) -> send(to, message);
-      case LeaseEffect.ToGate(var input) -> {
+      case TenureEffect.Send(var to, var message) -> send(to, message);
+      case TenureEffect.ToGate(var input) -> {
         isInGrace |= input instanceof GateInput.Lost;
         if (input instanceof GateInput.Held held) {
           clients.send(new ClientLeaseInput.Quorum(held.untilNanos()));
@@ -282,17 +282,17 @@ final class SimQuorumNode {
         }
         names.send(new NamesInput.ForGate(input));
       }
-      case LeaseEffect.Publish(var next) -> {
+      case TenureEffect.Publish(var next) -> {
         cluster.simulation.note(() -> id + ": " + next);
         status = next;
       }
-      case LeaseEffect.WarnOwners() -> table.localOwners().forEach(this::end);
-      case LeaseEffect.KillOwners() -> {
+      case TenureEffect.WarnOwners() -> table.localOwners().forEach(this::end);
+      case TenureEffect.KillOwners() -> {
         isInGrace = false;
         warned.forEach(this::kill);
         warned.clear();
       }
-      case LeaseEffect.Left() -> cluster.simulation.note(() -> id + " has left");
+      case TenureEffect.Left() -> cluster.simulation.note(() -> id + " has left");
     }
   }
 
@@ -309,7 +309,7 @@ final class SimQuorumNode {
       case NamesEffect.OfGate(var ofGate) -> {
         switch (ofGate) {
           case GateEffect.Send(var to, var message) -> send(to, message);
-          case GateEffect.ToLeases(var input) -> leases.send(input);
+          case GateEffect.ToTenure(var input) -> tenure.send(input);
           case GateEffect.EndOwners(var owners) -> owners.forEach(this::end);
         }
       }

@@ -6,7 +6,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.side.SideMessage;
 import io.roster.node.fleet.internal.side.Standing;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
@@ -29,18 +29,18 @@ class QuorumSideTest {
   }
 
   @Test
-  void the_workers_of_a_lost_node_start_after_its_lease() {
+  void the_workers_of_a_lost_node_start_after_its_tenure() {
     var _ = world.kill(owner);
 
-    world.simulation.runFor(LeaseTiming.HOLD.plus(LeaseTiming.GRACE));
+    world.simulation.runFor(TenureTiming.HOLD.plus(TenureTiming.GRACE));
     assertThat(others).noneMatch(this::runsJob);
 
-    world.simulation.runFor(LeaseTiming.EXPIRY);
+    world.simulation.runFor(TenureTiming.EXPIRY);
     assertThat(others).anyMatch(this::runsJob);
   }
 
   @Test
-  void a_write_that_only_the_minority_has_is_not_acknowledged_although_the_lease_runs() {
+  void a_write_that_only_the_minority_has_is_not_acknowledged_although_the_tenure_runs() {
     var _ = world.split(List.of(owner));
     world.write(owner, JOB);
 

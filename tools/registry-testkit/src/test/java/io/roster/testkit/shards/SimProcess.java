@@ -25,7 +25,7 @@ import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.activation.UserServer;
 import io.roster.node.fleet.internal.activation.WorkerLoop;
 import io.roster.node.fleet.internal.activation.WorkerRow;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
 import java.util.ArrayDeque;
@@ -192,7 +192,7 @@ final class SimProcess implements ProcessPort, CallerPort {
 
   @Override
   public void killSoon(ExitReason reason) {
-    world.simulation.after(LeaseTiming.GRACE, () -> then(0, () -> exit(reason, null)));
+    world.simulation.after(TenureTiming.GRACE, () -> then(0, () -> exit(reason, null)));
   }
 
   @Override

@@ -2,7 +2,7 @@ package io.roster.testkit.shards;
 
 import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.side.Voters;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -25,7 +25,7 @@ final class SimVoters implements Voters {
             .map(other -> other.id)
             .collect(Collectors.toSet());
     renewed = isMajority(reached) ? node.world.simulation.now() : renewed;
-    node.world.simulation.after(LeaseTiming.RENEW, () -> node.execute(this::renew));
+    node.world.simulation.after(TenureTiming.RENEW, () -> node.execute(this::renew));
   }
 
   private boolean isYoungerThan(Duration age) {
@@ -34,7 +34,7 @@ final class SimVoters implements Voters {
 
   @Override
   public boolean isHeld() {
-    return isYoungerThan(LeaseTiming.HOLD);
+    return isYoungerThan(TenureTiming.HOLD);
   }
 
   @Override
@@ -45,8 +45,8 @@ final class SimVoters implements Voters {
   }
 
   @Override
-  public boolean mayHoldLease(NodeId other) {
+  public boolean mayHoldQuorum(NodeId other) {
     return !isHeld()
-        || node.world.node(other).voters.orElseThrow().isYoungerThan(LeaseTiming.EXPIRY);
+        || node.world.node(other).voters.orElseThrow().isYoungerThan(TenureTiming.EXPIRY);
   }
 }

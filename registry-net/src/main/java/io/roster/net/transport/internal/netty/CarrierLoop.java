@@ -98,7 +98,7 @@ final class CarrierLoop extends AbstractScheduledEventExecutor implements IoEven
       then.run();
       return;
     }
-    var carriers = Carriers.lease();
+    var carriers = Carriers.hold();
     var unused = channel.closeFuture().addListener(closed -> carriers.close());
     var unusedFuture = channel.deregister().addListener(done -> register(channel, loop, then));
   }

@@ -14,7 +14,7 @@ import io.roster.node.config.HostPort;
 import io.roster.node.config.OptionsReader;
 import io.roster.node.config.internal.StoreUrl;
 import io.roster.node.quorum.internal.QuorumHealth;
-import io.roster.node.quorum.internal.QuorumLease;
+import io.roster.node.quorum.internal.Tenure;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -219,7 +219,7 @@ public final class NodeCommand implements RosterCommand {
   private void printWait(RosterNode node) {
     note(
         "roster: node %s waits for the quorum: it %s"
-            .formatted(node.id().name(), QuorumHealth.of(QuorumLease.of(node.system())).count()));
+            .formatted(node.id().name(), QuorumHealth.of(Tenure.of(node.system())).count()));
   }
 
   private void printReady(RosterNode node) {

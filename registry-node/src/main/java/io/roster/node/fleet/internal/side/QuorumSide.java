@@ -5,7 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.net.internal.call.FailureCode;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.store.NodeTable;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -72,13 +72,13 @@ public final class QuorumSide extends MemorySide {
   public boolean awaits(NodeId lost) {
     SideMessage.Shares last = heard.get(lost);
     boolean hasStopped = last != null && !last.mayRunWorkers() && host.peers().contains(lost);
-    return !contains(lost) && !hasStopped && voters.mayHoldLease(lost);
+    return !contains(lost) && !hasStopped && voters.mayHoldQuorum(lost);
   }
 
   /** By then, a worker that has lost the quorum has been killed. */
   @Override
   public Duration exitWait() {
-    return LeaseTiming.GRACE.multipliedBy(2);
+    return TenureTiming.GRACE.multipliedBy(2);
   }
 
   @Override

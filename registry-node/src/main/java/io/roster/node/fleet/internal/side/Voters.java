@@ -13,5 +13,5 @@ public interface Voters {
   boolean isMajority(Set<NodeId> nodes);
 
   /** False once that node certainly has no lease. */
-  boolean mayHoldLease(NodeId node);
+  boolean mayHoldQuorum(NodeId node);
 }

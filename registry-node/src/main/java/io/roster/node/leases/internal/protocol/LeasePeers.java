@@ -4,7 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -191,7 +191,7 @@ final class LeasePeers {
                 .filter(this::isVoter)
                 .count();
     long nanos = agenda.now() - startNanos;
-    boolean hasWaited = holdsQuorum() || nanos >= LeaseTiming.EXPIRY.toNanos();
+    boolean hasWaited = holdsQuorum() || nanos >= TenureTiming.EXPIRY.toNanos();
     // Another node may need this voter for a majority that this one does not reach.
     boolean hasSources = isMajority(votes) || (votes > 1 && nanos >= JOIN_NANOS);
     return hasWaited && hasSources && channels().stream().allMatch(it -> it.isSynced);

@@ -4,7 +4,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput.Mode;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 
 /**
  * The names that other nodes have had or wanted since this one was set aside. It stops asking for
@@ -17,7 +17,7 @@ final class CededNames {
   private static final int BYTES_MAX = 4 << 20;
 
   /** Longer than the period of a node that flaps. */
-  private static final long UNSTEADY_NANOS = 3 * LeaseTiming.EXPIRY.toNanos();
+  private static final long UNSTEADY_NANOS = 3 * TenureTiming.EXPIRY.toNanos();
 
   private final NameHashes names;
   private long steadyNanos = Long.MIN_VALUE;

@@ -18,7 +18,7 @@ final class DoubtUpkeep {
   private final Set<NodeName> voters;
   private final NameTable table;
   private final Doubts doubts;
-  private GateInput.Held lease = new GateInput.Held(Long.MIN_VALUE, Set.of(), Set.of());
+  private GateInput.Held tenure = new GateInput.Held(Long.MIN_VALUE, Set.of(), Set.of());
 
   DoubtUpkeep(NodeId self, Set<NodeName> voters, NameTable table) {
     this.self = self;
@@ -31,7 +31,7 @@ final class DoubtUpkeep {
   void follow(NamesInput input, long nowNanos) {
     switch (input) {
       case NamesInput.ForGate(GateInput.Held held) -> {
-        lease = held;
+        tenure = held;
         doubts.setReach(reach());
         doubts.renewed(held.untilNanos(), held.otherHolders());
       }
@@ -56,7 +56,7 @@ final class DoubtUpkeep {
     if (!isEnough(this::hasLeasesOf) || !isEnough(table::follows)) {
       return Reach.MINORITY;
     }
-    return lease.otherHolders().stream().allMatch(table::follows) ? Reach.ALL : Reach.MAJORITY;
+    return tenure.otherHolders().stream().allMatch(table::follows) ? Reach.ALL : Reach.MAJORITY;
   }
 
   /**
@@ -64,12 +64,12 @@ final class DoubtUpkeep {
    * release may have no leases of clients.
    */
   private boolean hasLeasesOf(NodeId holder) {
-    return table.table().reservations.isMerged(holder) || !lease.skippable().contains(holder);
+    return table.table().reservations.isMerged(holder) || !tenure.skippable().contains(holder);
   }
 
   /** Whether the test holds for all holders, or with this node for a majority of the voters. */
   private boolean isEnough(Predicate<NodeId> test) {
-    Set<NodeId> holders = lease.otherHolders();
+    Set<NodeId> holders = tenure.otherHolders();
     return holders.stream().allMatch(test)
         || Stream.concat(Stream.of(self), holders.stream().filter(test))
                 .map(NodeId::name)

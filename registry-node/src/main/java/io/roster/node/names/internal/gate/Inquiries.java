@@ -4,7 +4,7 @@ import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.node.quorum.internal.protocol.GateInput;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -52,14 +52,14 @@ final class Inquiries {
   }
 
   /** Returns whether the holders have changed, or what is known of their releases. */
-  boolean follow(GateInput.Held lease) {
+  boolean follow(GateInput.Held tenure) {
     Set<NodeId> nextOlder =
-        Sets.difference(lease.otherHolders(), lease.skippable()).immutableCopy();
-    boolean isChanged = !holders.equals(lease.otherHolders()) || !older.equals(nextOlder);
-    gated.addAll(Sets.difference(lease.skippable(), Sets.difference(holders, older)));
-    holders = lease.otherHolders();
+        Sets.difference(tenure.otherHolders(), tenure.skippable()).immutableCopy();
+    boolean isChanged = !holders.equals(tenure.otherHolders()) || !older.equals(nextOlder);
+    gated.addAll(Sets.difference(tenure.skippable(), Sets.difference(holders, older)));
+    holders = tenure.otherHolders();
     older = nextOlder;
-    roundNanos = lease.untilNanos() - LeaseTiming.HOLD.toNanos();
+    roundNanos = tenure.untilNanos() - TenureTiming.HOLD.toNanos();
     return isChanged;
   }
 

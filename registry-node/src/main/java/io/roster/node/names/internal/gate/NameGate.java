@@ -21,10 +21,10 @@ import io.roster.node.names.internal.NamesMessage.Digest;
 import io.roster.node.names.internal.gate.Applicant.Step;
 import io.roster.node.quorum.internal.protocol.GateEffect;
 import io.roster.node.quorum.internal.protocol.GateInput;
-import io.roster.node.quorum.internal.protocol.LeaseInput;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import io.roster.node.quorum.internal.protocol.QuorumMessage.Ownership;
 import io.roster.node.quorum.internal.protocol.QuorumMessage.Question;
+import io.roster.node.quorum.internal.protocol.TenureInput;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -99,7 +99,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   /** Successes that wait for news of the lease, because this thread has fallen behind. */
   private final List<NamesEffect.Reply> withheld = new ArrayList<>();
 
-  private GateInput.@Nullable Held lease;
+  private GateInput.@Nullable Held tenure;
   private boolean isEnding;
 
   /** False while this voter may lack reservations that its earlier run has acknowledged. */
@@ -170,7 +170,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
     }
     advance();
     outbox.flushTo(effects, interests.era());
-    extendLease();
+    extendTenure();
     return takeEffects();
   }
 
@@ -196,7 +196,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   private void digested(NodeId from, Digest digest) {
     if (digest.checkpoint().isEmpty()) {
       effects.add(
-          new NamesEffect.OfGate(new GateEffect.ToLeases(new LeaseInput.PlainDigest(from))));
+          new NamesEffect.OfGate(new GateEffect.ToTenure(new TenureInput.PlainDigest(from))));
     } else if (table.matches(from, digest)) {
       interests.settle(from, digest.checkpoint().get());
       inquiries.followEra(self, interests.era(), lastTicket);
@@ -220,12 +220,12 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
         : digest;
   }
 
-  private void extendLease() {
-    int needed = table.localOwnerCount() / LeaseTiming.OWNERS_PER_EXTENSION;
+  private void extendTenure() {
+    int needed = table.localOwnerCount() / TenureTiming.OWNERS_PER_EXTENSION;
     if (needed != extensions) {
       extensions = needed;
-      var input = new LeaseInput.Extend(Math.min(needed, LeaseTiming.EXTENSIONS_MAX));
-      effects.add(new NamesEffect.OfGate(new GateEffect.ToLeases(input)));
+      var input = new TenureInput.Extend(Math.min(needed, TenureTiming.EXTENSIONS_MAX));
+      effects.add(new NamesEffect.OfGate(new GateEffect.ToTenure(input)));
     }
   }
 
@@ -253,7 +253,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   private void renewed(GateInput.Held next) {
     Set<NodeId> before = otherHolders();
     boolean wasInTime = isInTime();
-    lease = next;
+    tenure = next;
     interests.follow(next.otherHolders());
     inquiries.followEra(self, interests.era(), lastTicket);
     if (!inquiries.follow(next) && wasInTime) {
@@ -273,7 +273,7 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   }
 
   private void lost() {
-    lease = null;
+    tenure = null;
     isEnding = true;
     ceded.quorumLost(nowNanos);
     waiting().forEach(one -> finish(one, new Registration.Refused(one.name(), NO_QUORUM)));
@@ -287,8 +287,8 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
   }
 
   private void enqueue(NamesInput.Register request) {
-    if (lease == null || byPid.size() >= WAITING_MAX) {
-      String why = lease == null ? NO_QUORUM : "too many pending registrations";
+    if (tenure == null || byPid.size() >= WAITING_MAX) {
+      String why = tenure == null ? NO_QUORUM : "too many pending registrations";
       effects.add(
           new NamesEffect.Reply(request.request(), new Registration.Refused(request.name(), why)));
       return;
@@ -528,11 +528,11 @@ public final class NameGate implements Machine<NamesInput, NamesEffect> {
 
   /** False if the lease has run out, or its renewal is still queued. */
   private boolean isInTime() {
-    return lease != null && nowNanos < lease.untilNanos();
+    return tenure != null && nowNanos < tenure.untilNanos();
   }
 
   private Set<NodeId> otherHolders() {
-    return lease == null ? Set.of() : lease.otherHolders();
+    return tenure == null ? Set.of() : tenure.otherHolders();
   }
 
   private List<NamesEffect> takeEffects() {

@@ -2,7 +2,7 @@ package io.roster.node.names.internal.table;
 
 import io.roster.core.identity.NodeId;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -55,7 +55,7 @@ public final class Doubts {
   }
 
   public boolean isRenewedSince(long nanos) {
-    return untilNanos > nanos + LeaseTiming.HOLD.toNanos();
+    return untilNanos > nanos + TenureTiming.HOLD.toNanos();
   }
 
   public Reach reach() {

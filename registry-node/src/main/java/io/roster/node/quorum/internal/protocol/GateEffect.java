@@ -8,7 +8,7 @@ import java.util.Set;
 public sealed interface GateEffect {
   record Send(NodeId to, QuorumMessage message) implements GateEffect {}
 
-  record ToLeases(LeaseInput input) implements GateEffect {}
+  record ToTenure(TenureInput input) implements GateEffect {}
 
   /** These processes may have no claim in the table, but must also end with the lost lease. */
   record EndOwners(Set<Pid> owners) implements GateEffect {}

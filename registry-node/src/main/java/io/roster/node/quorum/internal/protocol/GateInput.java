@@ -4,7 +4,7 @@ import io.roster.core.identity.NodeId;
 import java.util.List;
 import java.util.Set;
 
-/** What the {@link LeaseMachine} tells the gate of the names. */
+/** What the {@link TenureMachine} tells the gate of the names. */
 public sealed interface GateInput {
   /**
    * The lease has begun, or its end or the other possible holders have changed. The {@code

@@ -18,13 +18,13 @@ import java.util.TreeMap;
  *
  * <p>Two majorities share a voter, and its later grant lists the node that got the earlier one. So
  * of two holders, at least one knows the other. It may forget the other when a majority omit it in
- * one round. Those grants are at most {@link LeaseTiming#REPLY} apart, which is less than a voter
- * keeps a lease beyond {@link LeaseTiming#HOLD}. So there was a moment when none of them supported
+ * one round. Those grants are at most {@link TenureTiming#REPLY} apart, which is less than a voter
+ * keeps a lease beyond {@link TenureTiming#HOLD}. So there was a moment when none of them supported
  * that lease, and its owners have ended.
  */
 final class Grants {
-  private static final long REPLY_NANOS = LeaseTiming.REPLY.toNanos();
-  private static final long HOLD_NANOS = LeaseTiming.HOLD.toNanos();
+  private static final long REPLY_NANOS = TenureTiming.REPLY.toNanos();
+  private static final long HOLD_NANOS = TenureTiming.HOLD.toNanos();
   private static final long NEVER_ASKED = Long.MIN_VALUE;
 
   private final NodeId self;

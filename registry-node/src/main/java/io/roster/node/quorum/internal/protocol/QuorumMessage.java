@@ -17,7 +17,7 @@ public sealed interface QuorumMessage {
    * Asks a voter for a lease.
    *
    * @param round the time of sending, on the sender's clock
-   * @param extensions see {@link LeaseTiming#EXTENSION}
+   * @param extensions see {@link TenureTiming#EXTENSION}
    * @param isSkippable false from an older release, which every registration must ask
    */
   record Renew(long round, int extensions, boolean isSkippable) implements QuorumMessage {}

@@ -13,7 +13,7 @@ import java.util.Set;
  * differ: majorities then still overlap while one voter is added or removed.
  */
 final class Voter {
-  private static final long EXPIRY_NANOS = LeaseTiming.EXPIRY.toNanos();
+  private static final long EXPIRY_NANOS = TenureTiming.EXPIRY.toNanos();
 
   /** An earlier run of this node may have granted leases, which it cannot list. */
   private final long silentUntilNanos;
@@ -35,7 +35,7 @@ final class Voter {
     if (isSilent(nowNanos)) {
       return Optional.empty();
     }
-    long extraNanos = request.extensions() * LeaseTiming.EXTENSION.toNanos();
+    long extraNanos = request.extensions() * TenureTiming.EXTENSION.toNanos();
     boolean isNew = expiryNanos.put(to, nowNanos + EXPIRY_NANOS + extraNanos) == null;
     if (expiryNanos.values().removeIf(expiry -> expiry <= nowNanos) || isNew) {
       holders = ImmutableSet.copyOf(expiryNanos.keySet());

@@ -21,11 +21,11 @@ import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.quorum.internal.protocol.GateEffect;
 import io.roster.node.quorum.internal.protocol.GateInput;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
 import io.roster.node.quorum.internal.protocol.QuorumMessage.Ask;
 import io.roster.node.quorum.internal.protocol.QuorumMessage.Ownership;
 import io.roster.node.quorum.internal.protocol.QuorumMessage.Question;
 import io.roster.node.quorum.internal.protocol.QuorumMessage.Tell;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -102,7 +102,7 @@ class SkipRulesTest {
       vote(A, node("gone"));
       vote(B);
       assertThat(takes).isEmpty();
-      nowNanos += LeaseTiming.RENEW.toNanos();
+      nowNanos += TenureTiming.RENEW.toNanos();
       hold(A, B, C, X);
     }
 
@@ -125,7 +125,7 @@ class SkipRulesTest {
     register();
     apply(
         new GateInput.Held(
-            nowNanos + LeaseTiming.HOLD.toNanos(), Set.of(A, B, C, X), Set.of(A, B, C)));
+            nowNanos + TenureTiming.HOLD.toNanos(), Set.of(A, B, C, X), Set.of(A, B, C)));
     vote(A);
     vote(B);
 
@@ -344,7 +344,7 @@ class SkipRulesTest {
 
   private void hold(NodeId... others) {
     apply(
-        new GateInput.Held(nowNanos + LeaseTiming.HOLD.toNanos(), Set.of(others), Set.of(others)));
+        new GateInput.Held(nowNanos + TenureTiming.HOLD.toNanos(), Set.of(others), Set.of(others)));
   }
 
   private void register() {

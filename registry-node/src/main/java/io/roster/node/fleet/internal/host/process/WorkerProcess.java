@@ -42,7 +42,7 @@ import io.roster.node.fleet.internal.host.limit.HeapWatch;
 import io.roster.node.fleet.internal.host.routing.CallProbes;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
 import io.roster.node.groups.internal.PublicationTap;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
@@ -381,7 +381,7 @@ public final class WorkerProcess
 
   @Override
   public void killSoon(ExitReason reason) {
-    var _ = after(LeaseTiming.GRACE, () -> shared.gateway.terminate(pid, reason));
+    var _ = after(TenureTiming.GRACE, () -> shared.gateway.terminate(pid, reason));
   }
 
   @Override

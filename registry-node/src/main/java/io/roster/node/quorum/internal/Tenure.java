@@ -7,8 +7,8 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessSystem;
-import io.roster.node.quorum.internal.protocol.LeaseStatus;
-import io.roster.node.quorum.internal.protocol.LeaseTiming;
+import io.roster.node.quorum.internal.protocol.TenureStatus;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
@@ -18,51 +18,52 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * The state of the quorum, for the other parts of a node. Thread-safe.
+ * The state of the quorum, for the other parts of a node. A tenure is the time in which a node
+ * holds the quorum: the manual calls its right a quorum lease. Thread-safe.
  *
  * <p>A part that must run something on at most one node subscribes with {@link #onChange} and
  * follows two rules:
  *
  * <ol>
- *   <li>When the status is no longer held, it stops what it runs within {@link LeaseTiming#GRACE}.
+ *   <li>When the status is no longer held, it stops what it runs within {@link TenureTiming#GRACE}.
  *       The other nodes wait for that long, and a little more.
  *   <li>It starts what a lost node ran only when {@link #mayHold} is false for that node. A node
- *       that has never seen the other checks that all {@link LeaseStatus#otherHolders} are members.
+ *       that has never seen the other checks that all {@link TenureStatus#otherHolders} are
+ *       members.
  * </ol>
  *
  * <p>A lost node can get a new lease at any time. It has then stopped everything once, and of the
  * two nodes at least one lists the other.
  */
-public final class QuorumLease {
+public final class Tenure {
   final EndingOwners ending;
   final List<LongConsumer> renewalListeners = new CopyOnWriteArrayList<>();
 
   private final ProcessSystem system;
   private final SortedSet<NodeName> voters;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-  private volatile LeaseStatus status;
+  private volatile TenureStatus status;
   private volatile BooleanSupplier isInTime = () -> true;
   private volatile Supplier<CompletableFuture<Boolean>> leave =
       () -> CompletableFuture.completedFuture(true);
 
-  private QuorumLease(ProcessSystem system, SortedSet<NodeName> voters) {
+  private Tenure(ProcessSystem system, SortedSet<NodeName> voters) {
     this.system = system;
     this.voters = voters;
     ending = new EndingOwners(system);
-    status = LeaseStatus.alone(voters.isEmpty());
+    status = TenureStatus.alone(voters.isEmpty());
   }
 
-  /** The leases of a node. Without a call of {@link #create}, the quorum is not enabled. */
-  public static QuorumLease of(ProcessSystem system) {
-    return system.extension(
-        QuorumLease.class, () -> new QuorumLease(system, ImmutableSortedSet.of()));
+  /** The tenure of a node. Without a call of {@link #create}, the quorum is not enabled. */
+  public static Tenure of(ProcessSystem system) {
+    return system.extension(Tenure.class, () -> new Tenure(system, ImmutableSortedSet.of()));
   }
 
   /** Must precede the first call of {@link #of}. */
-  public static QuorumLease create(ProcessSystem system, SortedSet<NodeName> voters) {
-    var leases = system.extension(QuorumLease.class, () -> new QuorumLease(system, voters));
-    checkState(leases.voters.equals(voters), "invariant: the leases were used before this call");
-    return leases;
+  public static Tenure create(ProcessSystem system, SortedSet<NodeName> voters) {
+    var tenure = system.extension(Tenure.class, () -> new Tenure(system, voters));
+    checkState(tenure.voters.equals(voters), "invariant: the tenure was used before this call");
+    return tenure;
   }
 
   public boolean isEnabled() {
@@ -79,7 +80,7 @@ public final class QuorumLease {
   }
 
   /** The status that the listeners were last told about. */
-  public LeaseStatus status() {
+  public TenureStatus status() {
     return status;
   }
 
@@ -127,7 +128,7 @@ public final class QuorumLease {
     this.leave = leave;
   }
 
-  void publish(LeaseStatus next) {
+  void publish(TenureStatus next) {
     status = next;
     listeners.forEach(listener -> system.guarded("a listener of the quorum", listener));
   }

@@ -13,7 +13,7 @@ import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** How quorum leases end, and what a node reports about them. Clocks drift by up to 5 %. */
-class QuorumLeaseTest {
+class TenureTest {
   private static final ProcessName NAME = new ProcessName("n");
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
@@ -43,7 +43,7 @@ class QuorumLeaseTest {
   }
 
   @Test
-  void an_owner_without_a_lease_gets_the_grace_period_and_ends_before_its_node_is_forgotten() {
+  void an_owner_without_a_tenure_gets_the_grace_period_and_ends_before_its_node_is_forgotten() {
     var owner = node(2).register(NAME, new Mode.Unique());
     millisUntil(owner::isOwner);
 
@@ -55,7 +55,7 @@ class QuorumLeaseTest {
   }
 
   @Test
-  void a_lease_that_returns_during_the_grace_period_saves_no_owner() {
+  void a_tenure_that_returns_during_the_grace_period_saves_no_owner() {
     var owner = node(2).register(NAME, new Mode.Unique());
     millisUntil(owner::isOwner);
     List<Runnable> repairs = List.of(cluster.delay(0, 2, 1_200), cluster.delay(1, 2, 1_200));
@@ -69,7 +69,7 @@ class QuorumLeaseTest {
   }
 
   @Test
-  void a_node_that_leaves_is_forgotten_when_its_owners_have_ended_and_takes_no_new_lease() {
+  void a_node_that_leaves_is_forgotten_when_its_owners_have_ended_and_takes_no_new_tenure() {
     var owner = node(2).register(NAME, new Mode.Unique());
     millisUntil(owner::isOwner);
 
@@ -83,7 +83,7 @@ class QuorumLeaseTest {
   }
 
   @Test
-  void a_node_that_leaves_without_a_lease_is_forgotten_at_once() {
+  void a_node_that_leaves_without_a_tenure_is_forgotten_at_once() {
     var _ = cluster.delay(0, 2, 1_200);
     var _ = cluster.delay(1, 2, 1_200);
     runFor(5_000);

@@ -16,14 +16,14 @@ import java.util.SortedSet;
 /**
  * The lease protocol of one node. It uses neither gossip nor the name store.
  *
- * <p>The node asks all voters for a lease every {@link LeaseTiming#RENEW}. It holds the quorum for
- * {@link LeaseTiming#HOLD} from the moment when it sent a request that a majority granted. If that
+ * <p>The node asks all voters for a lease every {@link TenureTiming#RENEW}. It holds the quorum for
+ * {@link TenureTiming#HOLD} from the moment when it sent a request that a majority granted. If that
  * time runs out, it ends all its owners before it accepts a new lease.
  */
-public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
-  private static final long RENEW_NANOS = LeaseTiming.RENEW.toNanos();
-  private static final long HOLD_NANOS = LeaseTiming.HOLD.toNanos();
-  private static final long GRACE_NANOS = LeaseTiming.GRACE.toNanos();
+public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
+  private static final long RENEW_NANOS = TenureTiming.RENEW.toNanos();
+  private static final long HOLD_NANOS = TenureTiming.HOLD.toNanos();
+  private static final long GRACE_NANOS = TenureTiming.GRACE.toNanos();
   private static final long HELLO_NANOS = 2_000_000_000L;
 
   /**
@@ -40,7 +40,7 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
   /** The linked nodes, and after how many more digests each counts as disagreeing. */
   private final Map<NodeId, Long> linked = new LinkedHashMap<>();
 
-  private final List<LeaseEffect> effects = new ArrayList<>();
+  private final List<TenureEffect> effects = new ArrayList<>();
   private Phase phase = Phase.WAITING;
   private boolean isLeaving;
   private int extensions;
@@ -51,7 +51,7 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
   private long renewNanos;
   private long helloNanos;
   private SortedSet<NodeName> disagreeing = ImmutableSortedSet.of();
-  private LeaseStatus published = LeaseStatus.alone(false);
+  private TenureStatus published = TenureStatus.alone(false);
 
   private enum Phase {
     WAITING,
@@ -60,7 +60,7 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
     ENDING
   }
 
-  public LeaseMachine(NodeId self, Set<NodeName> voters, long nowNanos) {
+  public TenureMachine(NodeId self, Set<NodeName> voters, long nowNanos) {
     this.self = self;
     this.voters = voters;
     voter = new Voter(nowNanos);
@@ -70,25 +70,26 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
   }
 
   @Override
-  public List<LeaseEffect> handle(LeaseInput input, long nowNanos) {
+  public List<TenureEffect> handle(TenureInput input, long nowNanos) {
     expire(nowNanos);
     switch (input) {
-      case LeaseInput.Start() -> {}
-      case LeaseInput.LinkUp(var peer) -> {
+      case TenureInput.Start() -> {}
+      case TenureInput.LinkUp(var peer) -> {
         linked.putIfAbsent(peer, (long) DIGESTS_WITHOUT_HELLO);
-        effects.add(new LeaseEffect.Send(peer, new QuorumMessage.Hello(voters)));
+        effects.add(new TenureEffect.Send(peer, new QuorumMessage.Hello(voters)));
       }
-      case LeaseInput.LinkDown(var peer) -> linked.remove(peer);
-      case LeaseInput.Received(var from, var message) -> receive(from, message, nowNanos);
-      case LeaseInput.PlainDigest(var from) -> linked.computeIfPresent(from, (_, left) -> left - 1);
-      case LeaseInput.Extend(int needed) -> extensions = needed;
-      case LeaseInput.Leave() -> leave(nowNanos);
+      case TenureInput.LinkDown(var peer) -> linked.remove(peer);
+      case TenureInput.Received(var from, var message) -> receive(from, message, nowNanos);
+      case TenureInput.PlainDigest(var from) ->
+          linked.computeIfPresent(from, (_, left) -> left - 1);
+      case TenureInput.Extend(int needed) -> extensions = needed;
+      case TenureInput.Leave() -> leave(nowNanos);
     }
     return takeEffects();
   }
 
   @Override
-  public List<LeaseEffect> tick(long nowNanos) {
+  public List<TenureEffect> tick(long nowNanos) {
     expire(nowNanos);
     if (nowNanos >= helloNanos) {
       helloNanos = nowNanos + HELLO_NANOS;
@@ -127,12 +128,12 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
     if (to.equals(self)) {
       receive(self, message, nowNanos);
     } else {
-      effects.add(new LeaseEffect.Send(to, message));
+      effects.add(new TenureEffect.Send(to, message));
     }
   }
 
   private void sendToAll(QuorumMessage message) {
-    linked.keySet().forEach(peer -> effects.add(new LeaseEffect.Send(peer, message)));
+    linked.keySet().forEach(peer -> effects.add(new TenureEffect.Send(peer, message)));
   }
 
   private void receive(NodeId from, QuorumMessage message, long nowNanos) {
@@ -202,12 +203,12 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
       untilNanos += GRACE_NANOS;
       toGate(new GateInput.Lost());
       publish();
-      effects.add(new LeaseEffect.WarnOwners());
+      effects.add(new TenureEffect.WarnOwners());
     }
     if (phase == Phase.ENDING && nowNanos >= untilNanos) {
       phase = Phase.WAITING;
       untilNanos = NEVER;
-      effects.add(new LeaseEffect.KillOwners());
+      effects.add(new TenureEffect.KillOwners());
       toGate(new GateInput.Ended());
       if (isLeaving) {
         announceLeave();
@@ -218,7 +219,7 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
   private void announceLeave() {
     sendToAll(new QuorumMessage.Leave());
     voter.forget(self);
-    effects.add(new LeaseEffect.Left());
+    effects.add(new TenureEffect.Left());
   }
 
   private void findDisagreeing() {
@@ -233,20 +234,20 @@ public final class LeaseMachine implements Machine<LeaseInput, LeaseEffect> {
   }
 
   private void toGate(GateInput input) {
-    effects.add(new LeaseEffect.ToGate(input));
+    effects.add(new TenureEffect.ToGate(input));
   }
 
   private void publish() {
     var status =
-        new LeaseStatus(
+        new TenureStatus(
             phase == Phase.HELD, grants.reachableVoters(), grants.otherHolders(), disagreeing);
     if (!status.equals(published)) {
       published = status;
-      effects.add(new LeaseEffect.Publish(status));
+      effects.add(new TenureEffect.Publish(status));
     }
   }
 
-  private List<LeaseEffect> takeEffects() {
+  private List<TenureEffect> takeEffects() {
     publish();
     var taken = List.copyOf(effects);
     effects.clear();

@@ -1,11 +1,11 @@
-/* LeaseMachine, Grants and Voter: no holder is overlooked.
+/* TenureMachine, Grants and Voter: no holder is overlooked.
  * Any enabled step may come next or never, which covers delay, loss, splits and crashes. */
 #include "quorum.h"
 
 #define VOTERS 3
 #define MAJORITY 2
 
-/* In ticks. As in LeaseTiming, EXPIRY covers HOLD + GRACE and HOLD + REPLY.
+/* In ticks. As in TenureTiming, EXPIRY covers HOLD + GRACE and HOLD + REPLY.
  * Both margins are searched, because only with 0 can a grant come after REPLY but within HOLD. */
 bit margin;
 #define HOLD 2

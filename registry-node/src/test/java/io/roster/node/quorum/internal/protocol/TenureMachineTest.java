@@ -11,7 +11,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The rules whose cases are too rare for the simulation to find reliably. */
-class LeaseMachineTest {
+class TenureMachineTest {
   private static final NodeId A = node("a");
   private static final NodeId B = node("b");
   private static final NodeId C = node("c");
@@ -19,23 +19,23 @@ class LeaseMachineTest {
   private static final NodeId OTHER = node("other");
   private static final Set<NodeName> VOTERS = Set.of(A.name(), B.name(), C.name());
 
-  private LeaseMachine machine = new LeaseMachine(SELF, VOTERS, 0);
+  private TenureMachine machine = new TenureMachine(SELF, VOTERS, 0);
   private final List<QuorumMessage> sent = new ArrayList<>();
   private final List<GateInput> toGate = new ArrayList<>();
-  private LeaseStatus status = LeaseStatus.alone(false);
+  private TenureStatus status = TenureStatus.alone(false);
   private long nowNanos;
 
   @Test
   void a_restarted_voter_neither_grants_nor_holds_until_its_earlier_grants_have_expired() {
-    machine = new LeaseMachine(A, VOTERS, 0);
-    long early = tick(LeaseTiming.EXPIRY.minus(LeaseTiming.RENEW));
+    machine = new TenureMachine(A, VOTERS, 0);
+    long early = tick(TenureTiming.EXPIRY.minus(TenureTiming.RENEW));
     receive(OTHER, new QuorumMessage.Renew(1, 0, false));
     grant(B, early);
     grant(C, early);
     assertThat(sent).isEmpty();
     assertThat(status.isHeld()).isFalse();
 
-    grant(B, tick(LeaseTiming.RENEW));
+    grant(B, tick(TenureTiming.RENEW));
     receive(OTHER, new QuorumMessage.Renew(2, 0, false));
 
     assertThat(sent).containsExactly(new QuorumMessage.Grant(2, Set.of(A, OTHER), Set.of(A)));
@@ -43,20 +43,20 @@ class LeaseMachineTest {
   }
 
   @Test
-  void a_lease_runs_from_its_request_and_a_late_grant_does_not_count() {
+  void a_tenure_runs_from_its_request_and_a_late_grant_does_not_count() {
     long first = tick(Duration.ZERO);
     grant(A, first);
-    nowNanos += LeaseTiming.REPLY.toNanos() + 1;
+    nowNanos += TenureTiming.REPLY.toNanos() + 1;
     grant(B, first);
     assertThat(status.isHeld()).isFalse();
 
     long second = tick(Duration.ZERO);
-    nowNanos += LeaseTiming.REPLY.toNanos();
+    nowNanos += TenureTiming.REPLY.toNanos();
     grant(A, second);
     grant(B, second);
     assertThat(status.isHeld()).isTrue();
 
-    var _ = tick(LeaseTiming.HOLD.minus(LeaseTiming.REPLY));
+    var _ = tick(TenureTiming.HOLD.minus(TenureTiming.REPLY));
     assertThat(status.isHeld()).isFalse();
   }
 
@@ -65,7 +65,7 @@ class LeaseMachineTest {
     long first = tick(Duration.ZERO);
     grant(A, first, OTHER);
     grant(B, first);
-    long second = tick(LeaseTiming.RENEW);
+    long second = tick(TenureTiming.RENEW);
     grant(A, second);
     grant(B, second, OTHER);
     assertThat(status.otherHolders()).containsExactly(OTHER);
@@ -83,7 +83,7 @@ class LeaseMachineTest {
     grant(B, earlier);
     assertThat(status.otherHolders()).containsExactly(OTHER);
 
-    long later = tick(LeaseTiming.RENEW);
+    long later = tick(TenureTiming.RENEW);
     grant(A, later);
     grant(B, later);
 
@@ -91,10 +91,10 @@ class LeaseMachineTest {
   }
 
   @Test
-  void a_grant_that_is_handled_before_a_late_timer_does_not_bridge_a_gap_in_the_lease() {
+  void a_grant_that_is_handled_before_a_late_timer_does_not_bridge_a_gap_in_the_tenure() {
     hold();
-    long second = tick(LeaseTiming.HOLD.minus(LeaseTiming.RENEW));
-    nowNanos += LeaseTiming.RENEW.toNanos();
+    long second = tick(TenureTiming.HOLD.minus(TenureTiming.RENEW));
+    nowNanos += TenureTiming.RENEW.toNanos();
 
     grant(A, second);
     grant(B, second);
@@ -107,9 +107,9 @@ class LeaseMachineTest {
   void owners_are_warned_only_after_the_status_shows_the_loss() {
     hold();
 
-    assertThat(machine.tick(LeaseTiming.HOLD.toNanos()))
+    assertThat(machine.tick(TenureTiming.HOLD.toNanos()))
         .<Class<?>>map(Object::getClass)
-        .containsSubsequence(LeaseEffect.Publish.class, LeaseEffect.WarnOwners.class);
+        .containsSubsequence(TenureEffect.Publish.class, TenureEffect.WarnOwners.class);
   }
 
   @Test
@@ -120,7 +120,7 @@ class LeaseMachineTest {
 
     assertThat(toGate)
         .containsExactly(
-            new GateInput.Held(LeaseTiming.HOLD.toNanos(), Set.of(OTHER), Set.of()),
+            new GateInput.Held(TenureTiming.HOLD.toNanos(), Set.of(OTHER), Set.of()),
             new GateInput.Asked(OTHER, List.of()));
   }
 
@@ -131,7 +131,7 @@ class LeaseMachineTest {
     grant(B, round);
     grant(C, round);
 
-    long untilNanos = round + LeaseTiming.HOLD.toNanos();
+    long untilNanos = round + TenureTiming.HOLD.toNanos();
     assertThat(toGate)
         .containsExactly(
             new GateInput.Held(untilNanos, Set.of(OTHER), Set.of()),
@@ -142,7 +142,7 @@ class LeaseMachineTest {
   void a_round_that_a_later_one_has_overtaken_forgets_no_holder() {
     long earlier = tick(Duration.ZERO);
     grant(A, earlier);
-    long later = tick(LeaseTiming.RENEW);
+    long later = tick(TenureTiming.RENEW);
     grant(A, later, OTHER);
     grant(B, later, OTHER);
 
@@ -153,11 +153,11 @@ class LeaseMachineTest {
 
   @Test
   void a_node_asks_for_its_extensions_with_each_renewal() {
-    record(machine.handle(new LeaseInput.LinkUp(A), nowNanos));
-    record(machine.handle(new LeaseInput.Extend(4), nowNanos));
+    record(machine.handle(new TenureInput.LinkUp(A), nowNanos));
+    record(machine.handle(new TenureInput.Extend(4), nowNanos));
 
     long first = tick(Duration.ZERO);
-    long second = tick(LeaseTiming.RENEW);
+    long second = tick(TenureTiming.RENEW);
 
     assertThat(sent)
         .contains(
@@ -165,12 +165,12 @@ class LeaseMachineTest {
   }
 
   @Test
-  void a_voter_lists_a_holder_until_its_lease_and_its_extensions_have_expired() {
-    machine = new LeaseMachine(A, VOTERS, 0);
-    nowNanos += LeaseTiming.EXPIRY.toNanos();
+  void a_voter_lists_a_holder_until_its_tenure_and_its_extensions_have_expired() {
+    machine = new TenureMachine(A, VOTERS, 0);
+    nowNanos += TenureTiming.EXPIRY.toNanos();
     receive(OTHER, new QuorumMessage.Renew(1, 4, false));
 
-    nowNanos += LeaseTiming.EXPIRY.plus(LeaseTiming.EXTENSION.multipliedBy(4)).toNanos() - 1;
+    nowNanos += TenureTiming.EXPIRY.plus(TenureTiming.EXTENSION.multipliedBy(4)).toNanos() - 1;
     receive(B, new QuorumMessage.Renew(2, 0, false));
     nowNanos++;
     receive(B, new QuorumMessage.Renew(3, 0, false));
@@ -195,7 +195,7 @@ class LeaseMachineTest {
 
   @Test
   void a_holder_is_skippable_only_if_a_voter_says_so_and_it_has_no_other_voters() {
-    record(machine.handle(new LeaseInput.LinkUp(B), 0));
+    record(machine.handle(new TenureInput.LinkUp(B), 0));
     receive(B, new QuorumMessage.Hello(Set.of()));
     long round = tick(Duration.ZERO);
     receive(A, new QuorumMessage.Grant(round, Set.of(B, C, OTHER), Set.of(B, C)));
@@ -203,17 +203,17 @@ class LeaseMachineTest {
 
     assertThat(toGate)
         .containsExactly(
-            new GateInput.Held(LeaseTiming.HOLD.toNanos(), Set.of(B, C, OTHER), Set.of(C)));
+            new GateInput.Held(TenureTiming.HOLD.toNanos(), Set.of(B, C, OTHER), Set.of(C)));
   }
 
   @Test
   void a_node_without_a_hello_disagrees_only_if_its_other_messages_arrive() {
-    List.of(A, B, OTHER).forEach(it -> record(machine.handle(new LeaseInput.LinkUp(it), 0)));
+    List.of(A, B, OTHER).forEach(it -> record(machine.handle(new TenureInput.LinkUp(it), 0)));
     receive(B, new QuorumMessage.Hello(VOTERS));
 
     for (int second = 0; second < 60; second++) {
-      record(machine.handle(new LeaseInput.PlainDigest(B), nowNanos));
-      record(machine.handle(new LeaseInput.PlainDigest(OTHER), nowNanos));
+      record(machine.handle(new TenureInput.PlainDigest(B), nowNanos));
+      record(machine.handle(new TenureInput.PlainDigest(OTHER), nowNanos));
       var _ = tick(Duration.ofSeconds(1));
     }
 
@@ -241,15 +241,15 @@ class LeaseMachineTest {
   }
 
   private void receive(NodeId from, QuorumMessage message) {
-    record(machine.handle(new LeaseInput.Received(from, message), nowNanos));
+    record(machine.handle(new TenureInput.Received(from, message), nowNanos));
   }
 
-  private void record(List<LeaseEffect> effects) {
+  private void record(List<TenureEffect> effects) {
     for (var effect : effects) {
       switch (effect) {
-        case LeaseEffect.Send(_, var message) -> sent.add(message);
-        case LeaseEffect.Publish(var next) -> status = next;
-        case LeaseEffect.ToGate(var input) -> toGate.add(input);
+        case TenureEffect.Send(_, var message) -> sent.add(message);
+        case TenureEffect.Publish(var next) -> status = next;
+        case TenureEffect.ToGate(var input) -> toGate.add(input);
         default -> {}
       }
     }

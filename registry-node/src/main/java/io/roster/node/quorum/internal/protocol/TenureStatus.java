@@ -13,15 +13,15 @@ import java.util.SortedSet;
  *     under one. Of any two nodes that hold the quorum, at least one lists the other
  * @param disagreeing the linked nodes that have other voters, or none
  */
-public record LeaseStatus(
+public record TenureStatus(
     boolean isHeld,
     SortedSet<NodeName> reachableVoters,
     SortedSet<NodeId> otherHolders,
     SortedSet<NodeName> disagreeing) {
 
   /** The status of a node that has heard from nobody. */
-  public static LeaseStatus alone(boolean isHeld) {
-    return new LeaseStatus(
+  public static TenureStatus alone(boolean isHeld) {
+    return new TenureStatus(
         isHeld, ImmutableSortedSet.of(), ImmutableSortedSet.of(), ImmutableSortedSet.of());
   }
 }

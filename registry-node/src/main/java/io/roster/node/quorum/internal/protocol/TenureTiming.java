@@ -3,7 +3,7 @@ package io.roster.node.quorum.internal.protocol;
 import java.time.Duration;
 
 /** The times of a lease. They are constants because all nodes must agree on them. */
-public final class LeaseTiming {
+public final class TenureTiming {
   /** How often a node asks the voters to renew its lease. */
   public static final Duration RENEW = Duration.ofMillis(250);
 
@@ -33,5 +33,5 @@ public final class LeaseTiming {
 
   public static final int EXTENSIONS_MAX = 1_000;
 
-  private LeaseTiming() {}
+  private TenureTiming() {}
 }
