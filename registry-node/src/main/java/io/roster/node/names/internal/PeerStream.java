@@ -165,7 +165,7 @@ final class PeerStream {
     if (snapshot == null || part.part() != snapshot.parts || part.sequence() != snapshot.sequence) {
       return;
     }
-    for (Claim claim : state.index.table.prefetching(part.claims())) {
+    for (Claim claim : part.claims()) {
       snapshot.stale.remove(claim.name().value());
       if (!snapshot.changed.contains(claim.name().value())) {
         add(claim);

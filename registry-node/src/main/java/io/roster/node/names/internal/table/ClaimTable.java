@@ -148,11 +148,7 @@ public final class ClaimTable {
 
   /** Those that sort behind {@code after}. */
   Iterator<Claim> claims(String prefix, String after) {
-    return new PrefixScan(
-        prefix,
-        after,
-        first -> rows.prefetching(sorted(prefix).from(first), name -> name),
-        this::claim);
+    return new PrefixScan(prefix, after, first -> sorted(prefix).from(first), this::claim);
   }
 
   /** The number of {@link #claims}. */
@@ -235,11 +231,6 @@ public final class ClaimTable {
     return rows;
   }
 
-  /** The same claims, for a caller that looks up the row of each. */
-  public Iterable<Claim> prefetching(List<Claim> claims) {
-    return () -> rows.prefetching(claims.iterator(), claim -> claim.name().value());
-  }
-
   /** Like {@link #rows}, in the order in which changing them is fastest. */
   public Iterator<ClaimRow> sortedRows() {
     return rowsOf(Iterators.concat(sortedLocks.from(""), sortedNames.from("")), rows);
@@ -250,8 +241,7 @@ public final class ClaimTable {
     return rowsOf(Iterators.concat(sortedLocks.frozen(), sortedNames.frozen()), rows.frozen());
   }
 
-  private static Iterator<ClaimRow> rowsOf(Iterator<String> sorted, RowMap rows) {
-    Iterator<String> names = rows.prefetching(sorted, name -> name);
+  private static Iterator<ClaimRow> rowsOf(Iterator<String> names, RowMap rows) {
     return new AbstractIterator<>() {
       @Override
       protected @Nullable ClaimRow computeNext() {

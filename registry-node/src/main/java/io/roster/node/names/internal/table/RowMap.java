@@ -4,13 +4,10 @@ import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Iterators;
 import io.roster.core.identity.Pid;
 import io.roster.net.internal.SplitMix;
-import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +24,6 @@ final class RowMap implements Iterable<ClaimRow> {
 
   private static final int SEGMENTS = 1 << SEGMENT_BITS;
   private static final int SAME_HASH_MAX = 4;
-  private static final int PREFETCHED = 12;
 
   private final long seed;
   private final AtomicReferenceArray<RowSegment> segments = new AtomicReferenceArray<>(SEGMENTS);
@@ -60,44 +56,6 @@ final class RowMap implements Iterable<ClaimRow> {
     }
     ClaimRow row = others.get(name);
     return row == null ? null : row.owner();
-  }
-
-  /**
-   * The same items, whose rows are loaded into the processor's cache a few at a time. The cache
-   * misses then overlap, while those of lookups would follow each other.
-   */
-  <T> Iterator<T> prefetching(Iterator<T> items, Function<T, String> nameOf) {
-    return new AbstractIterator<>() {
-      private final Queue<T> batch = new ArrayDeque<>(PREFETCHED);
-      private final int[] hashes = new int[PREFETCHED];
-
-      @SuppressWarnings("unused") // the compiler removes even an opaque read whose value is dropped
-      private volatile long touched;
-
-      @Override
-      protected @Nullable T computeNext() {
-        if (batch.isEmpty()) {
-          for (int i = 0; i < PREFETCHED && items.hasNext(); i++) {
-            T item = items.next();
-            batch.add(item);
-            hashes[i] = hash(nameOf.apply(item));
-          }
-          touched = prefetch(hashes, batch.size());
-        }
-        return batch.isEmpty() ? endOfData() : batch.remove();
-      }
-    };
-  }
-
-  private long prefetch(int[] hashes, int count) {
-    long sum = 0;
-    for (int i = 0; i < count; i++) {
-      sum += segments.get(segmentOf(hashes[i])).touchSlot(hashes[i]);
-    }
-    for (int i = 0; i < count; i++) {
-      sum += segments.get(segmentOf(hashes[i])).touchRecord(hashes[i]);
-    }
-    return sum;
   }
 
   void put(ClaimRow row) {

@@ -30,8 +30,6 @@ final class RowSegment {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
 
-  private static final int CACHE_LINE = 64;
-
   // The positions in a record. What a lookup reads is together at the end.
   private static final int EPOCH = 0;
   private static final int SINCE = 8;
@@ -85,30 +83,6 @@ final class RowSegment {
         return i;
       }
     }
-  }
-
-  /** The first slot that {@link #find} would compare the name of. */
-  private long slotOf(int hash) {
-    int mask = slots.length - 1;
-    for (int i = hash & mask; ; i = (i + 1) & mask) {
-      long slot = (long) SLOT.getAcquire(slots, i);
-      if (slot == UNUSED || hasHash(slot, hash)) {
-        return slot;
-      }
-    }
-  }
-
-  /** Loads a slot into the processor's cache, if the caller uses the result. */
-  long touchSlot(int hash) {
-    return slots[hash & (slots.length - 1)];
-  }
-
-  /** The same for the record. */
-  long touchRecord(int hash) {
-    int at = (int) slotOf(hash);
-    return at < FIRST_RECORD
-        ? 0
-        : records[at] ^ records[Math.min(at + CACHE_LINE, records.length) - 1];
   }
 
   /** How many names have this hash. */
