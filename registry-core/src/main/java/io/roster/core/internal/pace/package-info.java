@@ -1,4 +1,4 @@
-/** How often something may repeat: retries and log lines. */
+/** When something may run: timers, retries and log lines. */
 @NullMarked
 package io.roster.core.internal.pace;
 

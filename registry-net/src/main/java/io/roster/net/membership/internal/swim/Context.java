@@ -2,6 +2,7 @@ package io.roster.net.membership.internal.swim;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
@@ -34,7 +35,7 @@ final class Context {
   final GossipOptions options;
   final RandomGenerator random;
   final MemberTable table;
-  final Agenda agenda = new Agenda();
+  final Agenda agenda = new Agenda(0);
   final Rumors rumors = new Rumors();
   final LocalHealth health;
   final Contacts contacts = new Contacts();
@@ -47,7 +48,7 @@ final class Context {
   private final List<GossipEffect> effects = new ArrayList<>();
   private long gossipedAtNanos = Long.MIN_VALUE / 2;
   private long gossipDueNanos;
-  private Optional<Agenda.Entry> gossipTimer = Optional.empty();
+  private Optional<Agenda.Timer> gossipTimer = Optional.empty();
   private long sequence;
   private boolean stopped;
 
@@ -101,7 +102,7 @@ final class Context {
     return ++sequence;
   }
 
-  Agenda.Entry after(Duration delay, Runnable task) {
+  Agenda.Timer after(Duration delay, Runnable task) {
     return agenda.at(nowNanos + delay.toNanos(), task);
   }
 
@@ -124,7 +125,7 @@ final class Context {
     }
     long due = gossipDue();
     if (gossipTimer.isEmpty() || due < gossipDueNanos) {
-      gossipTimer.ifPresent(Agenda.Entry::cancel);
+      gossipTimer.ifPresent(Agenda.Timer::cancel);
       gossipDueNanos = due;
       gossipTimer = Optional.of(agenda.at(due, this::gossip));
     }

@@ -2,6 +2,7 @@ package io.roster.net.membership.internal.swim;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.net.membership.GossipOptions.Extension;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
@@ -101,9 +102,9 @@ final class Prober {
     Check check;
     final long startNanos;
     final long endNanos;
-    final Agenda.Entry timer;
+    final Agenda.Timer timer;
     final List<Long> repeats = new ArrayList<>();
-    Optional<Agenda.Entry> again = Optional.empty();
+    Optional<Agenda.Timer> again = Optional.empty();
     final List<Long> streams = new ArrayList<>();
 
     /** When the indirect probes are due, or were sent once it is {@link #slow}. */
@@ -116,7 +117,7 @@ final class Prober {
     int helpers;
     int nacks;
 
-    Probe(Member target, Check check, long startNanos, long endNanos, Agenda.Entry timer) {
+    Probe(Member target, Check check, long startNanos, long endNanos, Agenda.Timer timer) {
       this.target = target;
       this.check = check;
       this.startNanos = startNanos;
@@ -471,7 +472,7 @@ final class Prober {
 
   private void end(long id, Probe probe) {
     probe.timer.cancel();
-    probe.again.ifPresent(Agenda.Entry::cancel);
+    probe.again.ifPresent(Agenda.Timer::cancel);
     probe.repeats.forEach(repeats::remove);
     probes.remove(id);
     underProbe.remove(probe.target.id().name());

@@ -2,6 +2,7 @@ package io.roster.net.membership.internal.swim;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.net.membership.wire.Packet;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -13,7 +14,7 @@ final class Relays {
   private static final int RELAYS_MAX = 1_024;
 
   private record Relay(
-      NodeName requester, InetSocketAddress address, long sequence, Agenda.Entry late) {}
+      NodeName requester, InetSocketAddress address, long sequence, Agenda.Timer late) {}
 
   private final Context context;
   private final Map<Long, Relay> open = new HashMap<>();

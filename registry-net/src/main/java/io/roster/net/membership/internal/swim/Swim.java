@@ -102,7 +102,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
 
   @Override
   public long wakeNanos() {
-    long next = context.agenda.nextAtNanos();
+    long next = context.agenda.nextNanos();
     return context.isStopped() || next == NEVER ? NEVER : next + pausedNanos;
   }
 

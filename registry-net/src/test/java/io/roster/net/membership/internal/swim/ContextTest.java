@@ -24,7 +24,7 @@ class ContextTest {
     pass();
 
     assertThat(sent()).isOne();
-    assertThat(context.agenda.nextAtNanos()).isEqualTo(context.nowNanos + INTERVAL);
+    assertThat(context.agenda.nextNanos()).isEqualTo(context.nowNanos + INTERVAL);
   }
 
   @Test
@@ -33,7 +33,7 @@ class ContextTest {
     pass();
 
     assertThat(sent()).isOne();
-    assertThat(context.agenda.nextAtNanos()).isEqualTo(context.nowNanos + INTERVAL / 12);
+    assertThat(context.agenda.nextNanos()).isEqualTo(context.nowNanos + INTERVAL / 12);
   }
 
   @Test
@@ -42,7 +42,7 @@ class ContextTest {
     pass();
     spread(1_000);
 
-    assertThat(context.agenda.nextAtNanos()).isEqualTo(context.nowNanos + INTERVAL / 12);
+    assertThat(context.agenda.nextNanos()).isEqualTo(context.nowNanos + INTERVAL / 12);
   }
 
   @Test
@@ -50,12 +50,12 @@ class ContextTest {
     var plain = context(lan -> lan.without(Extension.PORTIONS));
     plain.nowNanos = 7 * INTERVAL + 1;
     spread(plain, 1_000);
-    long first = plain.agenda.nextAtNanos();
+    long first = plain.agenda.nextNanos();
     plain.nowNanos = first;
     plain.agenda.runNext(first);
 
     assertThat(first).isBetween(7 * INTERVAL + 2, 8 * INTERVAL + 1);
-    assertThat(plain.agenda.nextAtNanos()).isEqualTo(first + INTERVAL);
+    assertThat(plain.agenda.nextNanos()).isEqualTo(first + INTERVAL);
   }
 
   @Test

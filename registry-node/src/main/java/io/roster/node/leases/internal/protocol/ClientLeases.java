@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.core.machine.Machine;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
@@ -63,14 +64,10 @@ import java.util.function.Consumer;
  * <p>Messages wait for the next tick, so a burst of requests shares frames and rounds.
  */
 public final class ClientLeases implements Machine<ClientLeaseInput, ClientLeaseEffect> {
-  /** A host runs at least this often, so that it notices a pause of its node. */
-  private static final long PULSE_NANOS = 500_000_000L;
-
-  private static final long PAUSE_NANOS = 1_000_000_000L;
 
   private final List<ClientLeaseEffect> effects = new ArrayList<>();
   private final NameRequests table;
-  private final LeaseAgenda agenda;
+  private final Agenda agenda;
   private final LeasePeers peers;
   private final LeaseRecords records;
   private final VoterRecovery recovery;
@@ -97,9 +94,9 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       LeaseResources resources,
       long nowNanos,
       ProtocolLimits limits) {
-    agenda = new LeaseAgenda(nowNanos, limits);
+    agenda = new Agenda(nowNanos);
     pulseNanos = nowNanos;
-    peers = new LeasePeers(self, voters, agenda);
+    peers = new LeasePeers(self, voters, agenda, limits);
     records = new LeaseRecords(peers, agenda, effects::add);
     recovery = new VoterRecovery(self.name(), voters, resources.longestLease(), nowNanos);
     rounds = new LeaseRounds(peers, agenda, this::tryRecover);
@@ -170,12 +167,12 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   }
 
   private void advance(long nowNanos) {
-    if (!hosted.isEmpty() && !peers.hasVoters() && nowNanos - pulseNanos > PAUSE_NANOS) {
+    if (!hosted.isEmpty() && !peers.mode().isLinear() && nowNanos - pulseNanos > LeaseTimes.PAUSE) {
       hosted.paused();
       router.paused();
     }
-    pulseNanos = nowNanos >= pulseNanos ? nowNanos + PULSE_NANOS : pulseNanos;
-    agenda.advance(nowNanos);
+    pulseNanos = nowNanos >= pulseNanos ? nowNanos + LeaseTimes.PULSE : pulseNanos;
+    while (agenda.runNext(nowNanos)) {}
   }
 
   private void apply(ClientLeaseInput input) {
@@ -323,7 +320,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     }
     effects.add(new ClientLeaseEffect.ToNames(new NamesInput.ReservationsLoaded()));
     reportRecovery();
-    if (recovery.isStrict()) {
+    if (recovery.waitsForRecords()) {
       for (LeaseChannel channel : peers.channels()) {
         if (recovery.isRecovering(channel.peer.name())) {
           replication.sync(channel); // with what this node has recovered

@@ -1,6 +1,7 @@
 package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest.Adopt;
 import io.roster.net.wire.RegistryRequest.Change;
@@ -17,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A lease during one term on this node. Only the host renews it, and lets it expire. */
 final class HostedLease {
-  private static final long RETRY_NANOS = 100_000_000L;
 
   private enum Phase {
     /** The term is not confirmed yet. */
@@ -35,13 +35,13 @@ final class HostedLease {
 
   private final LeaseRecord record;
   private final LeasePeers peers;
-  private final LeaseAgenda agenda;
+  private final Agenda agenda;
 
   /** The renewals that wait for the term to start. Repeating them would slow a large failover. */
   private final List<Consumer<RegistryReply>> earlyRenewals = new ArrayList<>(0);
 
   private Phase phase = Phase.STARTING;
-  private LeaseAgenda.@Nullable Timer expiry;
+  private Agenda.@Nullable Timer expiry;
   private long deadlineNanos = Long.MIN_VALUE;
 
   /** The decisions that wait for a round. No request is served meanwhile. */
@@ -50,7 +50,7 @@ final class HostedLease {
   HostedLease(
       LeaseWriter writer,
       LeasePeers peers,
-      LeaseAgenda agenda,
+      Agenda agenda,
       NameRequests table,
       LeaseResources resources) {
     this.writer = writer;
@@ -137,7 +137,7 @@ final class HostedLease {
     if (record.isIdle()) {
       writer.touch();
     }
-    if (peers.isStrict() || peers.isSick()) {
+    if (peers.mode() == LeaseMode.QUORUM || peers.isSick()) {
       // An adopter starts its time after its bid, so it covers each renewal that a majority saw.
       // The others take the leases of a sick node, which may never hear of that.
       writer.replyWhenConfirmed(LeaseReplies.DONE, reply);
@@ -158,7 +158,8 @@ final class HostedLease {
         names.withdraw(); // the others may have ended the lease, and given its names away
       }
       ifStillHost(
-          LeaseRounds.Outcome.CONFIRMED, () -> writer.end(EndCause.NOT_RENEWED, peers.isStrict()));
+          LeaseRounds.Outcome.CONFIRMED,
+          () -> writer.end(EndCause.NOT_RENEWED, peers.mode() == LeaseMode.QUORUM));
     }
   }
 
@@ -183,13 +184,12 @@ final class HostedLease {
             checks--;
             decision.run();
           } else if (!writer.isOver()) {
-            var _ =
-                agenda.after(
-                    RETRY_NANOS,
-                    () -> {
-                      checks--;
-                      ifStillHost(needed, decision);
-                    });
+            agenda.after(
+                LeaseTimes.RETRY,
+                () -> {
+                  checks--;
+                  ifStillHost(needed, decision);
+                });
           }
         });
   }

@@ -1,6 +1,7 @@
 package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
@@ -36,7 +37,7 @@ final class HostedLeases {
   private static final int BID_WEIGHT = 4;
 
   private final LeasePeers peers;
-  private final LeaseAgenda agenda;
+  private final Agenda agenda;
   private final LeaseRecords records;
   private final LeaseRounds rounds;
   private final NameRequests table;
@@ -49,7 +50,7 @@ final class HostedLeases {
 
   HostedLeases(
       LeasePeers peers,
-      LeaseAgenda agenda,
+      Agenda agenda,
       LeaseRecords records,
       LeaseRounds rounds,
       NameRequests table,
@@ -62,7 +63,7 @@ final class HostedLeases {
     this.table = table;
     this.resources = resources;
     this.effects = effects;
-    bids = new WorkWindow(BID_WEIGHT * agenda.limits.of(BIDS_MAX, 2));
+    bids = new WorkWindow(BID_WEIGHT * peers.limits.of(BIDS_MAX, 2));
   }
 
   Optional<HostedLease> find(LeaseKey key) {
@@ -144,7 +145,7 @@ final class HostedLeases {
     return startProcess(onRefusal)
         .map(
             process -> {
-              var record = new LeaseRecord(key, ttlNanos, new LeaseTerm(0, process), agenda.limits);
+              var record = new LeaseRecord(key, ttlNanos, new LeaseTerm(0, process), peers.limits);
               record.origin = origin;
               HostedLease lease = host(record, record.term());
               lease.id = id;
@@ -207,8 +208,7 @@ final class HostedLeases {
     HostedLease lease = host(record, after.next(process));
     LeaseTerm rival = record.promised;
     long overdueNanos = agenda.now() + record.ttlNanos / 8;
-    // A lease can expire while it waits for its bid, and a name cannot. So bids displace restores.
-    Runnable done = table.startRestoring(0);
+    Runnable done = table.displaceRestore();
     bids.request(
         () -> {
           if (!mayBid(lease) || record.promised.isAfter(rival.vacated())) {
@@ -242,7 +242,7 @@ final class HostedLeases {
         lease,
         reply,
         () -> {
-          if (peers.isStrict()) {
+          if (peers.mode() == LeaseMode.QUORUM) {
             lease.writer.record.beginIdle(agenda.now());
           }
           lease.begin(remainingNanos.getAsLong());

@@ -47,7 +47,6 @@ final class LeaseChannel {
   /** What may wait beyond the records of a new session. Whole copies need four times as much. */
   private static final int QUEUE_BYTES_MAX = 16 << 20;
 
-  private static final long PROBE_NANOS = 500_000_000L;
   private static final long GAP = -1;
 
   final NodeId peer;
@@ -192,14 +191,14 @@ final class LeaseChannel {
         messages.add(unsent.removeFirst());
       }
       unsentBytes -= sent - from;
-      probeNanos = nowNanos + PROBE_NANOS;
+      probeNanos = nowNanos + LeaseTimes.PROBE;
       boolean wantsAck = sent - acknowledged >= windowBytes / 2 || !sliceEnds.isEmpty();
       send.accept(batch(from, wantsAck, messages));
     }
     // A lost frame shows only as a gap before the next one.
     boolean isProbe = sent > acknowledged && nowNanos >= probeNanos;
     if (isProbe || owesAck) {
-      probeNanos = isProbe ? nowNanos + PROBE_NANOS : probeNanos;
+      probeNanos = isProbe ? nowNanos + LeaseTimes.PROBE : probeNanos;
       send.accept(batch(sent, isProbe, List.of()));
     }
   }

@@ -2,6 +2,7 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Opened;
@@ -34,10 +35,8 @@ final class LeaseMoves {
   /** A lease counts as so many names. It is not renewed while its offer waits. */
   private static final int LEASE_WEIGHT = 20;
 
-  private static final long DRAIN_NANOS = 5_000_000L;
-
   private final LeasePeers peers;
-  private final LeaseAgenda agenda;
+  private final Agenda agenda;
   private final HostedLeases hosted;
   private final LeaseCalls calls;
   private final Consumer<ClientLeaseEffect> effects;
@@ -49,7 +48,7 @@ final class LeaseMoves {
 
   LeaseMoves(
       LeasePeers peers,
-      LeaseAgenda agenda,
+      Agenda agenda,
       HostedLeases hosted,
       LeaseCalls calls,
       Consumer<ClientLeaseEffect> effects) {
@@ -69,10 +68,10 @@ final class LeaseMoves {
   }
 
   private void proceed() {
-    while (!waiting.isEmpty() && moving < agenda.limits.of(WINDOW, 1)) {
+    while (!waiting.isEmpty() && moving < peers.limits.of(WINDOW, 1)) {
       var move = new Move(waiting.removeFirst());
       moving += move.weight;
-      var _ = agenda.after(0, move::drain);
+      agenda.after(0, move::drain);
     }
     if (moving == 0) {
       effects.accept(new ClientLeaseEffect.Left(refused));
@@ -112,7 +111,7 @@ final class LeaseMoves {
         hosted.remove(lease);
         offer();
       } else {
-        var _ = agenda.after(DRAIN_NANOS, this::drain);
+        agenda.after(LeaseTimes.DRAIN_POLL, this::drain);
       }
     }
 

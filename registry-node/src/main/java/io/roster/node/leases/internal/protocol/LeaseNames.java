@@ -2,6 +2,7 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.core.internal.pace.Doubling;
 import io.roster.core.naming.Registration;
 import io.roster.net.wire.RegistryReply;
@@ -33,9 +34,6 @@ final class LeaseNames {
   static final int NAMES_MAX = 10_000;
   private static final int DEFERRED_MAX = 1_024;
 
-  private static final long RETRY_NANOS = 100_000_000L;
-  private static final long RETRY_NANOS_MAX = 16 * RETRY_NANOS;
-
   /** For the list of locks. */
   private static final Map<String, String> LOCK_OWNER = Map.of("owner", "lease");
 
@@ -44,7 +42,7 @@ final class LeaseNames {
   private final Pid process;
   private final NameRequests table;
   private final LeaseResources resources;
-  private final LeaseAgenda agenda;
+  private final Agenda agenda;
   private final Consumer<ProcessName> onLost;
 
   /** The names that the process has claimed. */
@@ -70,7 +68,7 @@ final class LeaseNames {
       LeaseWriter writer,
       NameRequests table,
       LeaseResources resources,
-      LeaseAgenda agenda,
+      Agenda agenda,
       Consumer<ProcessName> onLost) {
     this.writer = writer;
     this.table = table;
@@ -332,13 +330,12 @@ final class LeaseNames {
   private void backOff() {
     if (!isBackingOff) {
       isBackingOff = true;
-      var _ =
-          agenda.after(
-              Doubling.delay(RETRY_NANOS, RETRY_NANOS_MAX, failedRestores++),
-              () -> {
-                isBackingOff = false;
-                restoreMore();
-              });
+      agenda.after(
+          Doubling.delay(LeaseTimes.RETRY, LeaseTimes.RESTORE_RETRY_MAX, failedRestores++),
+          () -> {
+            isBackingOff = false;
+            restoreMore();
+          });
     }
   }
 

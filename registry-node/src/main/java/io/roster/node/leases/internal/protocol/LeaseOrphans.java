@@ -1,5 +1,6 @@
 package io.roster.node.leases.internal.protocol;
 
+import io.roster.core.internal.pace.Agenda;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseTerm;
@@ -13,17 +14,13 @@ import java.util.Map;
  * node ends its own record after a time to live, which a host on the other side of a split undoes.
  */
 final class LeaseOrphans {
-  private static final long SCAN_NANOS = 250_000_000L;
-
-  /** The members adopt in turns, which leaves the first turn to the holder's renewals. */
-  private static final long TURN_NANOS = 1_000_000_000L;
 
   private static final int TURNS_MAX = 5;
 
   private record Orphan(LeaseTerm term, long sinceNanos) {}
 
   private final LeasePeers peers;
-  private final LeaseAgenda agenda;
+  private final Agenda agenda;
   private final LeaseRecords records;
   private final HostedLeases hosted;
   private final LeaseRounds rounds;
@@ -35,7 +32,7 @@ final class LeaseOrphans {
 
   LeaseOrphans(
       LeasePeers peers,
-      LeaseAgenda agenda,
+      Agenda agenda,
       LeaseRecords records,
       HostedLeases hosted,
       LeaseRounds rounds) {
@@ -63,12 +60,14 @@ final class LeaseOrphans {
         (known, now) -> known.term.equals(term) ? known : now);
     if (!isScanning) {
       isScanning = true;
-      var _ = agenda.after(0, this::scan);
+      agenda.after(0, this::scan);
     }
   }
 
   private void scan() {
-    if (peers.isSick() || (peers.isStrict() && peers.hasJustReturned()) || !peers.holdsQuorum()) {
+    if (peers.isSick()
+        || (peers.mode() == LeaseMode.QUORUM && peers.hasJustReturned())
+        || !peers.holdsQuorum()) {
       unfitNanos = agenda.now();
     }
     // Renewals bring the oldest first. In the same order, two nodes would bid for the same leases.
@@ -80,19 +79,19 @@ final class LeaseOrphans {
     }
     isScanning = !orphans.isEmpty();
     if (isScanning) {
-      var _ = agenda.after(SCAN_NANOS, this::scan);
+      agenda.after(LeaseTimes.ORPHAN_SCAN, this::scan);
     }
   }
 
   private void handle(LeaseRecord record, long nanos) {
-    if (peers.isStrict()) {
-      long turnNanos = TURN_NANOS + 2 * rounds.delayNanos();
+    if (peers.mode() == LeaseMode.QUORUM) {
+      long turnNanos = LeaseTimes.ORPHAN_TURN + 2 * rounds.delayNanos();
       if (nanos >= turnNanos * (1 + Math.min(peers.rank(record.key), TURNS_MAX))
           && hosted.canBidNow()
           && rounds.isInTouch()) {
         hosted.adopt(record);
       }
-    } else if (peers.isMixed() || nanos >= record.ttlNanos) {
+    } else if (!peers.mode().hasFailover() || nanos >= record.ttlNanos) {
       records.apply(
           new End(record.key, "it has expired, or its node has failed", false, record.history()));
     }

@@ -2,6 +2,8 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.pace.Agenda;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
@@ -23,15 +25,10 @@ final class LeasePeers {
 
   private static final int REPLICATION_PROTOCOL = 5;
 
-  /** After this long, a node stops waiting for the link of a member. */
-  private static final long UNLINKED_NANOS = 3_000_000_000L;
-
-  /** For this long after its start, a node that knows no other may be about to join them. */
-  private static final long JOIN_NANOS = 10_000_000_000L;
-
   final NodeId self;
+  final ProtocolLimits limits;
   private final Set<NodeName> voters;
-  private final LeaseAgenda agenda;
+  private final Agenda agenda;
   private final long startNanos;
   private final Map<NodeId, LeaseChannel> channels = new LinkedHashMap<>();
   private final Set<NodeId> members = new TreeSet<>();
@@ -46,7 +43,8 @@ final class LeasePeers {
   private long returnedNanos = Long.MIN_VALUE;
   private boolean hasMet;
 
-  LeasePeers(NodeId self, Set<NodeName> voters, LeaseAgenda agenda) {
+  LeasePeers(NodeId self, Set<NodeName> voters, Agenda agenda, ProtocolLimits limits) {
+    this.limits = limits;
     this.self = self;
     this.voters = voters;
     this.agenda = agenda;
@@ -66,7 +64,7 @@ final class LeasePeers {
       return Optional.empty();
     }
     old.remove(peer);
-    var channel = new LeaseChannel(peer, protocol, agenda.limits);
+    var channel = new LeaseChannel(peer, protocol, limits);
     channels.put(peer, channel);
     return Optional.of(channel);
   }
@@ -110,8 +108,11 @@ final class LeasePeers {
     return isAside(self) && !channels.isEmpty();
   }
 
-  boolean hasVoters() {
-    return !voters.isEmpty();
+  LeaseMode mode() {
+    if (voters.isEmpty()) {
+      return old.isEmpty() ? LeaseMode.AVAILABLE : LeaseMode.MIXED_AVAILABLE;
+    }
+    return old.isEmpty() ? LeaseMode.QUORUM : LeaseMode.MIXED_QUORUM;
   }
 
   boolean isVoter(NodeId node) {
@@ -125,16 +126,6 @@ final class LeasePeers {
   /** Always true without voters. */
   boolean holdsQuorum() {
     return voters.isEmpty() || agenda.now() < heldUntilNanos;
-  }
-
-  /** Whether a node of an older release frees the names of a failed node's leases at once. */
-  boolean isMixed() {
-    return !old.isEmpty();
-  }
-
-  /** Whether a majority of the voters decides about leases. */
-  boolean isStrict() {
-    return hasVoters() && !isMixed();
   }
 
   boolean isAlive(NodeId node) {
@@ -167,7 +158,7 @@ final class LeasePeers {
    * that was away.
    */
   boolean awaitsLink(int replies) {
-    return agenda.now() - unlinkedNanos < UNLINKED_NANOS
+    return agenda.now() - unlinkedNanos < LeaseTimes.LINK_WAIT
         && 2L * (replies + 1) <= replicas().count() + 1
         && !replicas().allMatch(this::isLinked);
   }
@@ -176,11 +167,11 @@ final class LeasePeers {
    * Whether it had lost all links until a moment ago, so that more of them may be about to return.
    */
   boolean hasJustReturned() {
-    return agenda.now() - UNLINKED_NANOS / 2 < returnedNanos;
+    return agenda.now() - LeaseTimes.RETURN_WAIT < returnedNanos;
   }
 
   boolean mayBeJoining() {
-    return !hasMet && agenda.now() - startNanos < JOIN_NANOS;
+    return !hasMet && agenda.now() - startNanos < LeaseTimes.JOIN_WAIT;
   }
 
   /** Whether a voter that has just started has what it can get from the others. */
@@ -193,7 +184,7 @@ final class LeasePeers {
     long nanos = agenda.now() - startNanos;
     boolean hasWaited = holdsQuorum() || nanos >= TenureTiming.EXPIRY.toNanos();
     // Another node may need this voter for a majority that this one does not reach.
-    boolean hasSources = isMajority(votes) || (votes > 1 && nanos >= JOIN_NANOS);
+    boolean hasSources = isMajority(votes) || (votes > 1 && nanos >= LeaseTimes.JOIN_WAIT);
     return hasWaited && hasSources && channels().stream().allMatch(it -> it.isSynced);
   }
 

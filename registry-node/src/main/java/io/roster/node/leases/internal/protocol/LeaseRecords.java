@@ -3,6 +3,7 @@ package io.roster.node.leases.internal.protocol;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.EndedShare;
 import io.roster.node.common.internal.RecentMap;
 import io.roster.node.leases.internal.message.LeaseHistory;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaseRecords {
 
   private final LeasePeers peers;
-  private final LeaseAgenda agenda;
+  private final Agenda agenda;
   private final Consumer<ClientLeaseEffect> effects;
   private final Map<LeaseKey, LeaseRecord> live = new LinkedHashMap<>();
   private final LeaseEnds ends;
@@ -61,19 +62,19 @@ final class LeaseRecords {
     default void released(LeaseKey key, ProcessName name) {}
   }
 
-  LeaseRecords(LeasePeers peers, LeaseAgenda agenda, Consumer<ClientLeaseEffect> effects) {
+  LeaseRecords(LeasePeers peers, Agenda agenda, Consumer<ClientLeaseEffect> effects) {
     this.peers = peers;
     this.agenda = agenda;
     this.effects = effects;
-    int bytes = agenda.limits.of(EndedShare.LEASE_RELEASES.bytes() / 2, 2_048);
+    int bytes = peers.limits.of(EndedShare.LEASE_RELEASES.bytes() / 2, 2_048);
     releases = new RecentMap<>(bytes, (it, _) -> 32 + EndedShare.bytesOf(it.name));
     cancellations = new RecentMap<>(bytes, (it, _) -> 32 + EndedShare.bytesOf(it.name));
-    ends = new LeaseEnds(agenda.limits, process -> tell(process, Standing.FORGOTTEN));
+    ends = new LeaseEnds(peers.limits, process -> tell(process, Standing.FORGOTTEN));
   }
 
   /** The record that another node has sent. It is not added. */
   LeaseRecord read(Copy copy, List<LeasedName> names, long nowNanos) {
-    return new LeaseRecord(copy, names, nowNanos, agenda.limits);
+    return new LeaseRecord(copy, names, nowNanos, peers.limits);
   }
 
   void listen(Listener only) {
@@ -109,7 +110,7 @@ final class LeaseRecords {
     ends.remove(record.key);
     record.lossesBefore = ends.losses();
     live.put(record.key, record);
-    record.prune(peers.hasVoters());
+    record.prune(peers.mode().isLinear());
     tell(record.term().process(), Standing.HOST);
     retireFormer(record, record.processes());
     reserveAll(record);
@@ -122,7 +123,7 @@ final class LeaseRecords {
     Pid process = record.term().process();
     List<Pid> earlier = record.processes();
     change.run();
-    record.prune(peers.hasVoters());
+    record.prune(peers.mode().isLinear());
     List<Pid> later = record.processes();
     retireFormer(record, List.of(process));
     retireFormer(record, later.stream().filter(it -> !earlier.contains(it)).toList());

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.LinkedHashMultiset;
 import com.google.common.collect.Multiset;
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.RecentMap;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
@@ -38,10 +39,9 @@ final class LeaseReplication {
   private static final int SMALL_BYTES = 1_024;
 
   private static final int LOST_MAX = 256;
-  private static final long LEFTOVER_NANOS = 30_000_000_000L;
 
   private final LeasePeers peers;
-  private final LeaseAgenda agenda;
+  private final Agenda agenda;
   private final LeaseRecords records;
   private final Predicate<LeaseKey> isHosted;
 
@@ -51,14 +51,14 @@ final class LeaseReplication {
   /** What had arrived when a link last broke during downloads. */
   private Map<LeaseKey, Collection<LeasedName>> leftovers = Map.of();
 
-  private LeaseAgenda.@Nullable Timer leftoversEnd;
+  private Agenda.@Nullable Timer leftoversEnd;
 
   /** The peers that were lost after a sync. If one returns, it still has most names. */
   private final RecentMap<NodeId, Boolean> lost = new RecentMap<>(LOST_MAX, (_, _) -> 1);
 
   /** {@code isHosted} gives {@link Copy#isHosted}. */
   LeaseReplication(
-      LeasePeers peers, LeaseAgenda agenda, LeaseRecords records, Predicate<LeaseKey> isHosted) {
+      LeasePeers peers, Agenda agenda, LeaseRecords records, Predicate<LeaseKey> isHosted) {
     this.peers = peers;
     this.agenda = agenda;
     this.records = records;
@@ -80,7 +80,7 @@ final class LeaseReplication {
   }
 
   private boolean isSmall(LeaseRecord record) {
-    int room = agenda.limits.of(SMALL_BYTES, 1);
+    int room = peers.limits.of(SMALL_BYTES, 1);
     for (var names = record.names.values().iterator(); room >= 0 && names.hasNext(); ) {
       room -= names.next().bytes();
     }
@@ -121,7 +121,7 @@ final class LeaseReplication {
     if (!unfinished.isEmpty()) {
       dropLeftovers();
       leftovers = unfinished;
-      leftoversEnd = agenda.after(LEFTOVER_NANOS, this::dropLeftovers);
+      leftoversEnd = agenda.after(LeaseTimes.LEFTOVER, this::dropLeftovers);
     }
   }
 
@@ -207,7 +207,7 @@ final class LeaseReplication {
     Optional<End> end = records.ended(copy.key());
     if (mine.isPresent()) {
       records.learnOrigin(mine.get(), theirs.origin);
-      if (!hasNames && mine.get().lacks(theirs, peers.hasVoters())) {
+      if (!hasNames && mine.get().lacks(theirs, peers.mode().isLinear())) {
         raise(mine.get(), theirs.promised, from);
         return false;
       }
@@ -216,7 +216,9 @@ final class LeaseReplication {
       peers.send(from, end.get());
     } else if (theirs.term().node().equals(peers.self)) {
       records.end(
-          copy.key(), "it has expired", peers.isStrict()); // so long ago that it is forgotten
+          copy.key(),
+          "it has expired",
+          peers.mode() == LeaseMode.QUORUM); // so long ago that it is forgotten
     } else if (from.equals(copy.promised().node())
         || queries.contains(copy.key())
         || !hasSynced(theirs.term().node())) {
@@ -241,7 +243,7 @@ final class LeaseReplication {
   }
 
   private void merge(NodeId from, LeaseRecord mine, LeaseRecord theirs, boolean isTheirsHosted) {
-    boolean isLinear = peers.hasVoters();
+    boolean isLinear = peers.mode().isLinear();
     if (!isLinear && mine.isTooFarBehind(theirs) && isHosted.test(mine.key)) {
       // The holder must learn that it may have lost a name.
       records.end(mine.key, "it was changed on both sides of a long split", true);

@@ -1,5 +1,6 @@
 package io.roster.node.leases.internal.protocol;
 
+import io.roster.core.internal.pace.Agenda;
 import io.roster.core.internal.pace.Doubling;
 import io.roster.core.machine.Machine;
 import io.roster.node.leases.internal.message.LeaseKey;
@@ -27,14 +28,6 @@ import org.jspecify.annotations.Nullable;
  * meanwhile. Both nodes know of the transfer before the {@link Seen} arrives that it puts in doubt.
  */
 final class LeaseRounds {
-  private static final long PATIENCE_NANOS = 200_000_000L;
-  private static final long TIMEOUT_NANOS = 4_000_000_000L;
-  private static final long REVIEW_NANOS = 100_000_000L;
-  private static final long EXCUSE_NANOS = 5 * PATIENCE_NANOS;
-  private static final long EXCUSE_NANOS_MAX = 32 * EXCUSE_NANOS;
-
-  /** For so long after a confirmed round, this node counts as in touch with the others. */
-  private static final long IN_TOUCH_NANOS = 500_000_000L;
 
   enum Outcome {
     FAILED,
@@ -53,7 +46,7 @@ final class LeaseRounds {
   private record Straggler(Round round, Waiter waiter) {}
 
   private final LeasePeers peers;
-  private final LeaseAgenda agenda;
+  private final Agenda agenda;
   private final BooleanSupplier tryLoad;
   private final ArrayDeque<Round> open = new ArrayDeque<>();
   private final ArrayDeque<Straggler> stragglers = new ArrayDeque<>();
@@ -68,7 +61,7 @@ final class LeaseRounds {
   /** False until a voter has the records that its earlier run may have acknowledged. */
   private boolean isLoaded;
 
-  LeaseRounds(LeasePeers peers, LeaseAgenda agenda, BooleanSupplier tryLoad) {
+  LeaseRounds(LeasePeers peers, Agenda agenda, BooleanSupplier tryLoad) {
     this.peers = peers;
     this.agenda = agenda;
     this.tryLoad = tryLoad;
@@ -93,7 +86,7 @@ final class LeaseRounds {
 
   /** Gives the next round its chance to be conclusive, for which it may need an excused peer. */
   void askAll() {
-    nextWantsAll = !peers.isStrict();
+    nextWantsAll = peers.mode() != LeaseMode.QUORUM;
   }
 
   /**
@@ -111,7 +104,8 @@ final class LeaseRounds {
   /** How much longer than among healthy nodes a round takes now. */
   long delayNanos() {
     long oldest = open.isEmpty() ? 0 : agenda.now() - open.getFirst().startNanos;
-    return Math.max(0, Math.max(oldest, lastDurationNanos) - PATIENCE_NANOS - REVIEW_NANOS);
+    return Math.max(
+        0, Math.max(oldest, lastDurationNanos) - LeaseTimes.COURTESY - LeaseTimes.ROUND_REVIEW);
   }
 
   /** Repeats what a new session of the channel may have lost. */
@@ -156,7 +150,7 @@ final class LeaseRounds {
 
   void review() {
     if (agenda.now() >= reviewNanos) {
-      reviewNanos = agenda.now() + REVIEW_NANOS;
+      reviewNanos = agenda.now() + LeaseTimes.ROUND_REVIEW;
     }
     if (!isLoaded && tryLoad.getAsBoolean()) {
       isLoaded = true;
@@ -169,7 +163,7 @@ final class LeaseRounds {
     while (!open.isEmpty()) {
       Round round = open.getFirst();
       boolean isConfirmed = isConfirmed(round, null);
-      if (!isConfirmed && agenda.now() - round.startNanos < TIMEOUT_NANOS) {
+      if (!isConfirmed && agenda.now() - round.startNanos < LeaseTimes.ROUND_TIMEOUT) {
         return;
       }
       close(isConfirmed ? success(round, null) : Outcome.FAILED);
@@ -181,7 +175,7 @@ final class LeaseRounds {
     Waiter waiter = straggler.waiter;
     if (isConfirmed(round, waiter.key)) {
       waiter.then.accept(success(round, waiter.key));
-    } else if (agenda.now() - round.startNanos >= TIMEOUT_NANOS) {
+    } else if (agenda.now() - round.startNanos >= LeaseTimes.ROUND_TIMEOUT) {
       waiter.then.accept(Outcome.FAILED);
     } else {
       stragglers.add(straggler);
@@ -202,14 +196,14 @@ final class LeaseRounds {
     Round round = open.removeFirst();
     lastClosed = round.number;
     if (outcome != Outcome.FAILED) {
-      inTouchUntilNanos = agenda.now() + IN_TOUCH_NANOS;
+      inTouchUntilNanos = agenda.now() + LeaseTimes.IN_TOUCH;
       lastDurationNanos = agenda.now() - round.startNanos;
     }
     for (LeaseChannel channel : peers.channels()) {
       if (channel.seen < round.number && isAwaited(channel, round)) {
         channel.isLagging = true;
         // If the round itself was slow, the fault is not that peer's alone.
-        if (agenda.now() - round.startNanos <= 2 * PATIENCE_NANOS) {
+        if (agenda.now() - round.startNanos <= 2 * LeaseTimes.COURTESY) {
           excuse(channel);
         }
       }
@@ -228,11 +222,13 @@ final class LeaseRounds {
   /** A peer that is late once is awaited again as soon as it has caught up. */
   private void excuse(LeaseChannel late) {
 
-    boolean isRelapse = agenda.now() - TIMEOUT_NANOS < late.excusedUntilNanos;
+    boolean isRelapse = agenda.now() - LeaseTimes.ROUND_TIMEOUT < late.excusedUntilNanos;
     late.relapses = isRelapse ? late.relapses + 1 : 0;
     late.excusedUntilNanos =
         agenda.now()
-            + (isRelapse ? Doubling.delay(EXCUSE_NANOS, EXCUSE_NANOS_MAX, late.relapses - 1) : 0);
+            + (isRelapse
+                ? Doubling.delay(LeaseTimes.EXCUSE, LeaseTimes.EXCUSE_MAX, late.relapses - 1)
+                : 0);
   }
 
   private boolean isAwaited(LeaseChannel channel, Round round) {
@@ -254,17 +250,18 @@ final class LeaseRounds {
         votes += peers.isVoter(channel.peer) ? 1 : 0;
       } else if (isAwaited(channel, round)
           && (key == null || !channel.uploads.isActive(key))
-          && agenda.now() - round.startNanos < PATIENCE_NANOS) {
+          && agenda.now() - round.startNanos < LeaseTimes.COURTESY) {
         return false;
       }
     }
     boolean hasCopy = (replies > 0 || peers.channels().isEmpty()) && !peers.awaitsLink(replies);
-    return peers.holdsQuorum() && (peers.isStrict() ? peers.isMajority(votes) : hasCopy);
+    return peers.holdsQuorum()
+        && (peers.mode() == LeaseMode.QUORUM ? peers.isMajority(votes) : hasCopy);
   }
 
   private Outcome success(Round round, @Nullable LeaseKey key) {
     boolean isConclusive =
-        peers.isStrict()
+        peers.mode() == LeaseMode.QUORUM
             || (peers.channels().stream()
                     .allMatch(it -> hasSeen(it, round, key) || peers.isAside(it.peer))
                 && peers.replicas().allMatch(it -> peers.isLinked(it) || peers.isAside(it)));

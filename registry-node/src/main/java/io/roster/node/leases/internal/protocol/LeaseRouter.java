@@ -1,6 +1,7 @@
 package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.core.internal.pace.Doubling;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Elsewhere;
@@ -33,19 +34,8 @@ final class LeaseRouter {
   /** The value of {@code since} for a request that no release cancels. */
   static final long ALWAYS = Long.MAX_VALUE;
 
-  private static final long PATIENCE_NANOS = 1_500_000_000L;
-
-  private static final long PATIENCE_NANOS_MAX = 4 * PATIENCE_NANOS;
-
-  /** For a host without a link, which has probably crashed. */
-  private static final long UNLINKED_PATIENCE_NANOS = PATIENCE_NANOS / 6;
-
-  private static final long TOTAL_NANOS_MAX = 30_000_000_000L;
-  private static final long FIRST_RETRY_NANOS = 2_000_000L;
-  private static final long RETRY_NANOS_MAX = 100_000_000L;
-
   private final LeasePeers peers;
-  private final LeaseAgenda agenda;
+  private final Agenda agenda;
   private final LeaseRecords records;
   private final LeaseReplication replication;
   private final LeaseRounds rounds;
@@ -59,7 +49,7 @@ final class LeaseRouter {
 
   LeaseRouter(
       LeasePeers peers,
-      LeaseAgenda agenda,
+      Agenda agenda,
       LeaseRecords records,
       LeaseReplication replication,
       LeaseRounds rounds,
@@ -126,7 +116,7 @@ final class LeaseRouter {
   void evict(LeaseKey key, Consumer<RegistryReply> reply) {
     if (!peers.holdsQuorum()) {
       reply.accept(LeaseReplies.NO_QUORUM);
-    } else if (peers.isMixed() && hosted.find(key).isEmpty()) {
+    } else if (!peers.mode().hasFailover() && hosted.find(key).isEmpty()) {
       reply.accept(
           new Failed(
               Problem.UNAVAILABLE,
@@ -147,7 +137,7 @@ final class LeaseRouter {
   }
 
   private boolean mayDecide() {
-    return peers.holdsQuorum() && !peers.isMixed();
+    return peers.holdsQuorum() && peers.mode().hasFailover();
   }
 
   private boolean isAbsent(LeaseRecord record) {
@@ -163,7 +153,8 @@ final class LeaseRouter {
     boolean isPrompt =
         peers.channel(record.promised.node()).filter(it -> !it.isLagging).isPresent();
     int failedBids = isPrompt ? Math.max(0, record.promised.bidsSince(record.term()) - 1) : 0;
-    return Doubling.delay(PATIENCE_NANOS, PATIENCE_NANOS_MAX, failedBids) + 2 * rounds.delayNanos();
+    return Doubling.delay(LeaseTimes.PATIENCE, LeaseTimes.PATIENCE_MAX, failedBids)
+        + 2 * rounds.delayNanos();
   }
 
   private final class Route {
@@ -178,7 +169,7 @@ final class LeaseRouter {
     private @Nullable LeaseTerm term;
 
     private long termNanos = startNanos;
-    private long retryNanos = FIRST_RETRY_NANOS;
+    private long retryNanos = LeaseTimes.FIRST_RETRY;
     private boolean mayHaveRun;
 
     /** Whether an older node that may have the lease has not denied it. */
@@ -187,7 +178,7 @@ final class LeaseRouter {
     /** A member shows that it is older only when its link is up, which can be after this list. */
     private List<NodeId> asked = List.of();
 
-    private LeaseAgenda.@Nullable Timer timer;
+    private Agenda.@Nullable Timer timer;
 
     Route(OfLease request, long since, BooleanSupplier isWanted, Consumer<RegistryReply> reply) {
       this.request = request;
@@ -227,7 +218,7 @@ final class LeaseRouter {
         serve(key, request, since, this::onReply);
       } else if (isOverdue(record)) {
         // Without a quorum, each side of a split serves its holders.
-        if ((isAbsent(record) && !peers.hasVoters()) || rounds.isInTouch()) {
+        if ((isAbsent(record) && peers.mode() == LeaseMode.AVAILABLE) || rounds.isInTouch()) {
           hosted.adopt(record);
         }
         retry();
@@ -249,19 +240,20 @@ final class LeaseRouter {
           || (peers.hasJustReturned() && !record.promised.isVacant())) {
         return false;
       } else if (peers.isSick()) {
-        return (isAbsent(record) || !peers.isLinked(host)) && waited >= PATIENCE_NANOS;
+        return (isAbsent(record) || !peers.isLinked(host)) && waited >= LeaseTimes.PATIENCE;
       } else if (isAbsent(record) || peers.isAside(host)) {
         return true;
       } else if (!peers.isLinked(host)) {
-        return waited >= UNLINKED_PATIENCE_NANOS;
+        return waited >= LeaseTimes.UNLINKED_PATIENCE;
       }
-      return waited >= PATIENCE_NANOS && rounds.isInTouch() && waited >= patienceNanos(record);
+      return waited >= LeaseTimes.PATIENCE && rounds.isInTouch() && waited >= patienceNanos(record);
     }
 
     /** Whether it has had neither a reply nor a new host for too long. */
     private boolean isStalled() {
-      long patience = records.live(key).map(LeaseRouter.this::patienceNanos).orElse(PATIENCE_NANOS);
-      return agenda.now() - termNanos >= patience + PATIENCE_NANOS;
+      long patience =
+          records.live(key).map(LeaseRouter.this::patienceNanos).orElse(LeaseTimes.PATIENCE);
+      return agenda.now() - termNanos >= patience + LeaseTimes.PATIENCE;
     }
 
     private void call(NodeId node, Consumer<RegistryReply> then) {
@@ -277,7 +269,7 @@ final class LeaseRouter {
                 mayHaveRun = hadRun || !(peers.isOld(node) && result instanceof Elsewhere);
                 then.accept(result);
               });
-      watch(id, node, PATIENCE_NANOS);
+      watch(id, node, LeaseTimes.PATIENCE);
     }
 
     private void watch(long id, NodeId node, long nanos) {
@@ -287,8 +279,8 @@ final class LeaseRouter {
               () -> {
                 boolean isCurrent =
                     peers.isOld(node) || records.live(key).filter(this::awaitsReply).isPresent();
-                if (isCurrent && agenda.now() - startNanos < TOTAL_NANOS_MAX) {
-                  watch(id, node, RETRY_NANOS_MAX);
+                if (isCurrent && agenda.now() - startNanos < LeaseTimes.REQUEST_TIMEOUT) {
+                  watch(id, node, LeaseTimes.RETRY);
                 } else {
                   calls.abandon(id);
                 }
@@ -313,7 +305,7 @@ final class LeaseRouter {
     private void retry() {
       boolean hasMoved =
           records.live(key).map(it -> !it.promised.equals(term)).orElse(term != null);
-      if (agenda.now() - startNanos >= TOTAL_NANOS_MAX || (!hasMoved && isStalled())) {
+      if (agenda.now() - startNanos >= LeaseTimes.REQUEST_TIMEOUT || (!hasMoved && isStalled())) {
         fail(
             peers.holdsQuorum()
                 ? new Failed(Problem.UNAVAILABLE, "no node could serve the lease in time")
@@ -322,11 +314,11 @@ final class LeaseRouter {
       }
       if (hasMoved) {
         term = null;
-        retryNanos = FIRST_RETRY_NANOS;
+        retryNanos = LeaseTimes.FIRST_RETRY;
         termNanos = agenda.now();
       }
-      var _ = agenda.after(retryNanos, () -> due.add(this));
-      retryNanos = Doubling.delay(retryNanos, RETRY_NANOS_MAX, 1);
+      agenda.after(retryNanos, () -> due.add(this));
+      retryNanos = Doubling.delay(retryNanos, LeaseTimes.RETRY, 1);
     }
 
     private void fail(Failed failure) {
@@ -378,7 +370,9 @@ final class LeaseRouter {
             isIncomplete = false;
             if (records.live(key).isPresent() || !isCertain) {
               retry();
-            } else if (records.ended(key).isEmpty() && !peers.hasVoters() && peers.mayBeJoining()) {
+            } else if (records.ended(key).isEmpty()
+                && !peers.mode().isLinear()
+                && peers.mayBeJoining()) {
               fail(new Failed(Problem.UNAVAILABLE, "this node may not know all members yet"));
             } else {
               tellEnded();

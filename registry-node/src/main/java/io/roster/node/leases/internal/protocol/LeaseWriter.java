@@ -89,7 +89,7 @@ final class LeaseWriter {
    * confirm, or one on the other side of a split. Only a new grant outlasts it.
    */
   boolean mayMeetRelease(LeasedName held) {
-    return !peers.hasVoters() || !held.version().term().equals(term);
+    return !peers.mode().isLinear() || !held.version().term().equals(term);
   }
 
   void put(LeasedName name) {
@@ -207,7 +207,7 @@ final class LeaseWriter {
    * must not get a grant that the holder never learned of, and may have released since.
    */
   void yieldToSuccessor() {
-    if (!peers.hasVoters() && record.includes(new LeaseVersion(term, 0))) {
+    if (!peers.mode().isLinear() && record.includes(new LeaseVersion(term, 0))) {
       records.update(record, this::retract);
       records.send(record, false, peers.channels());
     }

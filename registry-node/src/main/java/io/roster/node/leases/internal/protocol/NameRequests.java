@@ -17,7 +17,8 @@ final class NameRequests {
   /** What all leases of a node restore at a time. Reservations stand in for the rest. */
   private static final int RESTORING_BYTES = 128 << 10;
 
-  private static final int RESTORING_NAMES = 256;
+  /** A name counts as at least this much, so 256 fit. */
+  private static final int NAME_BYTES_MIN = RESTORING_BYTES / 256;
 
   private final WorkWindow restoring;
   private final LeaseRounds rounds;
@@ -51,9 +52,14 @@ final class NameRequests {
    * share the links with the rounds, so they are made no faster than the links carry them.
    */
   Runnable startRestoring(int bytes) {
-    int weight = Math.max(bytes, RESTORING_BYTES / RESTORING_NAMES);
+    int weight = Math.max(bytes, NAME_BYTES_MIN);
     restoring.take(weight);
     return () -> rounds.confirm(_ -> restoring.giveBack(weight));
+  }
+
+  /** Gives a bid the room of one name. A lease can expire while it waits, and a name cannot. */
+  Runnable displaceRestore() {
+    return startRestoring(NAME_BYTES_MIN);
   }
 
   /** Needs no reply, because it precedes every later request and question. */

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Granted;
 import io.roster.net.wire.RegistryReply.Taken;
@@ -32,13 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class NameWaits {
 
-  private static final long CHECK_NANOS = 1_000_000_000L;
-
-  /** How long the line waits for the next request of a series. Later, it can be overtaken. */
-  private static final long SERIES_GAP_NANOS = 200_000_000L;
-
   private final LeasePeers peers;
-  private final LeaseAgenda agenda;
+  private final Agenda agenda;
   private final LeaseRecords records;
   private final LeaseRouter router;
   private final LineTable lines;
@@ -52,7 +48,7 @@ final class NameWaits {
 
   NameWaits(
       LeasePeers peers,
-      LeaseAgenda agenda,
+      Agenda agenda,
       LeaseRecords records,
       LeaseRouter router,
       LineTable lines,
@@ -135,7 +131,7 @@ final class NameWaits {
     private long attemptNanos;
 
     /** Null during an attempt. */
-    private LeaseAgenda.@Nullable Timer timer;
+    private Agenda.@Nullable Timer timer;
 
     Wait(long ticket, Acquire request) {
       this.ticket = ticket;
@@ -193,7 +189,8 @@ final class NameWaits {
       // A host without records must get the request as its holder has sent it.
       boolean mayTake =
           isTurn
-              || (peers.isMixed() && records.live(key).filter(it -> it.movedTo == null).isEmpty());
+              || (!peers.mode().hasFailover()
+                  && records.live(key).filter(it -> it.movedTo == null).isEmpty());
       Optional<RegistryReply> refusal =
           mayTake
               ? Optional.empty()
@@ -206,8 +203,8 @@ final class NameWaits {
     }
 
     /** All waits check at the same moment, so they share a wake-up and their frames. */
-    private LeaseAgenda.Timer nextCheck() {
-      long nanos = CHECK_NANOS - Math.floorMod(agenda.now(), CHECK_NANOS);
+    private Agenda.Timer nextCheck() {
+      long nanos = LeaseTimes.WAIT_CHECK - Math.floorMod(agenda.now(), LeaseTimes.WAIT_CHECK);
       return agenda.after(Math.min(nanos, deadlineNanos - agenda.now()), this::check);
     }
 
@@ -251,7 +248,7 @@ final class NameWaits {
         timer = isWoken ? agenda.after(0, this::attempt) : nextCheck();
       } else if (reply instanceof Taken && request.waitMillis() == Acquire.SERIES_MILLIS) {
         finish(reply);
-        timer = agenda.after(SERIES_GAP_NANOS, () -> quit(true));
+        timer = agenda.after(LeaseTimes.SERIES_GAP, () -> quit(true));
       } else {
         boolean isReleased = reply.equals(LeaseReplies.CANCELLED);
         quit(!isReleased && !(reply instanceof Granted));

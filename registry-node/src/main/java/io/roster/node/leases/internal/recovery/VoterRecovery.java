@@ -47,7 +47,7 @@ public final class VoterRecovery {
     synced(self, true);
   }
 
-  public boolean isStrict() {
+  public boolean waitsForRecords() {
     return longestLease.isPresent();
   }
 
@@ -82,7 +82,7 @@ public final class VoterRecovery {
     }
     if (hasWarned) {
       LOG.info("voter {} takes part in grants again", self);
-    } else if (!isWhole && !isStrict() && !sources.isEmpty()) {
+    } else if (!isWhole && !waitsForRecords() && !sources.isEmpty()) {
       LOG.warn(
           "voter {} goes on without the records of {}. If a client's lease is known only there, its names can be granted twice. Set {} to wait instead",
           self,

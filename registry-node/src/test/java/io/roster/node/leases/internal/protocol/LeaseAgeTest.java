@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.EndedShare;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
@@ -33,7 +34,7 @@ class LeaseAgeTest {
   private static final NodeId SELF = node("a");
   private static final ProcessName NAME = new ProcessName("leader");
 
-  private final LeaseAgenda agenda = new LeaseAgenda(0, USUAL);
+  private final Agenda agenda = new Agenda(0);
   private final NameTable table = new NameTable(SELF, Resolver.KEEP_OLDER, 0);
   private LeaseRecords records = records(Set.of());
   private int inputs;
@@ -112,7 +113,7 @@ class LeaseAgeTest {
       grant(there, new ProcessName("other"));
     }
 
-    new LeaseReplication(new LeasePeers(SELF, Set.of(), agenda), agenda, records, _ -> true)
+    new LeaseReplication(new LeasePeers(SELF, Set.of(), agenda, USUAL), agenda, records, _ -> true)
         .copied(node("c"), there.header(true, 0), List.of());
 
     assertThat(records.ended(here.key)).isPresent();
@@ -155,7 +156,7 @@ class LeaseAgeTest {
 
   private LeaseRecords records(Set<NodeName> voters) {
     return new LeaseRecords(
-        new LeasePeers(SELF, voters, agenda),
+        new LeasePeers(SELF, voters, agenda, USUAL),
         agenda,
         effect -> {
           inputs++;

@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
@@ -51,8 +52,8 @@ class LeaseChannelTest {
 
   @Test
   void only_a_released_node_gets_whole_copies() {
-    var agenda = new LeaseAgenda(0, LIMITS);
-    var records = new LeaseRecords(new LeasePeers(NODE, Set.of(), agenda), agenda, _ -> {});
+    var agenda = new Agenda(0);
+    var records = new LeaseRecords(new LeasePeers(NODE, Set.of(), agenda, LIMITS), agenda, _ -> {});
     var channels = List.of(open(6), open(7));
     var _ = grant(0);
 

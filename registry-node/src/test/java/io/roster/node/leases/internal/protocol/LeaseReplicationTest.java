@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
@@ -17,9 +18,9 @@ import org.junit.jupiter.api.Test;
 class LeaseReplicationTest {
   private static final NodeId HOST = new NodeId(new NodeName("b"), 1);
 
-  private final LeaseAgenda agenda = new LeaseAgenda(0, ProtocolLimits.USUAL);
+  private final Agenda agenda = new Agenda(0);
   private final LeasePeers peers =
-      new LeasePeers(new NodeId(new NodeName("a"), 1), Set.of(), agenda);
+      new LeasePeers(new NodeId(new NodeName("a"), 1), Set.of(), agenda, ProtocolLimits.USUAL);
   private final LeaseRecords records = new LeaseRecords(peers, agenda, _ -> {});
   private final LeaseReplication replication =
       new LeaseReplication(peers, agenda, records, _ -> false);
