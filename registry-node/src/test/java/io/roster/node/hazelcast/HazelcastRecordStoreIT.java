@@ -87,7 +87,7 @@ class HazelcastRecordStoreIT {
 
   private static RecordAnswer ask(HazelcastArbiter arbiter, RecordOperation operation) {
     var answer = new CompletableFuture<RecordAnswer>();
-    arbiter.records.map().submit(operation, answer::complete);
+    arbiter.keeper.stores.records.map().submit(operation, answer::complete);
     return answer.orTimeout(30, TimeUnit.SECONDS).join();
   }
 
@@ -173,7 +173,7 @@ class HazelcastRecordStoreIT {
     try {
       HazelcastMembers.blockBackups(name.value(), released);
 
-      arbiters.get(0).records.map().submit(write(opened, "a"), answer::complete);
+      arbiters.get(0).keeper.stores.records.map().submit(write(opened, "a"), answer::complete);
 
       assertThat(answer.orTimeout(30, TimeUnit.SECONDS).join())
           .isInstanceOf(RecordAnswer.Indeterminate.class);
@@ -194,7 +194,7 @@ class HazelcastRecordStoreIT {
       HazelcastMembers.blockBackups(name.value(), released);
 
       for (int i = 0; i < 1_000; i++) {
-        arbiters.get(0).records.map().submit(write, answers::add);
+        arbiters.get(0).keeper.stores.records.map().submit(write, answers::add);
       }
 
       await().atMost(TIMEOUT).until(() -> answers.size() == 1_000);
@@ -216,7 +216,7 @@ class HazelcastRecordStoreIT {
     try {
       HazelcastMembers.blockBackups(name.value(), released);
       byte[] before = bytesAtOwner(name);
-      arbiters.get(0).records.map().submit(write(opened, "a"), answer::complete);
+      arbiters.get(0).keeper.stores.records.map().submit(write(opened, "a"), answer::complete);
       // A write that runs only after the split may have no backup to wait for.
       await()
           .pollInterval(Duration.ofMillis(1))
@@ -276,6 +276,8 @@ class HazelcastRecordStoreIT {
     Set<ProcessName> repaired = ConcurrentHashMap.newKeySet();
     arbiters
         .get(1)
+        .keeper
+        .stores
         .records
         .map()
         .onRepair(affected -> repaired.addAll(names.stream().filter(affected).toList()));
@@ -315,7 +317,7 @@ class HazelcastRecordStoreIT {
   void records_that_a_broken_merge_has_lost_are_stored_again() {
     var names = names(20);
     names.forEach(name -> open(arbiters.getFirst(), name));
-    var stores = arbiters.stream().map(a -> a.records).toList();
+    var stores = arbiters.stream().map(a -> a.keeper.stores.records).toList();
 
     stores.forEach(HazelcastRecordStore::save);
     HazelcastMembers.memberOf("a#1").getMap("roster.workers.default").clear();
