@@ -375,7 +375,8 @@ class ArrowsTest {
           .that()
           .resideOutsideOfPackages(FLEET + ".upgrade..", FLEET + ".record")
           .and()
-          .haveNameNotMatching(".*\\.(NodeStarter|FleetStorage|FleetAssembly)(\\$.*)?")
+          .haveNameNotMatching(
+              ".*\\.(NodeStarter|FleetStorage|ShardAssembly|EventAssembly)(\\$.*)?")
           .and()
           .resideOutsideOfPackage(NODE + ".hazelcast.internal.workers")
           .should()

@@ -1,0 +1,138 @@
+package io.roster.node.fleet.internal;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Transport;
+import io.roster.net.wire.WireException;
+import io.roster.node.common.internal.Inline;
+import io.roster.node.fleet.internal.activation.Ending;
+import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.cluster.FrameReceiver;
+import io.roster.node.fleet.internal.host.cluster.MemberWatch;
+import io.roster.node.fleet.internal.host.cluster.ShardDrain;
+import io.roster.node.fleet.internal.host.cluster.StandingWatch;
+import io.roster.node.fleet.internal.host.cluster.StorePeers;
+import io.roster.node.fleet.internal.host.cluster.TrafficReceiver;
+import io.roster.node.fleet.internal.side.QuorumSide;
+import io.roster.node.fleet.internal.side.SeedSearch;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
+import io.roster.node.fleet.internal.upgrade.format.DesiredMessage;
+import io.roster.node.fleet.internal.upgrade.wire.DesiredWire;
+import io.roster.node.health.internal.SickNodes;
+import io.roster.node.names.NameEvent;
+
+/** Creates the parts that take the events of the cluster, and subscribes them. */
+final class EventAssembly {
+
+  private static final ExitReason NAME_TAKEN =
+      new ExitReason.Shutdown("another process has its name");
+
+  final StorePeers peers;
+  final StandingWatch standing;
+  final ShardDrain drain;
+  final TrafficReceiver traffic;
+  private final MemberWatch members;
+  private final FrameReceiver frames;
+  private final ShardAssembly base;
+  private final DeliveryAssembly delivery;
+  private final FleetPorts ports;
+  private final ShardLoop loop;
+
+  EventAssembly(ShardAssembly base, DeliveryAssembly delivery) {
+    this.base = base;
+    this.delivery = delivery;
+    ports = base.ports;
+    loop = base.loop;
+    var membership = ports.membership();
+    members = new MemberWatch(membership, base.node, loop, base.names, base.running);
+    // With the memory store, the upgrade looks for the seeds.
+    var seeds = new SeedSearch(base.memory.isEmpty() && base.options.hasSeeds(), loop.nowNanos());
+    peers =
+        new StorePeers(
+            base.identity,
+            base.links,
+            base.freeze,
+            members,
+            base.standIn,
+            base.side,
+            membership,
+            seeds);
+    standing = new StandingWatch(base.side, membership, loop);
+    drain =
+        new ShardDrain(
+            base.shards,
+            base.node::isEmpty,
+            base.node::abandon,
+            loop,
+            members,
+            base.running,
+            base.store,
+            base.standIn,
+            delivery.jobs,
+            base.options.drainTimeout());
+    traffic =
+        new TrafficReceiver(
+            base.side,
+            base.node::onMessage,
+            loop,
+            delivery.envelopes,
+            base.names,
+            delivery.starts,
+            delivery.addresses,
+            base.freeze,
+            delivery.alarms::onDue);
+    frames =
+        new FrameReceiver(
+            traffic,
+            peers,
+            base.probes,
+            base.failures,
+            base.standIn,
+            this::onOldFrame,
+            base.running::onFrameRefused);
+  }
+
+  void start() {
+    ports.transport().onFrames(Feature.FLEET, frames::onFrame);
+    ports.transport().onLinks(Transport.LinkListener.of(peers::onLinkUp, peers::onLinkDown));
+    ports.publications().listen(delivery.topics::onPublished);
+    base.store.start();
+    base.upgrade.ifPresent(Upgrade::start);
+    if (base.side instanceof QuorumSide) {
+      var _ = ports.quorum().onChange(() -> loop.execute(() -> {}));
+    }
+    ports.membership().subscribe(event -> loop.execute(() -> members.onMember(event.member())));
+    var sick = SickNodes.of(base.system);
+    sick.onChange(() -> loop.execute(() -> base.node.onAside(sick.aside())));
+    ports.beforeMonitors().subscribe(members::beforeMonitors);
+    var _ = ports.names().watchAll((NameEvent.Listener & Inline) this::onName);
+    loop.execute(
+        () -> {
+          members.onMember(ports.membership().self());
+          base.node.onAside(sick.aside());
+          base.node.setTypes(base.types.runnable());
+        });
+  }
+
+  private void onOldFrame(NodeId from, ByteString payload) throws WireException {
+    DesiredMessage message = DesiredWire.decode(payload);
+    base.upgrade.ifPresentOrElse(it -> it.onMessage(from, message), () -> peers.onStore(from, ""));
+  }
+
+  /** Runs on the thread of the names. */
+  private void onName(NameEvent event) {
+    ProcessName name = event.name();
+    if (event instanceof NameEvent.Unregistered) {
+      return;
+    }
+    base.failures.onRunning(name);
+    delivery
+        .addresses
+        .activationOf(name)
+        .filter(_ -> delivery.addresses.otherOwner(name).isPresent())
+        .ifPresent(activation -> activation.requestStop(Ending.of(NAME_TAKEN)));
+  }
+}

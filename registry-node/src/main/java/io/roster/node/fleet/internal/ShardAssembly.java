@@ -1,0 +1,213 @@
+package io.roster.node.fleet.internal;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.process.FailureLog;
+import io.roster.core.internal.process.ProcessRuntime;
+import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.machine.Part;
+import io.roster.net.membership.Membership;
+import io.roster.node.common.internal.meters.NodeMeters;
+import io.roster.node.fleet.internal.codec.WorkerTypes;
+import io.roster.node.fleet.internal.host.ShardLinks;
+import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.cluster.SideGossip;
+import io.roster.node.fleet.internal.host.cluster.StoreIdentity;
+import io.roster.node.fleet.internal.host.cluster.TenureVoters;
+import io.roster.node.fleet.internal.host.limit.Freeze;
+import io.roster.node.fleet.internal.host.limit.HeapWatch;
+import io.roster.node.fleet.internal.host.limit.IdLimits;
+import io.roster.node.fleet.internal.host.limit.ImportHolds;
+import io.roster.node.fleet.internal.host.limit.NodeLimits;
+import io.roster.node.fleet.internal.host.limit.RowLimits;
+import io.roster.node.fleet.internal.host.report.NameReports;
+import io.roster.node.fleet.internal.host.report.RunningWorkers;
+import io.roster.node.fleet.internal.host.report.WorkerFailures;
+import io.roster.node.fleet.internal.host.routing.CallProbes;
+import io.roster.node.fleet.internal.host.storage.DatabaseHost;
+import io.roster.node.fleet.internal.host.storage.MemoryClient;
+import io.roster.node.fleet.internal.host.storage.MemoryHost;
+import io.roster.node.fleet.internal.host.storage.OutageWatch;
+import io.roster.node.fleet.internal.host.storage.StoreHost;
+import io.roster.node.fleet.internal.host.storage.StoreLanes;
+import io.roster.node.fleet.internal.host.storage.StoreUse;
+import io.roster.node.fleet.internal.memory.MemoryStore;
+import io.roster.node.fleet.internal.memory.WorkersFile;
+import io.roster.node.fleet.internal.shard.Directory;
+import io.roster.node.fleet.internal.shard.LocalShards;
+import io.roster.node.fleet.internal.shard.Placement;
+import io.roster.node.fleet.internal.shard.Ring;
+import io.roster.node.fleet.internal.shard.Router;
+import io.roster.node.fleet.internal.shard.ShardNode;
+import io.roster.node.fleet.internal.side.DatabaseSide;
+import io.roster.node.fleet.internal.side.MemorySide;
+import io.roster.node.fleet.internal.side.QuorumSide;
+import io.roster.node.fleet.internal.side.WorkingSide;
+import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.fleet.internal.store.StoreClient;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import io.roster.node.fleet.internal.upgrade.Upgrade;
+import io.roster.node.fleet.internal.upgrade.UpgradeHost;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Creates the lowest parts of a fleet. Only here are the store, the side and the stand-in chosen.
+ */
+final class ShardAssembly {
+
+  final FleetPorts ports;
+  final FleetOptions options;
+  final ProcessRuntime system;
+  final FailureLog log;
+  final NodeId self;
+  final Part part;
+  final ShardLoop loop;
+  final WorkerTypes types;
+  final StoreIdentity identity;
+  final ShardLinks links;
+  final NameReports names;
+  final RunningWorkers running;
+  final CallProbes probes;
+  final Optional<MemoryStore> memory;
+  final HeapWatch heap;
+  final StoreLanes lanes;
+  final StoreClient client;
+  final IdLimits idLimits;
+  final Placement placement;
+  final Router router;
+  final ShardNode node;
+  final WorkingSide side;
+  final Optional<Upgrade> upgrade;
+  final StandIn standIn;
+  final StoreHost store;
+  final OutageWatch outage;
+  final Freeze freeze;
+  final ImportHolds holds;
+  final NodeLimits limits;
+  final WorkerFailures failures = new WorkerFailures();
+  final Directory directory = new Directory();
+  final LocalShards shards = new LocalShards();
+
+  /** Completes if this node must stop, because it does not fit its cluster. */
+  final CompletableFuture<String> refusal = new CompletableFuture<>();
+
+  private final FleetStorage storage;
+
+  /** Only for callbacks, because its other parts do not exist yet. */
+  private final FleetAssembly above;
+
+  ShardAssembly(FleetPorts ports, FleetStorage storage, FleetOptions options, FleetAssembly above) {
+    this.ports = ports;
+    this.storage = storage;
+    this.options = options;
+    this.above = above;
+    system = ProcessRuntime.of(ports.processes());
+    log = FailureLog.of(system);
+
+    self = system.node();
+    Membership membership = ports.membership();
+
+    NodeMeters meters = ports.meters();
+    part = Part.start(system, "workers");
+    loop = new ShardLoop(self, part);
+    types =
+        new WorkerTypes(
+            membership, ports.messages(), meters, options.messageBytesMax(), above::onRegistered);
+
+    // Sending to other nodes
+    identity = new StoreIdentity(self, storage.database(), refusal::complete);
+    links = new ShardLinks(self, ports.transport(), above::onOwnTraffic);
+    names = new NameReports(system, ports.workerNames(), part, links, above::onOwnStart);
+    running = new RunningWorkers(self.name(), part, links, meters, failures);
+    probes = new CallProbes(self.name(), SignalGateway.of(system), log, links::send);
+
+    // The store and the shards
+
+    memory =
+        storage.database().isPresent()
+            ? Optional.empty()
+            : Optional.of(new MemoryStore(storage.partitions(), directory::all));
+    WorkerStore rows = memory.isPresent() ? memory.get() : storage.database().orElseThrow();
+    heap = new HeapWatch();
+    lanes = new StoreLanes(rows, part, storage.threads(), loop::tickSoon, heap::isShort, meters);
+    client = memory.isPresent() ? new MemoryClient(memory.get(), lanes, part, meters) : lanes;
+    idLimits = new IdLimits(lanes);
+    var host = new ShardHost(this, above::delivery);
+    placement = new Placement(self, rows.shardsPerType(), Ring::new);
+    router = new Router(self, shards, host);
+    node = new ShardNode(directory, placement, shards, router, host);
+    side = newSide(node);
+    upgrade = storage.upgrade().map(this::newUpgrade);
+    standIn = upgrade.isPresent() ? upgrade.get() : StandIn.NONE;
+    store = newStoreHost();
+    BooleanSupplier isDrained = () -> node.isEmpty() && membership.self().metadata().leaving();
+    outage = new OutageWatch(store, side, shards, isDrained, loop);
+    freeze = new Freeze(side, shards, node::hasPendingRequests, links, membership, identity.id());
+    holds = new ImportHolds(directory);
+    limits = new NodeLimits(side, freeze, store, idLimits, outage, new RowLimits(heap::bytesMax));
+  }
+
+  private WorkingSide newSide(WorkingSide.Host host) {
+    var tenure = ports.quorum();
+    if (memory.isEmpty()) {
+      var gossip = new SideGossip(ports.membership(), ports.network(), identity);
+      return new DatabaseSide(
+          host, storage.database().orElseThrow()::nodes, lanes, gossip, tenure.voters());
+    }
+    return tenure.isEnabled()
+        ? new QuorumSide(host, memory.get()::side, new TenureVoters(tenure))
+        : new MemorySide(host, memory.get()::side);
+  }
+
+  private Upgrade newUpgrade(Upgrade.Setup from) {
+    var host =
+        new UpgradeHost(
+            directory,
+            router,
+            node::onMessage,
+            loop,
+            ports.transport(),
+            ports.names(),
+            memory.orElseThrow(),
+            types,
+            request -> above.delivery().starts.perform(request),
+            refusal::complete);
+    var created = new Upgrade(from, host);
+    storage.partitions().holdWhile(created::isStoreHeld);
+    return created;
+  }
+
+  private StoreHost newStoreHost() {
+    if (memory.isEmpty()) {
+      return new DatabaseHost(
+          storage.database().orElseThrow(), lanes, side, node::onGoneBack, loop);
+    }
+    var file = options.dataDirectory().map(it -> new WorkersFile(it, self.name(), this::isOldId));
+    return new MemoryHost(
+        memory.get(),
+        lanes,
+        directory,
+        shards,
+        node.declared(),
+        loop,
+        file,
+        standIn,
+        state -> above.requests.wakeToMerge(state),
+        new StoreUse(
+            () -> !types.aliases().isEmpty() || !placement.types().isEmpty(),
+            () -> names.table.names().findAny().isPresent()));
+  }
+
+  private boolean isOldId(String type, ProcessName name, ByteString args) {
+    return upgrade.filter(it -> it.workers.isId(type, name, args)).isPresent();
+  }
+
+  boolean seesAllWorkers() {
+    return store instanceof MemoryHost host
+        ? host.status().filter(it -> it.lostPercent() == 0).isPresent()
+        : side.seesAllWorkers();
+  }
+}
