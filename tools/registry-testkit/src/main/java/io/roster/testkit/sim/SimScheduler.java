@@ -81,16 +81,8 @@ public final class SimScheduler implements Scheduler {
     timers.clear();
   }
 
-  public boolean isPaused() {
-    return isPaused;
-  }
-
   public boolean isCrashed() {
     return isCrashed;
-  }
-
-  public boolean isRunning() {
-    return !isPaused && !isCrashed;
   }
 
   private void runOrQueue(Queue<Runnable> queue, Runnable task) {

@@ -15,8 +15,8 @@ import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.SecretFile;
+import io.roster.testkit.drill.NodeReplies;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /** Three nodes on loopback, with or without certificates. */
 final class IntruderCluster implements AutoCloseable {
@@ -36,15 +35,17 @@ final class IntruderCluster implements AutoCloseable {
 
   static final List<String> NODES = List.of("a", "b", "c");
 
-  /** With the small heap, a node that allocates memory for an attacker exits. */
+  /**
+   * With the small heap, a node that allocates memory for an attacker exits. Full collections leave
+   * no garbage, so the live heap can be measured.
+   */
   private static final List<String> JVM_OPTIONS =
-      List.of("-XX:+ExitOnOutOfMemoryError", DrillModule.ENABLE);
-
-  private static final Pattern LIVE_BYTES = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
+      List.of("-XX:+ExitOnOutOfMemoryError", "-XX:MarkSweepDeadRatio=0", DrillModule.ENABLE);
 
   private final Path folder;
   private final boolean encrypted;
   private final JvmCluster jvms;
+  private final NodeReplies replies = new NodeReplies();
   private final SecretFile clientSecret;
   private final Map<String, JvmNode> nodes = new LinkedHashMap<>();
   private final List<ReadyLine> addresses = new ArrayList<>();
@@ -92,7 +93,8 @@ final class IntruderCluster implements AutoCloseable {
         jvms.start(
             JvmLaunch.node(name, arguments)
                 .withJvmOptions(JVM_OPTIONS)
-                .withJvmOptions(List.of(TestTimeouts.jvmOption())));
+                .withJvmOptions(List.of(TestTimeouts.jvmOption())),
+            replies::onOutput);
     nodes.put(name, node);
     String ready = node.awaitReady(READY_WITHIN);
     addresses.add(ReadyLine.parse(ready));
@@ -149,25 +151,12 @@ final class IntruderCluster implements AutoCloseable {
     return nodes.values().stream().filter(node -> !node.isAlive()).map(JvmNode::name).toList();
   }
 
-  long liveHeapBytes(String name) throws IOException, InterruptedException {
+  long liveHeapBytes(String name) throws InterruptedException {
     var node = nodes.get(name);
     if (node == null || !node.isAlive()) {
       throw new IllegalStateException("node " + name + ": has exited");
     }
-    var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
-    var process =
-        new ProcessBuilder(jcmd, String.valueOf(node.pid()), "GC.class_histogram")
-            .redirectErrorStream(true)
-            .start();
-    var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    process.waitFor();
-    var total = LIVE_BYTES.matcher(output);
-    if (!total.find()) {
-      throw new IllegalStateException(
-          "expected a histogram of the heap from jcmd, got: "
-              + output.substring(0, Math.min(200, output.length())));
-    }
-    return Long.parseLong(total.group(1));
+    return replies.ask(node, "heap").await(READY_WITHIN, "node " + name).longNumber(1);
   }
 
   @Override

@@ -143,7 +143,7 @@ public final class IntruderDrill {
     }
   }
 
-  private Map<String, Long> liveHeaps() throws IOException, InterruptedException {
+  private Map<String, Long> liveHeaps() throws InterruptedException {
     var heaps = new LinkedHashMap<String, Long>();
     for (var name : IntruderCluster.NODES) {
       heaps.put(name, cluster.liveHeapBytes(name));

@@ -1,13 +1,11 @@
 package io.roster.testkit.drill.internal.fleet;
 
-import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.agent.DrillModule;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.drill.NodeReplies;
-import io.roster.testkit.drill.Poll;
 import io.roster.testkit.internal.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +32,7 @@ final class FleetNodes implements AutoCloseable {
 
   /** Starts these nodes and waits until they are ready. */
   void start(List<String> names) throws InterruptedException {
-    names.forEach(name -> running.put(name, jvms.start(launch(name), this::onOutput)));
+    names.forEach(name -> running.put(name, jvms.start(launch(name), replies::onOutput)));
     for (String name : names) {
       node(name).awaitReady(TIMEOUT);
     }
@@ -53,15 +51,7 @@ final class FleetNodes implements AutoCloseable {
 
   /** A recovery holds further copies for a while, so this waits until the heap stops shrinking. */
   long settledHeapBytes() throws InterruptedException {
-    for (String name : NAMES) {
-      Poll.Check<RuntimeException> hasAllCopies =
-          () ->
-              replies.ask(node(name), "hazelcast").await(TIMEOUT, name).words().size()
-                  > NAMES.size();
-      if (!Poll.everyMillis(250).until(TIMEOUT, hasAllCopies)) {
-        throw new IllegalStateException("node " + name + ": has not recovered its copies");
-      }
-    }
+    var _ = replies.awaitHazelcast(running.values(), TIMEOUT);
     long before;
     long bytes = Long.MAX_VALUE;
     do {
@@ -79,10 +69,6 @@ final class FleetNodes implements AutoCloseable {
       sum += replies.ask(node(name), "heap").await(TIMEOUT, "node " + name).longNumber(1);
     }
     return sum;
-  }
-
-  private void onOutput(String line) {
-    AgentLine.parse(line).filter(it -> it.verb().equals("reply")).ifPresent(replies::on);
   }
 
   private JvmLaunch launch(String name) {

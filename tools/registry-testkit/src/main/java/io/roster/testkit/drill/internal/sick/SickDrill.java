@@ -2,18 +2,15 @@ package io.roster.testkit.drill.internal.sick;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.agent.DrillModule;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.drill.JvmHosts;
 import io.roster.testkit.drill.NetnsHosts;
 import io.roster.testkit.drill.NodeReplies;
-import io.roster.testkit.drill.Poll;
 import io.roster.testkit.drill.Split;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -64,7 +61,8 @@ public final class SickDrill {
       flags.add("--quorum=" + NetnsHosts.firstNames(plan.voters()));
     }
     for (int node = 1; node <= plan.nodes(); node++) {
-      nodes.add(start(node, hosts.launch(node, flags).withJvmOptions(List.of(DrillModule.ENABLE))));
+      var launch = hosts.launch(node, flags).withJvmOptions(List.of(DrillModule.ENABLE));
+      nodes.add(hosts.start(node, launch, replies::onOutput));
     }
     for (JvmNode node : nodes) {
       node.awaitReady(TIMEOUT);
@@ -73,11 +71,11 @@ public final class SickDrill {
   }
 
   private SickVerdict.Round round(boolean isMaster) throws InterruptedException {
-    List<String> members = awaitWhole();
+    List<String> members = replies.awaitHazelcast(nodes, TIMEOUT);
     String name = isMaster ? members.getFirst() : members.getLast();
     int sick = NetnsHosts.number(name);
     var healthy = IntStream.rangeClosed(1, plan.nodes()).filter(it -> it != sick).boxed().toList();
-    JvmNode users = start(plan.hosts(), users(name, healthy));
+    JvmNode users = hosts.start(plan.hosts(), users(name, healthy), replies::onOutput);
     var _ = replies.ask(users, "open").await(TIMEOUT, "the users");
 
     progress.accept("%s is sick%s".formatted(name, isMaster ? ", Hazelcast's master" : ""));
@@ -90,33 +88,12 @@ public final class SickDrill {
 
     long healed = System.nanoTime();
     progress.accept("%s is well; waiting for its return".formatted(name));
-    var _ = awaitWhole();
+    var _ = replies.awaitHazelcast(nodes, TIMEOUT);
     long returnMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - healed);
     int leasesLost = replies.ask(users, "close").await(TIMEOUT, "the users").number(1);
     users.kill();
     var times = SickVerdict.Times.parse(result.join().word(1));
     return new SickVerdict.Round(name, isMaster, times, leasesLost, returnMs);
-  }
-
-  /** Waits until all nodes are in one Hazelcast cluster, and returns them with the oldest first. */
-  private List<String> awaitWhole() throws InterruptedException {
-    var views = new HashSet<List<String>>();
-    Poll.Check<RuntimeException> isWhole =
-        () -> {
-          views.clear();
-          for (JvmNode node : nodes) {
-            node.requireAlive();
-            var words = replies.ask(node, "hazelcast").await(TIMEOUT, node.name()).words();
-            views.add(words.subList(1, words.size()));
-          }
-          return views.size() == 1 && views.iterator().next().size() == nodes.size();
-        };
-    if (!Poll.everyMillis(250).until(TIMEOUT, isWhole)) {
-      throw new IllegalStateException(
-          "expected one Hazelcast cluster with all copies within %d s, got: %s"
-              .formatted(TIMEOUT.toSeconds(), views));
-    }
-    return views.iterator().next();
   }
 
   private JvmLaunch users(String sick, List<Integer> healthy) {
@@ -125,13 +102,5 @@ public final class SickDrill {
     return JvmLaunch.of("users-beside-" + sick, SickUsers.class.getName(), arguments)
         .withSmallJvm(256)
         .withJvmOptions(List.of(JvmLaunch.NODE_LOGGING));
-  }
-
-  private JvmNode start(int host, JvmLaunch launch) {
-    return hosts.start(
-        host,
-        launch,
-        line ->
-            AgentLine.parse(line).filter(it -> it.verb().equals("reply")).ifPresent(replies::on));
   }
 }
