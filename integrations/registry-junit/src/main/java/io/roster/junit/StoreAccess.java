@@ -56,7 +56,7 @@ final class StoreAccess implements NameStore, MemoryPartitions {
     inbox.execute(() -> done.accept(side.partitions.run(request, nowMicros())));
   }
 
-  /** The threads of the store are the inbox. */
+  /** Runs at once, because the inbox stands in for the store's threads and is the caller. */
   @Override
   public List<MemoryOutcome> call(List<Request> requests) {
     return requests.stream().map(request -> side.partitions.run(request, nowMicros())).toList();

@@ -24,10 +24,10 @@ final class Rows {
         slash < 0
             ? ShardId.declared(name)
             : ShardId.of(name.value().substring(0, slash), name, store.shardsPerType());
-    Ownership header =
+    Ownership ownership =
         store.headers(List.of(shard)).stream().findAny().orElse(Ownership.unopened(shard));
     return store
-        .load(List.of(new WorkerStore.Load(header, name, false)))
+        .load(List.of(new WorkerStore.Load(ownership, name, false)))
         .getFirst()
         .state()
         .map(RowBytes::decode);

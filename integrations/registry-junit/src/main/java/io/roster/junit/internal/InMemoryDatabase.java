@@ -91,12 +91,12 @@ public final class InMemoryDatabase implements Database, NodeTable {
   @Override
   public synchronized List<Ownership> declare(List<Declaration> workers) {
     for (Declaration worker : workers) {
-      if (headers.putIfAbsent(worker.header().shard(), worker.header()) == null) {
-        args.put(worker.header().shard(), worker.args());
-        lastDeclared = Math.max(lastDeclared, worker.header().generation());
+      if (headers.putIfAbsent(worker.ownership().shard(), worker.ownership()) == null) {
+        args.put(worker.ownership().shard(), worker.args());
+        lastDeclared = Math.max(lastDeclared, worker.ownership().generation());
       }
     }
-    return headers(workers.stream().map(worker -> worker.header().shard()).toList());
+    return headers(workers.stream().map(worker -> worker.ownership().shard()).toList());
   }
 
   @Override
@@ -196,50 +196,50 @@ public final class InMemoryDatabase implements Database, NodeTable {
 
   private Imported.Result insert(Imported worker) {
     ShardId shard = worker.shard(shardsPerType);
-    Ownership header =
+    Ownership ownership =
         shard.isDeclared() ? worker.newHeader(lastDeclared + 1) : Ownership.unopened(shard);
     var declared = Optional.ofNullable(headers.get(shard)).filter(_ -> shard.isDeclared());
-    Row row = load(new Load(header, worker.name(), false));
+    Row row = load(new Load(ownership, worker.name(), false));
     if (declared.isPresent() || row.state().isPresent()) {
       return worker.matches(declared, row) ? Imported.Result.SAME : Imported.Result.DIFFERENT;
     }
-    worker.args().ifPresent(given -> declare(List.of(new Declaration(header, given))));
+    worker.args().ifPresent(given -> declare(List.of(new Declaration(ownership, given))));
     if (worker.state().isPresent()) {
       var stored = new Stored(row.version() + Imported.VERSION_STEP, ++generations, worker.state());
-      replace(header, worker.name(), stored);
+      replace(ownership, worker.name(), stored);
     }
     worker.kept().forEach(this::keep);
     return Imported.Result.CREATED;
   }
 
-  private void delete(Ownership header, ProcessName name) {
-    replace(header, name, null);
-    kept.removeIf(it -> isOf(it, header, name));
-    if (header.shard().isDeclared()) {
-      headers.remove(header.shard());
-      args.remove(header.shard());
+  private void delete(Ownership ownership, ProcessName name) {
+    replace(ownership, name, null);
+    kept.removeIf(it -> isOf(it, ownership, name));
+    if (ownership.shard().isDeclared()) {
+      headers.remove(ownership.shard());
+      args.remove(ownership.shard());
     }
   }
 
-  private static boolean isOf(Kept state, Ownership header, ProcessName name) {
-    return state.name().equals(name) && state.type().equals(header.type());
+  private static boolean isOf(Kept state, Ownership ownership, ProcessName name) {
+    return state.name().equals(name) && state.type().equals(ownership.type());
   }
 
   /** Null deletes the row. */
-  private void replace(Ownership header, ProcessName name, @Nullable Stored row) {
-    var table = rowsOf(header.type());
+  private void replace(Ownership ownership, ProcessName name, @Nullable Stored row) {
+    var table = rowsOf(ownership.type());
     Stored old = row == null ? table.remove(name.value()) : table.put(name.value(), row);
     ByteString before = old == null ? null : old.state.orElse(null);
     ByteString after = row == null ? null : row.state.orElse(null);
-    count(header, (after == null ? 0 : 1) - (before == null ? 0 : 1));
-    var key = new RowIndex.Key(header.type(), name.value(), !header.shard().isDeclared());
+    count(ownership, (after == null ? 0 : 1) - (before == null ? 0 : 1));
+    var key = new RowIndex.Key(ownership.type(), name.value(), !ownership.shard().isDeclared());
     var _ = index.update(key, before, after);
   }
 
-  private void count(Ownership header, long change) {
-    if (change != 0 && !header.shard().isDeclared()) {
-      counts.merge(header.type(), change, Long::sum);
-      counts.remove(header.type(), 0L);
+  private void count(Ownership ownership, long change) {
+    if (change != 0 && !ownership.shard().isDeclared()) {
+      counts.merge(ownership.type(), change, Long::sum);
+      counts.remove(ownership.type(), 0L);
     }
   }
 

@@ -161,7 +161,7 @@ final class SqlDatabase implements Database {
   public List<Ownership> headers() throws StoreException {
     // Checked, because a node stops a declared worker for good if its header is missing.
     return marks.readChecked(
-        session -> session.query(SqlRequest.ALL_HEADERS, Columns::header, cluster.id()));
+        session -> session.query(SqlRequest.ALL_HEADERS, Columns::ownership, cluster.id()));
   }
 
   @Override
@@ -177,7 +177,7 @@ final class SqlDatabase implements Database {
       throws SQLException {
     var keys =
         shards.distinct().map(shard -> List.<Object>of(shard.name(), shard.index())).toList();
-    return session.batch(request, Columns::header, cluster.id(), keys);
+    return session.batch(request, Columns::ownership, cluster.id(), keys);
   }
 
   @Override
@@ -190,10 +190,10 @@ final class SqlDatabase implements Database {
                 session,
                 SqlRequest.DECLARE,
                 part,
-                Declaration::header,
-                it -> columns(it.header(), it.args().toByteArray()));
+                Declaration::ownership,
+                it -> columns(it.ownership(), it.args().toByteArray()));
           }
-          return headers(session, workers.stream().map(worker -> worker.header().shard()));
+          return headers(session, workers.stream().map(worker -> worker.ownership().shard()));
         });
   }
 
@@ -243,17 +243,21 @@ final class SqlDatabase implements Database {
       Session session,
       SqlRequest request,
       List<T> items,
-      Function<T, Ownership> header,
+      Function<T, Ownership> ownership,
       Function<T, List<Object>> columns)
       throws SQLException {
-    var sorted = items.stream().sorted(Comparator.comparing(header.andThen(Ownership::shard)));
+    var sorted = items.stream().sorted(Comparator.comparing(ownership.andThen(Ownership::shard)));
     return session.batch(request, Columns::ignore, cluster.id(), sorted.map(columns).toList());
   }
 
-  private List<Object> columns(Ownership header, Object... more) {
+  private List<Object> columns(Ownership ownership, Object... more) {
     return ImmutableList.builder()
-        .add(header.shard().name(), header.shard().index())
-        .add(header.type(), cluster.typeKey(header.type()), header.generation(), header.term())
+        .add(ownership.shard().name(), ownership.shard().index())
+        .add(
+            ownership.type(),
+            cluster.typeKey(ownership.type()),
+            ownership.generation(),
+            ownership.term())
         .add(more)
         .build();
   }
@@ -381,10 +385,10 @@ final class SqlDatabase implements Database {
     for (int i = 0; i < workers.size(); i++) {
       if (results.get(i) != Imported.Result.CREATED) {
         Imported worker = workers.get(i);
-        var header =
+        var ownership =
             new Ownership(worker.shard(shardsPerType), worker.type(), 0, 0, Optional.empty());
         existing.add(i);
-        loads.add(new Load(header, worker.name(), false));
+        loads.add(new Load(ownership, worker.name(), false));
       }
     }
     if (!existing.isEmpty()) {
@@ -393,8 +397,8 @@ final class SqlDatabase implements Database {
           Maps.uniqueIndex(headers(shards.toList()), Ownership::shard);
       List<Row> rows = load(loads);
       for (int i = 0; i < rows.size(); i++) {
-        var header = Optional.ofNullable(declared.get(loads.get(i).ownership().shard()));
-        if (workers.get(existing.get(i)).matches(header, rows.get(i))) {
+        var ownership = Optional.ofNullable(declared.get(loads.get(i).ownership().shard()));
+        if (workers.get(existing.get(i)).matches(ownership, rows.get(i))) {
           results.set(existing.get(i), Imported.Result.SAME);
         }
       }

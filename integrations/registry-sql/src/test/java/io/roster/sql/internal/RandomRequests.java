@@ -110,14 +110,14 @@ final class RandomRequests {
   private void open(int step) throws StoreException {
     var openings =
         some(SHARDS).stream()
-            .map(this::header)
+            .map(this::ownership)
             .map(it -> new Opening(it.term(), it.openedBy(any(NODES), step)))
             .toList();
     same(it -> Set.copyOf(it.open(openings)));
   }
 
   private void releaseOrRemove() throws StoreException {
-    var headers = List.of(header(any(SHARDS)));
+    var headers = List.of(ownership(any(SHARDS)));
     both(
         headers.getFirst().shard().isDeclared() && random.nextBoolean()
             ? it -> it.remove(headers)
@@ -128,7 +128,7 @@ final class RandomRequests {
     ShardId shard = any(SHARDS);
     var kept =
         new Kept(
-            header(shard).type(),
+            ownership(shard).type(),
             any(workers(shard)),
             keptId(),
             any(NODES).name(),
@@ -148,7 +148,7 @@ final class RandomRequests {
     boolean isPlain = random.nextBoolean();
     for (ShardId shard : some(SHARDS)) {
       for (ProcessName name : some(workers(shard))) {
-        Ownership ownership = header(shard);
+        Ownership ownership = ownership(shard);
         if (ownership.owner().isPresent()) {
           changes.add(change(ownership, name, isPlain));
         }
@@ -217,13 +217,13 @@ final class RandomRequests {
     same(it -> it.kept(5));
     var loads = new ArrayList<Load>();
     for (ShardId shard : SHARDS) {
-      Ownership header = header(shard);
-      workers(shard).forEach(name -> loads.add(new Load(header, name, random.nextBoolean())));
+      Ownership ownership = ownership(shard);
+      workers(shard).forEach(name -> loads.add(new Load(ownership, name, random.nextBoolean())));
       ProcessName name = any(workers(shard));
-      same(it -> it.exists(header.type(), name));
+      same(it -> it.exists(ownership.type(), name));
       same(
           it ->
-              it.scan(header.type(), name.value(), 3).stream()
+              it.scan(ownership.type(), name.value(), 3).stream()
                   .map(row -> Map.entry(row.name(), row.isDeleted()))
                   .toList());
       var after = new Due(random.nextInt(TIMES), name.value());
@@ -241,7 +241,7 @@ final class RandomRequests {
   }
 
   /** Usually the latest header, sometimes an old one. */
-  private Ownership header(ShardId shard) {
+  private Ownership ownership(ShardId shard) {
     var known = history.getOrDefault(shard, List.of(Ownership.unopened(shard)));
     return random.nextInt(10) > 0 ? known.getLast() : any(known);
   }

@@ -401,7 +401,7 @@ public abstract class StoreContract {
       throws StoreException {
     for (int round = 0; round < 50; round++) {
       var known = new HashMap<ShardId, Ownership>();
-      store.headers(shards).forEach(header -> known.put(header.shard(), header));
+      store.headers(shards).forEach(ownership -> known.put(ownership.shard(), ownership));
       var openings =
           shards.stream()
               .map(it -> opening(known.getOrDefault(it, Ownership.unopened(it)), node))
@@ -464,9 +464,9 @@ public abstract class StoreContract {
     var others =
         List.of(declared("d", "other", Optional.of("one")), declared("e", "", Optional.of("one")));
     assertThat(store.insert(others)).containsExactly(DIFFERENT, DIFFERENT);
-    Ownership header = open(store.headers(List.of(ShardId.declared(name("d")))).getFirst(), A);
-    Row row = store.load(List.of(new Load(header, name("d"), false))).getFirst();
-    assertThat(header.owner()).contains(A);
+    Ownership ownership = open(store.headers(List.of(ShardId.declared(name("d")))).getFirst(), A);
+    Row row = store.load(List.of(new Load(ownership, name("d"), false))).getFirst();
+    assertThat(ownership.owner()).contains(A);
     assertThat(row.args().toStringUtf8()).isEqualTo("args");
     assertThat(row.state()).isEqualTo(started.state());
     assertThat(store.exists("job", name("e"))).isFalse();

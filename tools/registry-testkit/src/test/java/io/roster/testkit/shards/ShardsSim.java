@@ -501,17 +501,18 @@ final class ShardsSim {
         && side.stream().flatMap(node -> node.links.values().stream()).noneMatch(it -> it.isBroken)
         && side.stream()
             .allMatch(node -> node.side().nodes().equals(ids) && node.node.moves().isEmpty())
-        && headers.stream().allMatch(header -> side.stream().allMatch(node -> knows(node, header)))
+        && headers.stream()
+            .allMatch(ownership -> side.stream().allMatch(node -> knows(node, ownership)))
         && side.stream().mapToInt(node -> node.shards.all().size()).sum() == headers.size()
         && side.stream()
             .flatMap(node -> node.processes.values().stream())
             .anyMatch(it -> it.hasLoaded() && it.activation.ownership().shard().isDeclared());
   }
 
-  private boolean knows(SimShardNode node, Ownership header) {
+  private boolean knows(SimShardNode node, Ownership ownership) {
     return node.side().standing() == Standing.WORKING
-        && header.owner().isPresent()
-        && node.placement.place(header.type(), header.shard()).equals(header.owner())
-        && node.router.target(header.shard()).equals(Optional.of(header));
+        && ownership.owner().isPresent()
+        && node.placement.place(ownership.type(), ownership.shard()).equals(ownership.owner())
+        && node.router.target(ownership.shard()).equals(Optional.of(ownership));
   }
 }

@@ -29,8 +29,8 @@ public final class Columns {
   }
 
   /** Without an owner, a text that no row has. */
-  public static String owner(Ownership header) {
-    return header.owner().map(Columns::text).orElse("");
+  public static String owner(Ownership ownership) {
+    return ownership.owner().map(Columns::text).orElse("");
   }
 
   public static NodeId node(String text) {
@@ -47,7 +47,7 @@ public final class Columns {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  public static Ownership header(ResultSet row) throws SQLException {
+  public static Ownership ownership(ResultSet row) throws SQLException {
     return new Ownership(
         new ShardId(row.getString(1), row.getInt(2)),
         row.getString(3),

@@ -92,15 +92,15 @@ final class PostgresCommit {
     var owner = new String[shard.length];
     var inserts = new int[shard.length];
     for (int i = 0; i < shard.length; i++) {
-      Ownership header = ownerships.get(i);
-      boolean isSameType = i > 0 && ownerships.get(i - 1).type().equals(header.type());
-      shard[i] = header.shard().name();
-      part[i] = header.shard().index();
-      typeKey[i] = isSameType ? typeKey[i - 1] : cluster.typeKey(header.type());
-      generation[i] = header.generation();
-      term[i] = header.term();
-      boolean isSameOwner = i > 0 && ownerships.get(i - 1).owner().equals(header.owner());
-      owner[i] = isSameOwner ? owner[i - 1] : Columns.owner(header);
+      Ownership ownership = ownerships.get(i);
+      boolean isSameType = i > 0 && ownerships.get(i - 1).type().equals(ownership.type());
+      shard[i] = ownership.shard().name();
+      part[i] = ownership.shard().index();
+      typeKey[i] = isSameType ? typeKey[i - 1] : cluster.typeKey(ownership.type());
+      generation[i] = ownership.generation();
+      term[i] = ownership.term();
+      boolean isSameOwner = i > 0 && ownerships.get(i - 1).owner().equals(ownership.owner());
+      owner[i] = isSameOwner ? owner[i - 1] : Columns.owner(ownership);
     }
     var ownership = new int[writes.size()];
     var name = new String[ownership.length];

@@ -61,15 +61,15 @@ final class PostgresUpdates {
 
   /** For {@link #ONE}. A null has no type, and the driver prepares again when a type changes. */
   static Object[] parameters(ClusterKey cluster, Change update) {
-    Ownership header = update.ownership();
+    Ownership ownership = update.ownership();
     var index = IndexColumns.of(update);
     return new Object[] {
-      header.shard().name(),
-      header.shard().index(),
-      cluster.typeKey(header.type()),
-      header.generation(),
-      header.term(),
-      Columns.owner(header),
+      ownership.shard().name(),
+      ownership.shard().index(),
+      cluster.typeKey(ownership.type()),
+      ownership.generation(),
+      ownership.term(),
+      Columns.owner(ownership),
       update.name().value(),
       update.base(),
       update.state().toByteArray(),

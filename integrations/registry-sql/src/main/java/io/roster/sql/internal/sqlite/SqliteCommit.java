@@ -86,7 +86,7 @@ final class SqliteCommit {
     for (ShardId shard : changes.stream().map(it -> it.ownership().shard()).distinct().toList()) {
       held.addAll(
           session.query(
-              SqlRequest.HEADERS, Columns::header, cluster.id(), shard.name(), shard.index()));
+              SqlRequest.HEADERS, Columns::ownership, cluster.id(), shard.name(), shard.index()));
     }
     var results = new ArrayList<Change.Result>(changes.size());
     for (Change change : changes) {
@@ -129,17 +129,17 @@ final class SqliteCommit {
   }
 
   private boolean declare(long type, Imported worker) throws SQLException {
-    Ownership header = worker.newHeader(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
+    Ownership ownership = worker.newHeader(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
     int rows =
         session.update(
             SqlRequest.DECLARE.sqliteStatements().getFirst(),
             cluster.id(),
-            header.shard().name(),
-            header.shard().index(),
-            header.type(),
+            ownership.shard().name(),
+            ownership.shard().index(),
+            ownership.type(),
             type,
-            header.generation(),
-            header.term(),
+            ownership.generation(),
+            ownership.term(),
             worker.args().orElseThrow().toByteArray());
     return rows > 0;
   }

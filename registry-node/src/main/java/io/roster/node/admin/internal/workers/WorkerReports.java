@@ -110,7 +110,7 @@ public record WorkerReports(WorkerInspector inspector, JsonMessages messages) {
       notes.add("its state cannot be shown: " + cut(e.getMessage()));
     }
     Mail mail = worker.mail();
-    String type = worker.header().type();
+    String type = worker.ownership().type();
     var timers = mail.timers().stream().sorted(Comparator.comparingLong(StoredTimer::dueMillis));
     return new Report(
         worker.name().value(),

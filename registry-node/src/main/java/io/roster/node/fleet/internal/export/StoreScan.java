@@ -46,7 +46,7 @@ final class StoreScan {
     store = access.store();
     whole(store::headers).stream()
         .filter(it -> !ImportHolds.isHold(it))
-        .forEach(header -> headers.put(header.shard(), header));
+        .forEach(ownership -> headers.put(ownership.shard(), ownership));
     counts = whole(store::counts);
   }
 
@@ -58,9 +58,9 @@ final class StoreScan {
   void writeTo(ExportWriter out) throws StoreException, IOException, InterruptedException {
     write(
         headers.values().stream()
-            .filter(header -> header.shard().isDeclared())
+            .filter(ownership -> ownership.shard().isDeclared())
             .sorted(Comparator.comparing(Ownership::shard))
-            .map(header -> new Load(header, header.shard().key(), true))
+            .map(ownership -> new Load(ownership, ownership.shard().key(), true))
             .toList(),
         out);
     for (String type : new TreeSet<>(counts.keySet())) {
@@ -102,15 +102,15 @@ final class StoreScan {
       var current = currentOf(loads);
       int largest = 1;
       for (int i = 0; i < loads.size(); i++) {
-        Ownership header = loads.get(i).ownership();
+        Ownership ownership = loads.get(i).ownership();
         Row row = rows.get(i);
         checkState(!row.isLost(), "the state of worker %s is lost", loads.get(i).name());
-        boolean isDeclared = header.shard().isDeclared();
+        boolean isDeclared = ownership.shard().isDeclared();
         // Others were stopped since they were listed.
-        if (isDeclared ? current.contains(Declared.of(header)) : row.state().isPresent()) {
+        if (isDeclared ? current.contains(Declared.of(ownership)) : row.state().isPresent()) {
           var args = Optional.of(row.args()).filter(_ -> isDeclared);
           var worker =
-              new Imported(header.type(), loads.get(i).name(), args, row.state(), row.kept());
+              new Imported(ownership.type(), loads.get(i).name(), args, row.state(), row.kept());
           largest = Math.max(largest, worker.bytes());
           out.write(worker);
         }
@@ -120,8 +120,8 @@ final class StoreScan {
   }
 
   private record Declared(ShardId shard, long generation) {
-    static Declared of(Ownership header) {
-      return new Declared(header.shard(), header.generation());
+    static Declared of(Ownership ownership) {
+      return new Declared(ownership.shard(), ownership.generation());
     }
   }
 

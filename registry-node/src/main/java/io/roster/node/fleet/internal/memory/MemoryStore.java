@@ -91,7 +91,7 @@ public final class MemoryStore implements WorkerStore {
   @Override
   public List<Ownership> headers(List<ShardId> shards) throws StoreException {
     var headers = shards.stream().distinct().map(Ownership::unopened);
-    return headersOf(headers.map(header -> on(header, command(Kind.HEADER))).toList());
+    return headersOf(headers.map(ownership -> on(ownership, command(Kind.HEADER))).toList());
   }
 
   @Override
@@ -99,15 +99,16 @@ public final class MemoryStore implements WorkerStore {
     Set<ShardId> taken = known.get().stream().map(Ownership::shard).collect(Collectors.toSet());
     var requests = new ArrayList<Request>();
     for (Declaration worker : workers) {
-      var command = command(Kind.DECLARE).addFacts(declaration(worker.header(), worker.args()));
-      requests.add(on(worker.header(), command.setAgain(taken.contains(worker.header().shard()))));
+      var command = command(Kind.DECLARE).addFacts(declaration(worker.ownership(), worker.args()));
+      requests.add(
+          on(worker.ownership(), command.setAgain(taken.contains(worker.ownership().shard()))));
     }
     return headersOf(requests);
   }
 
-  private static MemoryFact declaration(Ownership header, ByteString args) {
-    var worker = MemoryDeclaration.newBuilder().setName(header.shard().name()).setArgs(args);
-    return Facts.of(worker.setType(header.type()).setGeneration(header.generation()).build());
+  private static MemoryFact declaration(Ownership ownership, ByteString args) {
+    var worker = MemoryDeclaration.newBuilder().setName(ownership.shard().name()).setArgs(args);
+    return Facts.of(worker.setType(ownership.type()).setGeneration(ownership.generation()).build());
   }
 
   @Override
@@ -161,7 +162,7 @@ public final class MemoryStore implements WorkerStore {
       known.get().stream()
           .filter(it -> isAsked.test(it.shard()) && lost.get(Keys.partition(it.shard())))
           .filter(it -> it.generation() > stopped.getOrDefault(it.shard(), -1L))
-          .forEach(header -> headers.merge(header.shard(), header, MemoryStore::later));
+          .forEach(ownership -> headers.merge(ownership.shard(), ownership, MemoryStore::later));
     }
     return List.copyOf(headers.values());
   }
@@ -422,9 +423,9 @@ public final class MemoryStore implements WorkerStore {
     return census.command(kind);
   }
 
-  private static Request on(Ownership header, MemoryCommand.Builder command) {
-    command.setHeader(ShardWire.write(header));
-    return new Request(Keys.partition(header.shard()), command.build());
+  private static Request on(Ownership ownership, MemoryCommand.Builder command) {
+    command.setHeader(ShardWire.write(ownership));
+    return new Request(Keys.partition(ownership.shard()), command.build());
   }
 
   private MemoryOutcome call(ProcessName name, String keptId, MemoryCommand.Builder command)

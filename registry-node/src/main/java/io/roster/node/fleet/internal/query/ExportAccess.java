@@ -121,7 +121,7 @@ public record ExportAccess(
   public ProcessName addHold(NameFilter workers) throws StoreException, InterruptedException {
     var hold = ImportHolds.declarationOf(workers, ShardLoop.nowMicros());
     var _ = StoreCall.repeat(() -> store().declare(List.of(hold)));
-    return hold.header().shard().key();
+    return hold.ownership().shard().key();
   }
 
   /** Each node must then {@link #applyHold}. */

@@ -37,6 +37,11 @@ public final class StoreReader {
         .orElseThrow(() -> new IllegalStateException("node " + self + " has not joined the store"));
   }
 
+  /** Runs an operator's change under the rules of a read. Returns whether it has had an effect. */
+  boolean change(StoreClient.Query<Boolean> change) {
+    return read(change, false);
+  }
+
   /**
    * An interrupt would close the connection, so it is put aside.
    *

@@ -58,6 +58,6 @@ public record StoredKeptStates(
   @Override
   public boolean discard(ProcessName worker, String id) {
     freeze.requireOff("discard a state of worker " + worker);
-    return reader.read(store -> store.discard(worker, id), false);
+    return reader.change(store -> store.discard(worker, id));
   }
 }

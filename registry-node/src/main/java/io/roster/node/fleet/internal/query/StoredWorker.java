@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public record StoredWorker(
     ProcessName name,
-    Ownership header,
+    Ownership ownership,
     boolean isDeleted,
     RowBytes row,
     Mail mail,
@@ -27,25 +27,26 @@ public record StoredWorker(
       new RowBytes(0, List.of(), 0, ByteString.EMPTY, ByteString.EMPTY, Optional.empty());
 
   /** Empty if there is no such worker. */
-  static Optional<StoredWorker> of(ProcessName name, Ownership header, Row loaded) {
+  static Optional<StoredWorker> of(ProcessName name, Ownership ownership, Row loaded) {
     ByteString bytes = loaded.state().orElse(null);
     String problem;
     if (loaded.isLost() || Row.LOST_STATE.equals(bytes)) {
       problem = "if it had a state, that is lost or beyond a split";
     } else if (bytes == null) {
-      if (!header.shard().isDeclared()) {
+      if (!ownership.shard().isDeclared()) {
         return Optional.empty();
       }
       problem = "it has not stored a state yet";
     } else if (bytes.equals(Row.NO_STATE)) {
       problem = "the store has no state for it";
     } else {
-      return Optional.of(decode(name, header, bytes));
+      return Optional.of(decode(name, ownership, bytes));
     }
-    return Optional.of(new StoredWorker(name, header, false, NO_ROW, Mail.NONE, List.of(problem)));
+    return Optional.of(
+        new StoredWorker(name, ownership, false, NO_ROW, Mail.NONE, List.of(problem)));
   }
 
-  private static StoredWorker decode(ProcessName name, Ownership header, ByteString bytes) {
+  private static StoredWorker decode(ProcessName name, Ownership ownership, ByteString bytes) {
     var problems = new ArrayList<String>();
     boolean isDeleted = RowBytes.isDeleted(bytes);
     if (isDeleted) {
@@ -59,6 +60,6 @@ public record StoredWorker(
     } catch (IllegalArgumentException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
-    return new StoredWorker(name, header, isDeleted, row, mail, List.copyOf(problems));
+    return new StoredWorker(name, ownership, isDeleted, row, mail, List.copyOf(problems));
   }
 }

@@ -115,10 +115,10 @@ public final class WorkerInspector {
     if (state == null) {
       return Optional.empty();
     }
-    WorkerType<?, ?, ?> type = types.get(worker.header().type());
+    WorkerType<?, ?, ?> type = types.get(worker.ownership().type());
     if (type == null) {
       throw new IllegalStateException(
-          "node %s does not have the type %s".formatted(self, worker.header().type()));
+          "node %s does not have the type %s".formatted(self, worker.ownership().type()));
     }
     return Optional.of(types.codec().decodeStoredForm(type, state));
   }
@@ -134,7 +134,7 @@ public final class WorkerInspector {
 
   /** Asks the worker to retry or discard a dead letter, and waits until it has stored that. */
   public Answer.Kind decide(StoredWorker worker, UUID letter, boolean isRetry) {
-    Ownership ownership = worker.header();
+    Ownership ownership = worker.ownership();
     var to =
         new Addressee(
             worker.name().value(), ownership.shard().isDeclared() ? ownership.type() : "");

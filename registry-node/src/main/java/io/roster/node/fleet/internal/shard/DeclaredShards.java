@@ -72,11 +72,11 @@ public final class DeclaredShards {
   private void onDeclared(List<Declaring> asked, List<Ownership> stored) {
     Map<ShardId, Ownership> current = Maps.uniqueIndex(stored, Ownership::shard);
     for (Declaring declaring : asked) {
-      Ownership ownership = current.get(declaring.worker.header().shard());
+      Ownership ownership = current.get(declaring.worker.ownership().shard());
       if (ownership == null) { // it has ended between two statements
-        requests.add(declarations, declaring.worker.header().shard(), declaring);
+        requests.add(declarations, declaring.worker.ownership().shard(), declaring);
       } else if (directory.hasTombstone(ownership)
-          && ownership.generation() != declaring.worker.header().generation()) {
+          && ownership.generation() != declaring.worker.ownership().generation()) {
         sync.removeStopped(ownership); // its stop has not reached the store yet
         requests.add(declarations, ownership.shard(), declaring);
       } else {

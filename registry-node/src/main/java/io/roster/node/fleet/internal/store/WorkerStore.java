@@ -27,8 +27,8 @@ public interface WorkerStore {
   /** So many bytes of rows end a batch. */
   int BATCH_BYTES_MAX = 4 << 20;
 
-  /** A new declared worker. Its header has no owner. */
-  record Declaration(Ownership header, ByteString args) {}
+  /** A new declared worker. Its ownership has no owner. */
+  record Declaration(Ownership ownership, ByteString args) {}
 
   /** Replaces the header of term {@code over} by {@code next}, which has an owner. */
   record Opening(long over, Ownership next) {}

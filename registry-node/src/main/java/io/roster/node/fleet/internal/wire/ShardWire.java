@@ -288,41 +288,41 @@ public final class ShardWire {
   private static List<Ownership> read(ShardHeaders headers, boolean areOwnerships)
       throws WireException {
     var all = new ArrayList<Ownership>();
-    for (ShardHeader header : headers.getHeadersList()) {
-      all.add(areOwnerships ? ownership(header) : read(header));
+    for (ShardHeader ownership : headers.getHeadersList()) {
+      all.add(areOwnerships ? ownership(ownership) : read(ownership));
     }
     return all;
   }
 
-  public static ShardHeader write(Ownership header) {
+  public static ShardHeader write(Ownership ownership) {
     var out =
         ShardHeader.newBuilder()
-            .setName(header.shard().name())
-            .setIndex(header.shard().index())
-            .setType(header.type())
-            .setGeneration(header.generation())
-            .setEpoch(header.term());
-    header.owner().map(IdentityWire::toProto).ifPresent(out::setOwner);
+            .setName(ownership.shard().name())
+            .setIndex(ownership.shard().index())
+            .setType(ownership.type())
+            .setGeneration(ownership.generation())
+            .setEpoch(ownership.term());
+    ownership.owner().map(IdentityWire::toProto).ifPresent(out::setOwner);
     return out.build();
   }
 
-  private static Ownership ownership(ShardHeader header) throws WireException {
-    if (!header.hasOwner()) {
+  private static Ownership ownership(ShardHeader ownership) throws WireException {
+    if (!ownership.hasOwner()) {
       throw new WireException("expected an ownership, got: a header without an owner");
     }
-    return read(header);
+    return read(ownership);
   }
 
-  public static Ownership read(ShardHeader header) throws WireException {
-    ShardId shard = shard(header.getName(), header.getIndex());
+  public static Ownership read(ShardHeader ownership) throws WireException {
+    ShardId shard = shard(ownership.getName(), ownership.getIndex());
     var _ = processName(shard.toString());
     return new Ownership(
         shard,
-        header.getType(),
-        header.getGeneration(),
-        header.getEpoch(),
-        header.hasOwner()
-            ? Optional.of(IdentityWire.fromProto(header.getOwner()))
+        ownership.getType(),
+        ownership.getGeneration(),
+        ownership.getEpoch(),
+        ownership.hasOwner()
+            ? Optional.of(IdentityWire.fromProto(ownership.getOwner()))
             : Optional.empty());
   }
 

@@ -40,7 +40,9 @@ public final class NameReports {
   /** Ends within the minute for which messages to a moved process are forwarded. */
   private static final Duration SUCCESSOR_WAIT = Duration.ofSeconds(55);
 
-  /** After so many reports without a pause, the next ones wait for company. */
+  /**
+   * After so many reports without a pause, the next ones are delayed, so that they share a frame.
+   */
   private static final int BURST = 50;
 
   private static final Duration BATCH_DELAY = Duration.ofMillis(10);
@@ -107,7 +109,7 @@ public final class NameReports {
     var _ = part.timers().after(SUCCESSOR_WAIT, giveUp);
   }
 
-  /** Tells all nodes, behind the worker's name. */
+  /** Tells all nodes of a start, after the report of the worker's name. */
   public void reportStart(ShardTraffic.FirstStart start) {
     starts.add(start);
     schedule();
