@@ -14,7 +14,7 @@
   <artifactId>launcher</artifactId>
   <packaging>pom</packaging>
   <name>Roster launcher</name>
-  <description>The class path of ./roster: every module that provides a command</description>
+  <description>The class path of ./roster: every module that provides a command, and the cluster in memory for the README's example</description>
 
   <dependencies>
     <dependency>
@@ -29,6 +29,17 @@
     <dependency>
       <groupId>io.roster</groupId>
       <artifactId>registry-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.roster</groupId>
+      <artifactId>registry-junit</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter-api</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
