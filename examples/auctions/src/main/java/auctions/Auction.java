@@ -15,7 +15,6 @@ record Auction(WorkerContext worker, BidRules rules)
 
   static final String OPEN_TAG = "open";
 
-  // @start region=type
   static final WorkerType<State, Message, String> TYPE =
       WorkerType.perId(
               "auction",
@@ -25,7 +24,6 @@ record Auction(WorkerContext worker, BidRules rules)
           .withStoreOnChange()
           .withTags(state -> state.open() ? Set.of(OPEN_TAG) : Set.of());
 
-  // @end
 
   record Lot(String seller, String item, Instant closesAt) {}
 

@@ -83,7 +83,6 @@ class EmbeddingDocsIT {
   void a_call_with_a_timeout_returns_its_outcome() throws Exception {
     try (var node = RosterNode.start(NodeOptions.loopback("a"), Counter.TYPE)) {
       var counter = node.worker(Counter.TYPE, "ada");
-      // @start region=outcome
       CallResult<Integer> result = counter.call(reply -> new Counter.Add(1, reply), TIMEOUT);
       String text =
           switch (result) {
@@ -91,7 +90,6 @@ class EmbeddingDocsIT {
             case CallResult.Failed(var failure) when failure.certainlyNotRun() -> "not added";
             case CallResult.Failed(var failure) -> "may have been added: " + failure;
           };
-      // @end
       assertThat(text).isEqualTo("now 1");
     }
   }

@@ -7,7 +7,6 @@ import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 
 /** The server of {@code docs/registry/names.md}. */
-// @start region=server
 final class Visits implements GenServer<Long, Visits.Message> {
 
   sealed interface Message {}
@@ -32,4 +31,3 @@ final class Visits implements GenServer<Long, Visits.Message> {
     };
   }
 }
-// @end

@@ -16,7 +16,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The recipe of sessions with presence. */
+/**
+ * The recipe of sessions with presence. Each connected user has a server with a name such as {@code
+ * users/ada}, and a status in its metadata, so {@code streamClaims("users/")} lists who is online.
+ * Register {@link Message} in a module, start a session for each connection, and cast {@link Close}
+ * when the user disconnects.
+ *
+ * <p>A new login takes the name over in one step. The former session forwards pushes for a minute,
+ * so one can arrive after a later one. Pushes are lost when a node or a link fails: keep those that
+ * must arrive in a worker.
+ */
 record UserSession(GlobalNames names, String name, Consumer<String> socket)
     implements GenServer<UserSession.State, UserSession.Message> {
 
