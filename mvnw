@@ -6,6 +6,7 @@
 # .mvn/wrapper/maven-wrapper.properties pins the version and its checksum. .mvn/find-jdk.sh selects the JDK.
 # Maven is cached in ~/.m2/wrapper/dists (MAVEN_USER_HOME overrides ~/.m2). If it is missing, it is downloaded from
 # MVNW_REPOURL or, if that is not set, by any installed Maven 3 with its configured mirror and credentials.
+# The usual wrapper names one public host instead, which machines behind a mirror cannot reach.
 # Progress goes to stderr, so stdout contains only Maven's output.
 set -euo pipefail
 

@@ -10,8 +10,7 @@ import java.time.Duration;
 
 /** Joins the nodes of {@code roster cluster} with a named process, and calls it from outside. */
 public class Greeter {
-  // @start region=program
-  public record Greet(String who, ReplyTo<String> reply) {}
+    public record Greet(String who, ReplyTo<String> reply) {}
 
   void serve(ProcessContext self) {
     while (true) {
@@ -25,7 +24,8 @@ public class Greeter {
     return greeter.<String>call(reply -> new Greet(who, reply), timeout).orElseThrow();
   }
 
-  void main() throws Exception {
+  // @start region=program
+void main() throws Exception {
     RosterModule module = context -> context.message("greet", Greet.class);
     var options = NodeOptions.loopback("d").seeds("127.0.0.1:7002").withQuorum("a", "b", "c");
     try (var node = RosterNode.start(options, module)) {

@@ -39,7 +39,6 @@ class RoomsTest {
     assertEquals(1, room.say("three").getNumber());
   }
 
-  // @start region=kill
   @Test
   void a_client_moves_and_opens_its_room_again(TestCluster cluster) {
     var room = new RoomClient(cluster.client("a"), "java").open();
@@ -48,7 +47,6 @@ class RoomsTest {
 
     assertEquals("b", room.open().say("hello").getNode());
   }
-  // @end
 
   @Test
   void a_room_that_is_cut_off_ends_and_returns_after_the_heal(TestCluster cluster) {

@@ -6,6 +6,12 @@ public interface JobContext {
   /**
    * The job's idempotency key, in the form of a UUID. All attempts have the same, so pass it to the
    * service that the job calls.
+   *
+   * <p>A key derives from the handler's message, the job's type and its position among the
+   * handler's jobs. In a tick of a repeating timer, or of a timer that a call has set, the position
+   * among all sends and jobs counts. Along a chain of ticks, sends and results, each send is
+   * identified by its receiver and position, each timer by its key, each repeating tick also by its
+   * due time, and each result by its job and whether that succeeded.
    */
   String key();
 

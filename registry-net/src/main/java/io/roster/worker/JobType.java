@@ -21,6 +21,14 @@ import java.util.function.BiFunction;
  * a timeout or a network split, so make them idempotent with {@link JobContext#key}. A job is given
  * up when three of its attempts have ended with their node.
  *
+ * <p>An attempt has a virtual thread, on up to 256 carriers that only jobs use. Without {@code
+ * --add-opens java.base/java.lang=ALL-UNNAMED}, it has a platform thread, whose interrupt does not
+ * end a read from a {@code Socket}.
+ *
+ * <p>A job's key selects its node, which need not have the worker's type. There, workers take
+ * turns. The jobs of one worker start in the order in which they became ready, so a retry goes to
+ * the back.
+ *
  * @param <I> the input of a job
  * @param <M> the message that reports its end
  */
@@ -63,6 +71,9 @@ public final class JobType<I, M> implements RosterModule {
 
   /**
    * Creates a type.
+   *
+   * <p>The reason of a failure has at most 1,000 characters. It begins with {@code the job ran} if
+   * the result could not be stored.
    *
    * @param alias the type's name on every node: a lower-case letter, then up to 58 letters, digits,
    *     {@code .}, {@code _} or {@code -}
@@ -137,6 +148,9 @@ public final class JobType<I, M> implements RosterModule {
    * running may still have its effect. Each attempt first asks the worker, which wakes it.
    *
    * <p>By default, a job outlasts its worker, and its result creates a deleted id again.
+   *
+   * <p>An attempt holds its place for up to 10 s while it asks its worker. The jobs of a worker
+   * that does not reply skip their turns.
    */
   public JobType<I, M> withCancelOnDelete() {
     return with(policy.withCancelOnDelete());

@@ -27,6 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Tasks run only while the process is alive. A task that throws crashes the process. The part
  * keeps its state and queued tasks across the restart, and a kill never interrupts a task.
  *
+ * <p>An empty state after a restart, as in OTP, would be wrong, because the node's names and
+ * workers outlive the part. Only the rest of the failed task is lost, so corrupt state needs a
+ * restart of the node.
+ *
  * @hidden Internal: public only for Roster's own packages.
  */
 public final class Part implements Scheduler, AutoCloseable {

@@ -14,6 +14,9 @@ import java.util.List;
 /**
  * Keeps Netty and the JDK from retaining the class loader of an application that has closed its
  * nodes and clients. Does nothing for classes on the JVM's class path, which are never unloaded.
+ *
+ * <p>Netty would keep the loader for good, so Roster turns off Netty's flight recorder events
+ * unless Netty is on the JVM's class path. {@code -Dio.netty.jfr.enabled=true} keeps them.
  */
 public final class Unloading {
 

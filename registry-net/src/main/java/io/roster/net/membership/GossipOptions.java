@@ -8,6 +8,11 @@ import java.util.function.Consumer;
 /**
  * The timing and limits of gossip; see docs/contributors/internals/gossip.md. All members should
  * use the same. Immutable.
+ *
+ * <p>With {@code lan}, four pings fit in the probe timeout, so at 10 % loss only 0.13 % of the
+ * probes need helpers. The shortest suspicion allows three rounds of refutation. It grows by 15 %
+ * for each power of ten members, not by Lifeguard's 100 %, because a suspect need not wait for a
+ * rumor to hear of it.
  */
 public final class GossipOptions implements Cloneable {
   /** The largest datagram. It fits every common MTU. */

@@ -27,6 +27,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * last acknowledged one, the database has gone back, and nothing can raise that mark again. A write
  * with an unknown result only leaves it higher. Heartbeats cannot serve as marks, because they are
  * not durable, and positions in the log do not show a logical restore.
+ *
+ * <p>The database keeps the 1,000 latest marks. A node that misses its mark takes all shards from
+ * their owners in one statement, and stores the time. The other nodes see that time, so they do not
+ * fence again.
  */
 final class WriteMarks {
 

@@ -16,6 +16,10 @@ import java.util.Optional;
  * The format of {@code roster_patches}. A worker whose state column has only a {@linkplain
  * RowBytes#markOf mark} has its row there: whole at the lowest version, and then one {@linkplain
  * StateChange#encode patch} for each version up to the current one.
+ *
+ * <p>A commit appends its patch, and a load applies all. Once they waste as many bytes as the row
+ * has, the worker writes it whole. A row therefore has one format in all stores, exports and
+ * merges.
  */
 public final class RowPatches {
 

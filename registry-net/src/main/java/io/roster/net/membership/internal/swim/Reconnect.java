@@ -19,6 +19,10 @@ import java.util.Set;
  *
  * <p>A member without UDP returns over streams: one sync brings it the accusation, and the next
  * fetches the refutation. A probe precedes each, so that dead hosts do not use up the few syncs.
+ *
+ * <p>Each second a node probes at most one dead member over a stream, and syncs if only that gets a
+ * reply. Unknown seeds get streams too, and for a member without UDP, frequent syncs replace the
+ * rumors.
  */
 final class Reconnect {
 

@@ -34,6 +34,9 @@ import org.slf4j.event.Level;
  *
  * <p>The simulation of this machine does not cover TLS, framing or the order of frames in a switch
  * from a relay. {@code TlsIT} and {@code RelayIT} do.
+ *
+ * <p>The node with the lower name dials at once, and the other after 250 ms. If the dials cross,
+ * that of the lower name wins.
  */
 public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
 

@@ -28,6 +28,9 @@ import java.util.function.BiPredicate;
  *
  * <p>The cut is here and not in the nodes, so it is atomic, and it holds for a node that is paused,
  * killed or started again. {@link Detour} is the nodes' side.
+ *
+ * <p>As behind a firewall, datagrams are dropped and new connections time out, while data, closes
+ * and resets wait for the heal. Unlike there, TCP resumes without a backoff.
  */
 public final class RelayNetwork implements AutoCloseable {
 

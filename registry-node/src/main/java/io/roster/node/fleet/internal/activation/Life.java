@@ -2,7 +2,26 @@ package io.roster.node.fleet.internal.activation;
 
 import static com.google.common.base.Preconditions.checkState;
 
-/** The life of an {@link Activation}, and its transitions. */
+/**
+ * The life of an {@link Activation}, and its transitions.
+ *
+ * <p>Any state above the dotted line can go to {@code ENDING}, after a passivation, a move, a stop,
+ * a failed start, a kill or the loss of the shard.
+ *
+ * <pre>{@code
+ *               UNREACHABLE               the store has lost the state
+ *                  ^   |
+ *                  |   v         handler throws
+ * LOADING ------> STARTING ------> SERVING <------> RESTARTING
+ *                  |   ^
+ *                  v   | a message
+ *                 DORMANT                 deleted or expiring: only its mail goes on
+ * . . . . . . . . . . . . . . . . . . . . . . . . . . . . . . . . .
+ * ENDING -------> EXITING -------> EXITED --------> GONE
+ *   |  last write done   terminate   ^   no write in flight
+ *   +------------- killed -----------+
+ * }</pre>
+ */
 public enum Life {
   /** It waits for its row. */
   LOADING,

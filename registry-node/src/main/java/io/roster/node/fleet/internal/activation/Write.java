@@ -10,6 +10,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of an activation's one write, and its transitions.
  *
+ * <pre>{@code
+ *                    +------------- output has left --------------+
+ *                    v                                            |
+ * UNREAD -------->  IDLE <------> IN_FLIGHT ---- commit ----> RELEASING ----> DELETED
+ *          load          fenced    |     |                        ^
+ *                                  |     | result unknown         |
+ *                       shard lost |     v                        |
+ *                                  |  UNCERTAIN ---- commit ------+
+ *                                  v     | shard lost
+ *                              ABANDONED <
+ * }</pre>
+ *
+ * <p>The calls of an {@code ABANDONED} write fail as <i>may have run</i>. Messages that certainly
+ * left no trace in the store go to the next owner; {@code ExitMessages} decides that. An id that is
+ * deleted after an uncertain write leaves a row without a state, which stops a late copy of that
+ * write.
+ *
  * @param attempt the latest write; null if its result leaves nothing to remember
  */
 record Write(Phase phase, @Nullable Attempt attempt) {

@@ -15,6 +15,9 @@ import java.util.Optional;
 /**
  * The exactly-once calls that a worker has applied. A call stays until its caller's next one shows
  * that it is over. A mark then stands for it, until no attempt can be accepted any more.
+ *
+ * <p>A first attempt that only replies leaves no entry. A repeat always does, or a delayed first
+ * attempt could run after it.
  */
 public record RememberedCalls(List<Call> calls, List<Mark> marks) {
 

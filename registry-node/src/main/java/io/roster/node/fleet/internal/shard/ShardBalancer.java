@@ -11,6 +11,11 @@ import java.util.OptionalLong;
 /**
  * Compares where each shard runs with where the ring puts it, and decides when this node opens,
  * moves, stops or releases it. Confined to its node's thread.
+ *
+ * <p>Shards with 100 running workers or more wait two to eight seconds longer, so that a new node,
+ * whose code is still slow, gets the first of them from one node at a time. No shard moves to a
+ * suspect, except from a leaving node. A node that is set aside leaves the ring of each type that
+ * another can run.
  */
 final class ShardBalancer {
 

@@ -37,6 +37,10 @@ import java.util.function.Predicate;
  * neither would work.
  *
  * <p>A row counts as refreshed when its number of beats has changed, so no two clocks are compared.
+ *
+ * <p>An unreachable node is a rival only if its row still changes, so the survivor of two nodes
+ * takes over after 0.6 s. A node that has announced its leave is never one. Time counts only while
+ * a node's own refreshes succeed, so an outage of the database moves nothing.
  */
 final class Witness {
 

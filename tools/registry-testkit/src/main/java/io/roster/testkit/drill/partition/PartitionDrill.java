@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Registers names, cuts the network, lets each side work, heals the network, waits until the
  * replicas agree and checks the result.
+ *
+ * <p>During the cut, each side claims the same new names as the others, takes over names of
+ * unreachable owners and releases some.
  */
 public final class PartitionDrill {
 

@@ -21,7 +21,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** Injects faults while clients and standing orders move money, then checks the accounts. */
+/**
+ * Injects faults while clients and standing orders move money, then checks the accounts.
+ *
+ * <p>Neither clients nor accounts retry or deduplicate anything. A transfer that failed as <i>may
+ * have run</i> counts as {@code unknown}, and may be applied once or not at all.
+ */
 public final class BankDrill {
   /** In memory, these can give an account two histories, or lose its last writes. */
   private static final Set<WorkerFault> BEYOND_MEMORY =

@@ -21,6 +21,10 @@ import java.util.stream.Stream;
  * Checks that every acknowledged write is in its journal once and in order, that no read was stale,
  * that no refused attempt has run, and that no reply was late. During a rolling restart, no attempt
  * may fail. With a database, each journal must have one history. It uses only the recorded history.
+ *
+ * <p>On the memory store both sides of a split continue, so after a {@code split} or {@code link}
+ * stale reads are only counted, and a write may end up in a merged or kept state. On a SQL store,
+ * either fails the drill.
  */
 public final class WorkerChecker {
 

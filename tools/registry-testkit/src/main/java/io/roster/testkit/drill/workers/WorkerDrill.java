@@ -17,7 +17,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Injects faults while clients write to journals and read them, then checks the history. */
+/**
+ * Injects faults while clients write to journals and read them, then checks the history.
+ *
+ * <p>Clients write to 40 declared workers and 24 with an id, and retry each write until it gets a
+ * reply. Faults come in random order, each after a recovery, and no node is set aside.
+ */
 public final class WorkerDrill {
 
   private static final int JOURNALS = 40;

@@ -10,6 +10,9 @@ import java.util.function.Consumer;
 /**
  * Takes a fleet of leases, each with a name, a lock and a watch, through restarts, kills and pauses
  * of three voters. The third is only paused, so that whatever a node leaks adds up there.
+ *
+ * <p>The leases last 15 s, and ten holders are replaced each second. The heap is measured when the
+ * recovery from a fault has ended.
  */
 public record FleetDrill(int leases, int faults) {
   private static final int LEASES_MAX = 20_000;

@@ -22,6 +22,11 @@ import java.util.stream.IntStream;
 /**
  * Kills, pauses or cuts off nodes while healthy programs outside the cluster hold leases.
  *
+ * <p>Two Java and two HTTP programs for each node hold names through leases of 10 s, and compete in
+ * pairs for a lock. Each node is watched for missing names, and {@code users.log} lists every loss.
+ * An HTTP holder counts as a leader until one time to live after it sent its last confirmed
+ * renewal, and a Java holder while {@code isAlive()}.
+ *
  * @param split a kill or pause uses only its number of nodes, and hits the last one
  * @param voters how many nodes vote, from the first one on; zero without a quorum
  * @param hold how long the fault lasts. A killed node is started again then

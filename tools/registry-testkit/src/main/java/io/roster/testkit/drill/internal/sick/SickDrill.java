@@ -19,6 +19,9 @@ import java.util.stream.IntStream;
 /**
  * Keeps one node sick, and times the requests to the others. The sick node is first Hazelcast's
  * youngest member, and then its master. Each must return by itself. Not thread-safe.
+ *
+ * <p>Clients of the other nodes register, lock, list, watch and call on a fixed schedule, so a
+ * stall counts as often as users would meet it. The clients' log lists every late request.
  */
 public final class SickDrill {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
