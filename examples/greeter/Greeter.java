@@ -10,7 +10,8 @@ import java.time.Duration;
 
 /** Joins the nodes of {@code roster cluster} with a named process, and calls it from outside. */
 public class Greeter {
-    public record Greet(String who, ReplyTo<String> reply) {}
+  // @start region=program
+  public record Greet(String who, ReplyTo<String> reply) {}
 
   void serve(ProcessContext self) {
     while (true) {
@@ -24,8 +25,7 @@ public class Greeter {
     return greeter.<String>call(reply -> new Greet(who, reply), timeout).orElseThrow();
   }
 
-  // @start region=program
-void main() throws Exception {
+  void main() throws Exception {
     RosterModule module = context -> context.message("greet", Greet.class);
     var options = NodeOptions.loopback("d").seeds("127.0.0.1:7002").withQuorum("a", "b", "c");
     try (var node = RosterNode.start(options, module)) {
