@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseSummary;
 import java.util.Iterator;
 import java.util.Map;
@@ -36,7 +37,7 @@ public final class LeaseDirectory implements LeaseSummary.Observer {
 
     default void moved(LeaseSummary lease) {}
 
-    default void ended(LeaseSummary lease, String reason) {}
+    default void ended(LeaseSummary lease, End end) {}
   }
 
   /** {@code onAdded} gets each change of the number of leases. */
@@ -102,14 +103,14 @@ public final class LeaseDirectory implements LeaseSummary.Observer {
   }
 
   @Override
-  public void ended(LeaseKey key, String reason) {
-    LeaseSummary lease = byKey.remove(key.shown());
+  public void ended(End end) {
+    LeaseSummary lease = byKey.remove(end.key().shown());
     if (lease != null) {
       lease.processes().forEach(byProcess::remove);
       hosted.addAndGet(-oneIfHosted(lease));
-      ends.incrementAndGet(EndCause.of(reason));
+      ends.incrementAndGet(end.cause());
       onAdded.accept(-1);
-      listener.ended(lease, reason);
+      listener.ended(lease, end);
     }
   }
 

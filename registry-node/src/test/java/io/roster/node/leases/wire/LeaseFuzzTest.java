@@ -12,6 +12,7 @@ import io.roster.net.wire.RegistryReply.Granted;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
+import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
@@ -74,7 +75,7 @@ class LeaseFuzzTest {
               new Delivered(KEY, 1, NameVersions.of(List.of(VERSION)), Optional.empty()),
               new Drop(KEY, 1, NAME.name(), VERSION, true),
               new Touch(KEY, 1, VERSION),
-              new End(KEY, "why", true, List.of(VERSION)),
+              new End(KEY, "why", true, List.of(VERSION), Optional.of(EndCause.LOST)),
               new Promised(KEY, TERM),
               new Query(KEY),
               new Synced(Optional.of(true)),

@@ -5,7 +5,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.common.internal.Inline;
 import io.roster.node.leases.internal.LeaseDirectory;
-import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseSummary;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
@@ -86,12 +86,12 @@ final class RegistryChanges
   }
 
   @Override
-  public void ended(LeaseSummary lease, String reason) {
-    switch (EndCause.of(reason)) {
+  public void ended(LeaseSummary lease, End end) {
+    switch (end.cause()) {
       case CLOSED -> add("lease", holderOf(lease), "closed", "");
       case EXPIRED -> add("lease", holderOf(lease), "expired", "");
       case OPERATOR -> add("lease", holderOf(lease), "ended", "by an operator");
-      case LOST -> add("lease", holderOf(lease), "ended", "because " + reason);
+      case LOST -> add("lease", holderOf(lease), "ended", "because " + end.reason());
     }
   }
 

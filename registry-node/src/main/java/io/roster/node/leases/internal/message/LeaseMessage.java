@@ -53,9 +53,19 @@ public sealed interface LeaseMessage {
    *
    * @param isFinal false only without a quorum, for an expiry that the holder does not know of. A
    *     host on the other side of a split then keeps the lease
+   * @param code empty from an older node, which sends only the {@code reason} in words
    */
-  record End(LeaseKey key, String reason, boolean isFinal, List<LeaseVersion> history)
-      implements LeaseMessage {}
+  record End(
+      LeaseKey key,
+      String reason,
+      boolean isFinal,
+      List<LeaseVersion> history,
+      Optional<EndCause> code)
+      implements LeaseMessage {
+    public EndCause cause() {
+      return code.orElseGet(() -> ReleasedTexts.causeOf(reason));
+    }
+  }
 
   /** The sender accepts no change of a lower term. */
   record Promised(LeaseKey key, LeaseTerm term) implements LeaseMessage {}

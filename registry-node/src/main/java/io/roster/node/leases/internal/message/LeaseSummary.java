@@ -18,6 +18,6 @@ public record LeaseSummary(
     default void changed(LeaseSummary lease) {}
 
     /** May be repeated, and may name an unknown lease. */
-    default void ended(LeaseKey key, String reason) {}
+    default void ended(LeaseMessage.End end) {}
   }
 }

@@ -61,6 +61,9 @@ import java.util.function.Consumer;
  *       reply. The higher term deposes the former host ({@link LeaseReplication}).
  * </ol>
  *
+ * <p>{@code docs/contributors/internals/leases.md} specifies it. A comment that says "Rule" marks
+ * the code of the rule with that name.
+ *
  * <p>Messages wait for the next tick, so a burst of requests shares frames and rounds.
  */
 public final class ClientLeases implements Machine<ClientLeaseInput, ClientLeaseEffect> {
@@ -102,12 +105,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     rounds = new LeaseRounds(peers, agenda, this::tryRecover);
     table = new NameRequests(effects::add, rounds, limits);
     hosted = new HostedLeases(peers, agenda, records, rounds, table, resources, effects::add);
-    replication =
-        new LeaseReplication(
-            peers,
-            agenda,
-            records,
-            key -> hosted.find(key).filter(HostedLease::isRunning).isPresent());
+    replication = new LeaseReplication(peers, agenda, records, hosted::isRunning);
     calls = new LeaseCalls(peers, effects::add);
     router = new LeaseRouter(peers, agenda, records, replication, rounds, hosted, calls);
     orphans = new LeaseOrphans(peers, agenda, records, hosted, rounds);
@@ -168,6 +166,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
 
   private void advance(long nowNanos) {
     if (!hosted.isEmpty() && !peers.mode().isLinear() && nowNanos - pulseNanos > LeaseTimes.PAUSE) {
+      // Rule PAUSED: renewals need no round here, so nothing else would reveal an adoption.
       hosted.paused();
       router.paused();
     }
@@ -399,7 +398,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
 
     @Override
     public void ended(End end) {
-      observer.ended(end.key(), end.reason());
+      observer.ended(end);
       hosted.ended(end);
       waits.ended(end.key());
     }

@@ -11,6 +11,7 @@ import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.net.wire.RegistryRequest.Settle;
 import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.ReleasedTexts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -129,7 +130,7 @@ final class HostedLease {
       return;
     }
     if (!record.lost.isEmpty()) {
-      writer.end("it lost " + record.lost, true);
+      writer.end(EndCause.LOST, "it lost " + record.lost, true);
       reply.accept(LeaseReplies.NOT_HERE);
       return;
     }
@@ -159,7 +160,9 @@ final class HostedLease {
       }
       ifStillHost(
           LeaseRounds.Outcome.CONFIRMED,
-          () -> writer.end(EndCause.NOT_RENEWED, peers.mode() == LeaseMode.QUORUM));
+          () ->
+              writer.end(
+                  EndCause.EXPIRED, ReleasedTexts.NOT_RENEWED, peers.mode() == LeaseMode.QUORUM));
     }
   }
 
@@ -169,10 +172,13 @@ final class HostedLease {
   }
 
   void exited(String reason) {
-    ifStillHost(LeaseRounds.Outcome.CONCLUSIVE, () -> writer.end(reason, true));
+    ifStillHost(LeaseRounds.Outcome.CONCLUSIVE, () -> writer.end(EndCause.LOST, reason, true));
   }
 
-  /** After a pause or a split, what looks like the lease's end can be its adoption elsewhere. */
+  /**
+   * Rule STILL_HOST: a round precedes the decision. After a pause or a split, what looks like the
+   * lease's end can be its adoption elsewhere.
+   */
   private void ifStillHost(LeaseRounds.Outcome needed, Runnable decision) {
     checks++;
     if (needed == LeaseRounds.Outcome.CONCLUSIVE) {

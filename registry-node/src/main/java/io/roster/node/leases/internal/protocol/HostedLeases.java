@@ -1,12 +1,13 @@
 package io.roster.node.leases.internal.protocol;
 
+import static io.roster.node.leases.internal.protocol.LeaseReplies.unavailable;
+
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Opened;
-import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest.Adopt;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
@@ -74,6 +75,10 @@ final class HostedLeases {
     return Optional.ofNullable(byProcess.get(process));
   }
 
+  boolean isRunning(LeaseKey key) {
+    return find(key).filter(HostedLease::isRunning).isPresent();
+  }
+
   boolean isEmpty() {
     return byKey.isEmpty();
   }
@@ -109,21 +114,14 @@ final class HostedLeases {
               lease.activate();
               var opened = new Opened(id, lease.writer.term.process());
               lease.writer.confirm(
-                  outcome ->
-                      reply.accept(
-                          outcome == LeaseRounds.Outcome.FAILED
-                              ? LeaseReplies.UNCONFIRMED
-                              : opened));
+                  LeaseReplies.afterRound(opened, LeaseReplies.UNCONFIRMED, reply));
             });
   }
 
   /** Continues a lease of an older node that is leaving. */
   void inherit(Adopt offer, Consumer<RegistryReply> reply) {
-    create(
-            offer.lease(),
-            TimeUnit.MILLISECONDS.toNanos(offer.ttlMillis()),
-            LeaseOrigin.UNKNOWN,
-            reply)
+    long ttlNanos = TimeUnit.MILLISECONDS.toNanos(offer.ttlMillis());
+    create(offer.lease(), ttlNanos, LeaseOrigin.UNKNOWN, reply)
         .ifPresent(
             lease -> {
               lease.writer.record.generation = offer.generation();
@@ -138,14 +136,13 @@ final class HostedLeases {
       String id, long ttlNanos, LeaseOrigin origin, Consumer<RegistryReply> onRefusal) {
     var key = LeaseKey.of(id);
     if (records.live(key).isPresent() || records.ended(key).filter(End::isFinal).isPresent()) {
-      onRefusal.accept(
-          new Failed(Problem.UNAVAILABLE, "this node has another record of the lease"));
+      onRefusal.accept(unavailable("this node has another record of the lease"));
       return Optional.empty();
     }
     return startProcess(onRefusal)
         .map(
             process -> {
-              var record = new LeaseRecord(key, ttlNanos, new LeaseTerm(0, process), peers.limits);
+              var record = new LeaseRecord(key, ttlNanos, new LeaseTerm(0, process));
               record.origin = origin;
               HostedLease lease = host(record, record.term());
               lease.id = id;
@@ -180,7 +177,10 @@ final class HostedLeases {
         .ifPresent(process -> bid(record, process, offer.term().vacated(), remaining, reply));
   }
 
-  /** No node knows the last renewal, unless there has been none since an earlier adoption. */
+  /**
+   * Rule FULL_TIME: the time to live starts again, because no node knows the last renewal, unless
+   * there has been none since an earlier adoption.
+   */
   private long remainingNanos(LeaseRecord record) {
     return record.ttlNanos - Math.max(0, record.idleNanos(agenda.now()));
   }
@@ -188,14 +188,13 @@ final class HostedLeases {
   private Optional<Pid> startProcess(Consumer<RegistryReply> onRefusal) {
     if (isLeaving || !peers.holdsQuorum()) {
       onRefusal.accept(isLeaving ? LeaseReplies.LEAVING : LeaseReplies.NO_QUORUM);
-    } else {
-      Optional<Pid> process = resources.startProcess();
-      if (process.isPresent()) {
-        return process;
-      }
-      onRefusal.accept(new Failed(Problem.FULL, "the node cannot start another process"));
+      return Optional.empty();
     }
-    return Optional.empty();
+    Optional<Pid> process = resources.startProcess();
+    if (process.isEmpty()) {
+      onRefusal.accept(LeaseReplies.noRoom("the node cannot start another process"));
+    }
+    return process;
   }
 
   /** Renewals wait for the bid, and the bid for its turn. */
@@ -230,7 +229,11 @@ final class HostedLeases {
     rounds.confirm(_ -> rounds.confirm(_ -> bids.giveBack(weight)));
   }
 
-  /** The first round collects the latest record, and the second stores it under the new term. */
+  /**
+   * Rule COLLECT: the first round brings every confirmed change, because majorities overlap. Rule
+   * STORE: the second spreads the result under the new term, so no later adopter prefers another
+   * record.
+   */
   private void confirmBid(
       HostedLease lease, LongSupplier remainingNanos, Consumer<RegistryReply> reply) {
     Runnable serve =
@@ -299,17 +302,12 @@ final class HostedLeases {
           case ExitReason.NameConflict conflict -> "it lost " + conflict.name() + " in a conflict";
           default -> "its process exited with " + reason;
         };
-    find(process)
-        .ifPresent(
-            lease -> {
-              // The stop of a leaving node can follow a lease that has just moved here.
-              if (reason instanceof ExitReason.QuorumLost
-                  || reason instanceof ExitReason.NodeLeaving) {
-                resign(lease);
-              } else {
-                lease.exited(why);
-              }
-            });
+    // The stop of a leaving node can follow a lease that has just moved here.
+    if (reason instanceof ExitReason.QuorumLost || reason instanceof ExitReason.NodeLeaving) {
+      find(process).ifPresent(this::resign);
+    } else {
+      find(process).ifPresent(lease -> lease.exited(why));
+    }
   }
 
   void paused() {

@@ -8,9 +8,6 @@ import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryWire;
 import io.roster.node.leases.internal.message.LeaseMessage;
-import io.roster.node.leases.internal.message.LeaseMessage.Call;
-import io.roster.node.leases.internal.message.LeaseTerm;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -28,16 +25,8 @@ final class LeaseCalls {
     pending = new PendingRequests<>(peers.self.incarnation() * 0x9e3779b97f4a7c15L);
   }
 
-  /** Returns the id for {@link #abandon}. The node must be linked. */
-  long call(
-      NodeId node,
-      OfLease request,
-      long since,
-      Optional<LeaseTerm> term,
-      Consumer<RegistryReply> then) {
-    if (!peers.isOld(node)) {
-      return send(node, id -> new Call(id, request, since, term), then);
-    }
+  /** For a linked node without records. Like {@link #send}, it returns the id of the call. */
+  long sendToOld(NodeId node, OfLease request, Consumer<RegistryReply> then) {
     long id = pending.add(node, () -> noReply(node), then);
     effects.accept(new ClientLeaseEffect.SendToOld(node, new RegistryWire.Forwarded(id, request)));
     return id;

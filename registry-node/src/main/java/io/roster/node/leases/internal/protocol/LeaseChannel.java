@@ -140,7 +140,10 @@ final class LeaseChannel {
     add(copy);
   }
 
-  /** Whether the two records of the lease may differ, even after a round that the peer has seen. */
+  /**
+   * Rule TRANSFER: the peer does not count for this lease, because the two records may differ even
+   * after a round that it has seen.
+   */
   boolean isTransferring(LeaseKey key) {
     return downloads.isActive(key) || uploads.isActive(key) || uploaded.containsKey(key);
   }

@@ -6,8 +6,10 @@ import io.roster.core.identity.Pid;
 import io.roster.node.common.internal.EndedShare;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.common.internal.RecentMap;
+import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
+import io.roster.node.leases.internal.message.ReleasedTexts;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -79,7 +81,8 @@ final class LeaseEnds {
   }
 
   private static End bare(LeaseKey key) {
-    return new End(key, "it has expired, or was closed", true, List.of());
+    String reason = ReleasedTexts.EXPIRED + ", or was closed";
+    return new End(key, reason, true, List.of(), Optional.of(EndCause.EXPIRED));
   }
 
   /** Omits the bare keys. A node that has such a lease sends its record, and gets the end then. */

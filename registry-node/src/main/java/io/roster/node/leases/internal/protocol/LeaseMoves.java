@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Opened;
 import io.roster.net.wire.RegistryReply.Problem;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -134,17 +134,16 @@ final class LeaseMoves {
       } else if (id != null && peers.isOld(node)) {
         offerToOld(node, id);
       } else {
-        var _ =
-            calls.send(
-                node,
-                call -> new Offer(call, record.key, term, lease.remainingNanos()),
-                reply -> {
-                  if (reply instanceof Opened(_, Pid successor)) {
-                    stop(new ExitReason.Moved(successor));
-                  } else {
-                    offer();
-                  }
-                });
+        calls.send(
+            node,
+            call -> new Offer(call, record.key, term, lease.remainingNanos()),
+            reply -> {
+              if (reply instanceof Opened(_, Pid successor)) {
+                stop(new ExitReason.Moved(successor));
+              } else {
+                offer();
+              }
+            });
       }
     }
 
@@ -157,30 +156,18 @@ final class LeaseMoves {
       var offer =
           new Adopt(
               id, term.process(), ttlMillis, lease.remainingNanos(), record.generation, holdings);
-      var _ =
-          calls.call(
-              node,
-              offer,
-              LeaseRouter.ALWAYS,
-              Optional.empty(),
-              reply -> {
-                if (reply instanceof Opened(_, Pid successor)) {
-                  record.movedTo = node;
-                  var _ =
-                      calls.call(
-                          node,
-                          new Settle(id),
-                          LeaseRouter.ALWAYS,
-                          Optional.empty(),
-                          _ -> stop(new ExitReason.Moved(successor)));
-                } else if (reply instanceof Failed failed && failed.problem() == Problem.UNKNOWN) {
-                  stop(
-                      ExitReason
-                          .shutdown()); // that node may have the lease, and two nodes must not
-                } else {
-                  offer();
-                }
-              });
+      calls.sendToOld(node, offer, reply -> answeredByOld(node, id, reply));
+    }
+
+    private void answeredByOld(NodeId node, String id, RegistryReply reply) {
+      if (reply instanceof Opened(_, Pid successor)) {
+        record.movedTo = node;
+        calls.sendToOld(node, new Settle(id), _ -> stop(new ExitReason.Moved(successor)));
+      } else if (reply instanceof Failed failed && failed.problem() == Problem.UNKNOWN) {
+        stop(ExitReason.shutdown()); // that node may have the lease, and two nodes must not
+      } else {
+        offer();
+      }
     }
 
     private void stop(ExitReason reason) {

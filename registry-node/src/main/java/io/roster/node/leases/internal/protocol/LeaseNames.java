@@ -1,5 +1,7 @@
 package io.roster.node.leases.internal.protocol;
 
+import static io.roster.node.leases.internal.protocol.LeaseReplies.unavailable;
+
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.pace.Agenda;
@@ -8,23 +10,24 @@ import io.roster.core.naming.Registration;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Granted;
-import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryReply.Taken;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.net.wire.RegistryRequest.Holding;
 import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.table.NameSet;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Grants, updates and releases the names and locks of a lease on its host, one change per name at a
@@ -45,23 +48,50 @@ final class LeaseNames {
   private final Agenda agenda;
   private final Consumer<ProcessName> onLost;
 
-  /** The names that the process has claimed. */
-  private final NameSet claimed = new NameSet();
+  /** The names that are neither absent nor at rest. Only {@link #set} moves a name in or out. */
+  private final Map<ProcessName, Entry> entries = new LinkedHashMap<>();
 
-  /** The names that it has yet to take over from an earlier process. */
-  private final Map<ProcessName, Missing> missing = new LinkedHashMap<>();
-
-  /** The names with a registration under way, and the changes that wait for it. */
-  private final Map<ProcessName, List<Runnable>> busy = new HashMap<>();
+  /** Nearly all names are {@link State#CLAIMED}, so those are packed, without an object each. */
+  private final NameSet atRest = new NameSet();
 
   private final List<Runnable> awaitingRestore = new ArrayList<>();
   private final BooleanSupplier restorer = this::restoreNext;
   private int deferred;
-  private int acquiring;
+  private int missing;
   private int failedRestores;
   private boolean isBackingOff;
 
-  private record Missing(Mode mode, long token, Map<String, String> metadata) {}
+  /** Where a name stands between the lease's record and the claims of this term's process. */
+  enum State {
+    ABSENT,
+    /** A registration is under way for a name that the lease does not have, or no longer has. */
+    REGISTERING,
+    CLAIMED,
+    /** Its claim is getting other metadata. */
+    UPDATING,
+    /** The process has yet to take it over from an earlier one. */
+    MISSING,
+    RESTORING;
+
+    /** Whether a registration is under way, for which further changes of the name wait. */
+    boolean isBusy() {
+      return this == REGISTERING || this == UPDATING || this == RESTORING;
+    }
+
+    boolean isMissing() {
+      return this == MISSING || this == RESTORING;
+    }
+  }
+
+  private static final class Entry {
+    final List<Runnable> waiting = new ArrayList<>(0);
+    State state = State.ABSENT;
+
+    /** Present while the name is missing. */
+    @Nullable Takeover takeover;
+  }
+
+  private record Takeover(Mode mode, long token, Map<String, String> metadata) {}
 
   /** {@code onLost} gets a name of the record that another process has taken. */
   LeaseNames(
@@ -79,25 +109,55 @@ final class LeaseNames {
     process = writer.term.process();
   }
 
+  private State state(ProcessName name) {
+    Entry entry = entries.get(name);
+    return entry != null ? entry.state : atRest.contains(name) ? State.CLAIMED : State.ABSENT;
+  }
+
+  private Entry set(ProcessName name, State next) {
+    Entry entry = entries.computeIfAbsent(name, _ -> new Entry());
+    missing += Boolean.compare(next.isMissing(), entry.state.isMissing());
+    entry.state = next;
+    entry.takeover = next.isMissing() ? entry.takeover : null;
+    if (next == State.CLAIMED) {
+      atRest.add(name);
+    } else {
+      atRest.remove(name);
+    }
+    if (next == State.CLAIMED || next == State.ABSENT) {
+      entries.remove(name);
+    }
+    return entry;
+  }
+
+  private Stream<ProcessName> all() {
+    return Stream.concat(atRest.stream(), List.copyOf(entries.keySet()).stream());
+  }
+
+  private Optional<Takeover> takeover(ProcessName name) {
+    return Optional.ofNullable(entries.get(name)).map(it -> it.takeover);
+  }
+
   boolean isClaimed(ProcessName name) {
-    return claimed.contains(name);
+    State state = state(name);
+    return state == State.CLAIMED || state == State.UPDATING;
   }
 
   /** Whether the record has every name that the lease has or may get, and every update. */
   boolean isSettled() {
-    return busy.keySet().stream()
-            .allMatch(name -> record.names.containsKey(name) && !isClaimed(name))
-        && record.names.keySet().containsAll(missing.keySet());
+    return entries.keySet().stream().allMatch(it -> record.names.containsKey(it) && !isClaimed(it));
   }
 
   /** Fails if the name was released after the version {@code since}. */
   void change(Change change, long since, Consumer<RegistryReply> reply) {
     ProcessName name = LeasedName.of(change);
-    List<Runnable> waiting = busy.get(name);
+    Entry entry = entries.get(name);
+    List<Runnable> waiting = entry != null && entry.state.isBusy() ? entry.waiting : null;
     if (writer.isOver()) {
       reply.accept(LeaseReplies.NOT_HERE);
     } else if (change.generation() < record.generation) {
-      reply.accept(new Failed(Problem.UNAVAILABLE, "a later request came first"));
+      // Rule GENERATION: the holder has given this copy up, and may have undone it since.
+      reply.accept(unavailable("a later request came first"));
     } else if (writer.isReleasedAfter(name, since)) {
       reply.accept(LeaseReplies.CANCELLED);
     } else if (waiting != null && deferred >= DEFERRED_MAX) {
@@ -128,24 +188,23 @@ final class LeaseNames {
       boolean isOutOfTurn,
       Consumer<RegistryReply> reply) {
     LeasedName held = record.names.get(name);
-    if (held != null && isClaimed(name)) {
+    State state = state(name);
+    if (held != null && state == State.CLAIMED) {
       repeat(held, metadata, reply);
-    } else if (held != null || isClaimed(name) || missing.containsKey(name)) {
-      Optional.ofNullable(missing.get(name)).ifPresent(it -> restore(name, it)); // out of turn
+    } else if (held != null || state != State.ABSENT) {
+      takeover(name).ifPresent(it -> restore(name, it)); // out of turn
       reply.accept(LeaseReplies.NOT_HERE); // until it is restored
-    } else if (claimed.size() + missing.size() + acquiring >= NAMES_MAX) {
+    } else if (atRest.size() + entries.size() >= NAMES_MAX) {
       reply.accept(LeaseReplies.limit(NAMES_MAX, "names and locks of a lease"));
     } else if (isOutOfTurn) {
       writer.refuse(new Taken(process), reply); // the sender fills in the owner
     } else if (admit(name, metadata, reply)) {
-      acquiring++;
       int pauses = writer.pauses();
       register(
           name,
           metadata,
           new Mode.Unique(),
           result -> {
-            acquiring--;
             if (writer.isOver() || writer.pauses() != pauses) {
               table.unregister(name, process);
               reply.accept(LeaseReplies.NOT_HERE);
@@ -166,30 +225,19 @@ final class LeaseNames {
 
   private void repeat(
       LeasedName held, Map<String, String> metadata, Consumer<RegistryReply> reply) {
-    if (!held.metadata().equals(metadata)) {
-      update(held, metadata, reply);
-      return;
-    }
-    if (writer.mayMeetRelease(held)) {
-      writer.grant(held.name(), held.token(), held.since(), metadata);
-    }
-    writer.replyWhenConfirmed(new Granted(held.token()), reply);
-  }
-
-  /** Like a registration, it changes the claim and then the record. The token stays. */
-  private void update(
-      LeasedName held, Map<String, String> metadata, Consumer<RegistryReply> reply) {
     ProcessName name = held.name();
-    if (!admit(name, metadata, reply)) {
-      return;
+    if (held.metadata().equals(metadata)) {
+      if (writer.mayMeetRelease(held)) {
+        writer.grant(name, held.token(), held.since(), metadata);
+      }
+      writer.replyWhenConfirmed(new Granted(held.token()), reply);
+    } else if (admit(name, metadata, reply)) {
+      register(
+          name, metadata, new Mode.Update(), it -> updated(name, metadata, it.result(), reply));
     }
-    register(
-        name,
-        metadata,
-        new Mode.Update(),
-        result -> updated(name, metadata, result.result(), reply));
   }
 
+  /** Like a registration, an update changes the claim and then the record. The token stays. */
   private void updated(
       ProcessName name,
       Map<String, String> metadata,
@@ -204,9 +252,7 @@ final class LeaseNames {
     } else {
       reply.accept(
           result instanceof Registration.Refused(_, String why)
-              ? new Failed(
-                  why.startsWith(Mode.Update.UNSUPPORTED) ? Problem.INVALID : Problem.UNAVAILABLE,
-                  why)
+              ? new Failed(ReleasedTexts.problemOfUpdate(why), why)
               : LeaseReplies.NOT_HERE);
     }
   }
@@ -218,19 +264,17 @@ final class LeaseNames {
       Consumer<RegistryReply> reply) {
     Optional<Claim> claim = ownClaim(result);
     if (claim.isPresent()) {
-      claimed.add(name);
-      missing.remove(name);
+      set(name, State.CLAIMED);
+      // Rule CLAIM_FIRST: the name table has excluded all rivals, so a record needs no arbiter.
       writer.grant(name, claim.get().epoch(), claim.get().since(), metadata);
       writer.replyWhenConfirmed(new Granted(claim.get().epoch()), reply);
       return;
     }
     switch (result.result()) {
       case Registration.AlreadyRegistered(_, Pid owner) -> writer.refuse(new Taken(owner), reply);
-      case Registration.Refused(_, String why) ->
-          reply.accept(new Failed(Problem.UNAVAILABLE, why));
+      case Registration.Refused(_, String why) -> reply.accept(unavailable(why));
       // The node withdraws the claim of a local process.
-      case Registration.Unknown(_, String why) ->
-          reply.accept(new Failed(Problem.UNAVAILABLE, why));
+      case Registration.Unknown(_, String why) -> reply.accept(unavailable(why));
       case Registration.Registered _, Registration.NotAlive _ ->
           reply.accept(LeaseReplies.NOT_HERE);
     }
@@ -245,12 +289,8 @@ final class LeaseNames {
   }
 
   private Optional<Claim> ownClaim(ClientLeaseInput.Registered result) {
-    return result
-        .holder()
-        .filter(
-            claim ->
-                claim.owner().equals(process)
-                    && result.result() instanceof Registration.Registered);
+    boolean isRegistered = result.result() instanceof Registration.Registered;
+    return result.holder().filter(claim -> isRegistered && claim.owner().equals(process));
   }
 
   void release(ProcessName name, boolean isLost) {
@@ -261,30 +301,30 @@ final class LeaseNames {
 
   /** Makes the claims follow the record, after an adoption or a merge. */
   void reconcile() {
-    claimed.stream().filter(name -> !record.names.containsKey(name)).forEach(this::forget);
-    missing
-        .entrySet()
-        .removeIf(it -> isInRecord(it.getValue()) && !record.names.containsKey(it.getKey()));
+    all().filter(it -> !record.names.containsKey(it) && !isInherited(it)).forEach(this::forget);
     for (LeasedName name : record.names.values()) {
       if (!isClaimed(name.name())) {
-        missing.put(
-            name.name(),
-            new Missing(
-                new Mode.Restore(name.reservation(process)), name.token(), name.metadata()));
+        var mode = new Mode.Restore(name.reservation(process));
+        miss(name.name(), new Takeover(mode, name.token(), name.metadata()));
       }
     }
     restoreMore();
   }
 
-  private static boolean isInRecord(Missing name) {
-    return name.mode instanceof Mode.Restore;
+  private void miss(ProcessName name, Takeover takeover) {
+    set(name, state(name).isBusy() ? State.RESTORING : State.MISSING).takeover = takeover;
+  }
+
+  /** Such a name enters the record only when it is claimed. */
+  private boolean isInherited(ProcessName name) {
+    return takeover(name).filter(it -> it.mode instanceof Mode.Transfer).isPresent();
   }
 
   /** Takes over the names of a lease on an older node, which has no record. */
   void inherit(Pid from, List<Holding> holdings) {
     for (Holding holding : holdings) {
       var name = new ProcessName(holding.name());
-      missing.put(name, new Missing(new Mode.Transfer(from), holding.token(), Map.of()));
+      miss(name, new Takeover(new Mode.Transfer(from), holding.token(), Map.of()));
     }
     restoreMore();
   }
@@ -296,12 +336,12 @@ final class LeaseNames {
   }
 
   private void restoreMore() {
-    if (missing.isEmpty() && !awaitingRestore.isEmpty()) {
+    if (missing == 0 && !awaitingRestore.isEmpty()) {
       var tasks = List.copyOf(awaitingRestore);
       awaitingRestore.clear();
       tasks.forEach(Runnable::run);
     }
-    if (!missing.isEmpty()) {
+    if (missing > 0) {
       table.restoreInTurn(restorer);
     }
   }
@@ -310,12 +350,12 @@ final class LeaseNames {
     if (isBackingOff) {
       return false;
     }
-    var next = missing.entrySet().stream().filter(it -> !busy.containsKey(it.getKey())).findFirst();
-    next.ifPresent(it -> restore(it.getKey(), it.getValue()));
+    var next = entries.keySet().stream().filter(it -> state(it) == State.MISSING).findFirst();
+    next.ifPresent(name -> restore(name, takeover(name).orElseThrow()));
     return next.isPresent();
   }
 
-  private void restore(ProcessName name, Missing wanted) {
+  private void restore(ProcessName name, Takeover wanted) {
     Runnable done = table.startRestoring(LeasedName.bytes(name.value(), wanted.metadata));
     register(
         name,
@@ -340,37 +380,32 @@ final class LeaseNames {
   }
 
   private void restored(ProcessName name, ClientLeaseInput.Registered result) {
-    Missing wanted = missing.get(name);
+    Takeover wanted = takeover(name).orElse(null);
     Optional<Claim> claim = ownClaim(result);
     if (wanted == null) {
       table.unregister(name, process);
     } else if (claim.isPresent()) {
       failedRestores = 0;
-      missing.remove(name);
-      claimed.add(name);
-      if (!isInRecord(wanted)) {
+      set(name, State.CLAIMED);
+      if (wanted.mode instanceof Mode.Transfer) {
+        Claim own = claim.get();
         writer.put(
-            new LeasedName(
-                name,
-                wanted.token,
-                claim.get().since(),
-                claim.get().metadata(),
-                record.nextVersion()));
+            new LeasedName(name, wanted.token, own.since(), own.metadata(), record.nextVersion()));
       } else if (!claim.get().metadata().equals(wanted.metadata)) {
         // A merge has changed the record meanwhile.
         Optional.ofNullable(record.names.get(name)).ifPresent(it -> table.reserve(it, process));
       }
     } else if (isLost(wanted, result)) {
-      missing.remove(name);
+      clear(name);
       onLost.accept(name);
     } else {
-      missing.remove(name);
-      missing.put(name, wanted); // behind the others
+      clear(name);
+      miss(name, wanted); // behind the others
       backOff();
     }
   }
 
-  private static boolean isLost(Missing wanted, ClientLeaseInput.Registered result) {
+  private static boolean isLost(Takeover wanted, ClientLeaseInput.Registered result) {
     return wanted.mode instanceof Mode.Transfer(Pid from)
         ? result.holder().filter(claim -> claim.owner().equals(from)).isEmpty()
         : result.result() instanceof Registration.AlreadyRegistered;
@@ -381,16 +416,20 @@ final class LeaseNames {
       Map<String, String> metadata,
       Mode mode,
       Consumer<ClientLeaseInput.Registered> then) {
-    var waiting = new ArrayList<Runnable>(0);
-    busy.put(name, waiting);
+    State busy = mode instanceof Mode.Update ? State.UPDATING : State.RESTORING;
+    Entry entry = set(name, mode instanceof Mode.Unique ? State.REGISTERING : busy);
     table.register(
         name,
         process,
         metadata,
         mode,
         result -> {
+          var waiting = List.copyOf(entry.waiting);
+          entry.waiting.clear();
+          // A merge or the end of the term may have changed the state meanwhile.
+          State idle = entry.state == State.UPDATING ? State.CLAIMED : State.ABSENT;
+          set(name, entry.state.isMissing() ? State.MISSING : idle);
           then.accept(result);
-          busy.remove(name);
           deferred -= waiting.size();
           waiting.forEach(Runnable::run);
           restoreMore();
@@ -399,21 +438,24 @@ final class LeaseNames {
 
   /** Drops the claims of a lease that is about to end. Its record still reserves the names. */
   void withdraw() {
-    claimed.stream().forEach(name -> table.unregister(name, process));
-    claimed.clear();
+    all().filter(this::isClaimed).forEach(this::forget);
   }
 
   private void forget(ProcessName name) {
-    missing.remove(name);
-    if (claimed.remove(name)) {
+    if (isClaimed(name)) {
       table.unregister(name, process);
     }
+    clear(name);
+  }
+
+  private void clear(ProcessName name) {
+    set(name, state(name).isBusy() ? State.REGISTERING : State.ABSENT);
   }
 
   /** Call it when the term is over. The exit of the process releases the claims. */
   void close() {
-    claimed.clear();
-    missing.clear();
+    atRest.clear();
+    all().forEach(this::clear);
     restoreMore();
   }
 }

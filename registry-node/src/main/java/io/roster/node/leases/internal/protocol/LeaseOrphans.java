@@ -1,12 +1,15 @@
 package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.internal.pace.Agenda;
+import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.leases.internal.message.ReleasedTexts;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Handles the leases whose host is gone, and that no renewal brings to another node. With a quorum,
@@ -92,8 +95,8 @@ final class LeaseOrphans {
         hosted.adopt(record);
       }
     } else if (!peers.mode().hasFailover() || nanos >= record.ttlNanos) {
-      records.apply(
-          new End(record.key, "it has expired, or its node has failed", false, record.history()));
+      var code = Optional.of(EndCause.EXPIRED);
+      records.apply(new End(record.key, ReleasedTexts.ORPHANED, false, record.history(), code));
     }
   }
 }

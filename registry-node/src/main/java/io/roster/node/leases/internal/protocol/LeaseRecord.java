@@ -51,18 +51,14 @@ final class LeaseRecord {
 
   private LeaseHistory history;
 
-  private final ProtocolLimits limits;
-
-  LeaseRecord(LeaseKey key, long ttlNanos, LeaseTerm term, ProtocolLimits limits) {
-    this.limits = limits;
+  LeaseRecord(LeaseKey key, long ttlNanos, LeaseTerm term) {
     this.key = key;
     this.ttlNanos = ttlNanos;
     promised = term;
     history = new LeaseHistory(List.of(new LeaseVersion(term, 0)));
   }
 
-  LeaseRecord(Copy copy, List<LeasedName> copied, long nowNanos, ProtocolLimits limits) {
-    this.limits = limits;
+  LeaseRecord(Copy copy, List<LeasedName> copied, long nowNanos) {
     key = copy.key();
     ttlNanos = copy.ttlNanos();
     promised = copy.promised();
@@ -100,7 +96,7 @@ final class LeaseRecord {
     history.advance(version);
   }
 
-  void prune(boolean isLinear) {
+  void prune(boolean isLinear, ProtocolLimits limits) {
     history.prune(
         isLinear,
         term -> names.values().stream().anyMatch(it -> it.version().term().equals(term)),
@@ -158,7 +154,10 @@ final class LeaseRecord {
         : !includes(other.history().getLast()) || !includesChanges(other.history());
   }
 
-  /** With a quorum, the latest record has every change that was confirmed, and no other counts. */
+  /**
+   * Rule LATEST: with a quorum, the latest record has every change that was confirmed, and no other
+   * counts.
+   */
   void replaceWith(LeaseRecord newer) {
     history = new LeaseHistory(newer.history());
     names.clear();
@@ -169,8 +168,8 @@ final class LeaseRecord {
   }
 
   /**
-   * Without a quorum, both sides of a split confirm changes. A name stays unless one side has seen
-   * its grant and released it.
+   * Rule JOIN: without a quorum, both sides of a split confirm changes. A name stays unless one
+   * side has seen its grant and released it.
    */
   void join(LeaseRecord other) {
     names.values().removeIf(mine -> other.includes(mine.version()) && !other.has(mine));

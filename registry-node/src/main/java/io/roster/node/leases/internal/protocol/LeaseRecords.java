@@ -6,9 +6,9 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.EndedShare;
 import io.roster.node.common.internal.RecentMap;
+import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseHistory;
 import io.roster.node.leases.internal.message.LeaseKey;
-import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseMessage.Drop;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
@@ -72,11 +72,6 @@ final class LeaseRecords {
     ends = new LeaseEnds(peers.limits, process -> tell(process, Standing.FORGOTTEN));
   }
 
-  /** The record that another node has sent. It is not added. */
-  LeaseRecord read(Copy copy, List<LeasedName> names, long nowNanos) {
-    return new LeaseRecord(copy, names, nowNanos, peers.limits);
-  }
-
   void listen(Listener only) {
     listener = only;
   }
@@ -110,7 +105,7 @@ final class LeaseRecords {
     ends.remove(record.key);
     record.lossesBefore = ends.losses();
     live.put(record.key, record);
-    record.prune(peers.mode().isLinear());
+    record.prune(peers.mode().isLinear(), peers.limits);
     tell(record.term().process(), Standing.HOST);
     retireFormer(record, record.processes());
     reserveAll(record);
@@ -123,7 +118,7 @@ final class LeaseRecords {
     Pid process = record.term().process();
     List<Pid> earlier = record.processes();
     change.run();
-    record.prune(peers.mode().isLinear());
+    record.prune(peers.mode().isLinear(), peers.limits);
     List<Pid> later = record.processes();
     retireFormer(record, List.of(process));
     retireFormer(record, later.stream().filter(it -> !earlier.contains(it)).toList());
@@ -137,10 +132,9 @@ final class LeaseRecords {
 
   private void reserveAll(LeaseRecord record) {
     Pid process = record.term().process();
-    record
-        .names
-        .values()
-        .forEach(name -> toNames(new NamesInput.Reserve(name.reservation(process))));
+    for (LeasedName name : record.names.values()) {
+      toNames(new NamesInput.Reserve(name.reservation(process)));
+    }
   }
 
   private void unreserveUnlessKept(LeasedName name, @Nullable LeasedName now, Pid process) {
@@ -175,6 +169,9 @@ final class LeaseRecords {
     listener.changed(record);
   }
 
+  /**
+   * Rule RESERVE: each node that has the grant refuses rivals, so the host's death frees nothing.
+   */
   void apply(LeaseRecord record, Grant grant) {
     Pid process = record.term().process();
     LeasedName before = record.names.get(grant.name().name());
@@ -220,9 +217,9 @@ final class LeaseRecords {
   }
 
   /** Ends a lease, which this node need not know, and tells the others. */
-  void end(LeaseKey key, String reason, boolean isFinal) {
+  void end(LeaseKey key, EndCause cause, String reason, boolean isFinal) {
     var history = live(key).map(LeaseRecord::history).or(() -> ended(key).map(End::history));
-    var end = new End(key, reason, isFinal, history.orElse(List.of()));
+    var end = new End(key, reason, isFinal, history.orElse(List.of()), Optional.of(cause));
     apply(end);
     peers.broadcast(end);
   }

@@ -6,6 +6,7 @@ import com.google.common.collect.Multiset;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.RecentMap;
+import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseMessage.Drop;
@@ -19,6 +20,7 @@ import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeaseVersion;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.NameVersions;
+import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.leases.internal.transfer.NameUploads;
 import java.util.Collection;
 import java.util.List;
@@ -28,12 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Merges what other nodes say into the records, and tells them what they have missed.
- *
- * <p>A node that hears of a higher term or an end tells the former host at once. That message
- * precedes its next {@code LeaseMessage.Seen}, so the former host confirms nothing with its help.
- */
+/** Merges what other nodes say into the records, and tells them what they have missed. */
 final class LeaseReplication {
   /** A new session sends a smaller record whole, which costs less than a request for its names. */
   private static final int SMALL_BYTES = 1_024;
@@ -158,6 +155,7 @@ final class LeaseReplication {
         .ifPresent(record -> record.changed(touch.version(), touch.generation()));
   }
 
+  /** Rule PROMISE: a lower term changes nothing, so what this node has told a bidder stays true. */
   private Optional<LeaseRecord> accepting(LeaseKey key, LeaseVersion version) {
     return records
         .live(key)
@@ -168,6 +166,10 @@ final class LeaseReplication {
     records.live(key).ifPresent(record -> raise(record, term, from));
   }
 
+  /**
+   * Rule OBJECT: the former host hears of the higher term before this node's next {@code Seen}, so
+   * it confirms nothing more with this node's help.
+   */
   private void raise(LeaseRecord record, LeaseTerm term, NodeId source) {
     if (term.isAfter(record.promised)) {
       if (!record.promised.node().equals(source)) {
@@ -202,7 +204,7 @@ final class LeaseReplication {
 
   /** Returns false if it needs the names, and has not got them. */
   private boolean take(NodeId from, Copy copy, List<LeasedName> names, boolean hasNames) {
-    var theirs = records.read(copy, names, agenda.now());
+    var theirs = new LeaseRecord(copy, names, agenda.now());
     Optional<LeaseRecord> mine = records.live(copy.key());
     Optional<End> end = records.ended(copy.key());
     if (mine.isPresent()) {
@@ -215,10 +217,9 @@ final class LeaseReplication {
     } else if (end.isPresent() && !(copy.isHosted() && undoes(theirs, end.get()))) {
       peers.send(from, end.get());
     } else if (theirs.term().node().equals(peers.self)) {
-      records.end(
-          copy.key(),
-          "it has expired",
-          peers.mode() == LeaseMode.QUORUM); // so long ago that it is forgotten
+      // It has ended here so long ago that it is forgotten.
+      boolean isFinal = peers.mode() == LeaseMode.QUORUM;
+      records.end(copy.key(), EndCause.EXPIRED, ReleasedTexts.EXPIRED, isFinal);
     } else if (from.equals(copy.promised().node())
         || queries.contains(copy.key())
         || !hasSynced(theirs.term().node())) {
@@ -246,7 +247,7 @@ final class LeaseReplication {
     boolean isLinear = peers.mode().isLinear();
     if (!isLinear && mine.isTooFarBehind(theirs) && isHosted.test(mine.key)) {
       // The holder must learn that it may have lost a name.
-      records.end(mine.key, "it was changed on both sides of a long split", true);
+      records.end(mine.key, EndCause.LOST, "it was changed on both sides of a long split", true);
       return;
     }
     boolean isFromHost = from.equals(theirs.promised.node());
@@ -258,6 +259,7 @@ final class LeaseReplication {
       records.update(mine, isLinear ? () -> mine.replaceWith(theirs) : () -> mine.join(theirs));
     }
     if (isFromHost && (mine.promised.isAfter(theirs.promised) || theirs.lacks(mine, isLinear))) {
+      // Rule COLLECT: this precedes the Seen, so a bidder has the latest record of its round.
       sendCopy(from, mine);
     }
     if (isNews && !isLinear && mine.term().isAfter(theirs.term())) {
@@ -285,12 +287,13 @@ final class LeaseReplication {
       if (host.equals(peers.self)) {
         peers.broadcast(end); // its sender may not reach all nodes that have the record
       } else if (!host.equals(from)) {
-        peers.send(host, end);
+        peers.send(host, end); // Rule OBJECT, as for a higher term
       }
       records.apply(end);
     } else if (isHosted.test(end.key())) {
       if (!record.get().includesChanges(end.history())) {
-        records.end(end.key(), "it has expired on the other side of a split", true);
+        String reason = ReleasedTexts.EXPIRED + " on the other side of a split";
+        records.end(end.key(), EndCause.EXPIRED, reason, true);
       }
     } else if (isHost(from, record.get(), end)
         || (isBidding(record.get()) && !peers.isAside(from))) {
@@ -314,8 +317,6 @@ final class LeaseReplication {
   }
 
   private void sendCopy(NodeId to, LeaseRecord record) {
-    peers
-        .channel(to)
-        .ifPresent(channel -> records.send(record, isHosted.test(record.key), List.of(channel)));
+    peers.channel(to).ifPresent(it -> records.send(record, isHosted.test(record.key), List.of(it)));
   }
 }

@@ -5,8 +5,11 @@ import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryReply.Elsewhere;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.node.leases.internal.message.ReleasedTexts;
+import io.roster.node.leases.internal.protocol.LeaseRounds.Outcome;
 import io.roster.node.names.internal.gate.NameGate;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The replies that several parts of the protocol give. */
 final class LeaseReplies {
@@ -14,13 +17,21 @@ final class LeaseReplies {
   static final RegistryReply NOT_HERE = new Elsewhere(Optional.empty());
 
   static final RegistryReply DONE = new Done();
-  static final Failed NO_QUORUM = new Failed(Problem.UNAVAILABLE, NameGate.NO_QUORUM);
-  static final Failed LEAVING = new Failed(Problem.UNAVAILABLE, "the node is leaving");
-  static final Failed UNCONFIRMED =
-      new Failed(Problem.UNAVAILABLE, "the other nodes have not confirmed it in time");
-  static final Failed CANCELLED = new Failed(Problem.UNAVAILABLE, "a release has ended the wait");
+  static final Failed NO_QUORUM = unavailable(NameGate.NO_QUORUM);
+  static final Failed LEAVING = unavailable("the node is leaving");
+  static final Failed UNCONFIRMED = unavailable("the other nodes have not confirmed it in time");
+  static final Failed CANCELLED = unavailable(ReleasedTexts.CANCELLED);
 
   private LeaseReplies() {}
+
+  static Consumer<Outcome> afterRound(
+      RegistryReply ifConfirmed, RegistryReply ifFailed, Consumer<RegistryReply> reply) {
+    return outcome -> reply.accept(outcome == Outcome.FAILED ? ifFailed : ifConfirmed);
+  }
+
+  static Failed unavailable(String why) {
+    return new Failed(Problem.UNAVAILABLE, why);
+  }
 
   static Failed ended(String reason) {
     return new Failed(Problem.ENDED, "the lease has ended: " + reason);

@@ -1,5 +1,7 @@
 package io.roster.node.leases.internal.protocol;
 
+import static io.roster.node.leases.internal.protocol.LeaseReplies.unavailable;
+
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.core.internal.pace.Doubling;
@@ -14,8 +16,10 @@ import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.net.wire.RegistryRequest.Settle;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage.Call;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.leases.internal.message.ReleasedTexts;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -94,7 +98,7 @@ final class LeaseRouter {
     if (lease.isEmpty()) {
       reply.accept(LeaseReplies.NOT_HERE);
     } else if (request instanceof Revoke) {
-      end(key, EndCause.BY_HOLDER, reply);
+      end(key, EndCause.CLOSED, ReleasedTexts.BY_HOLDER, reply);
     } else {
       lease.get().serve(request, since, reply);
     }
@@ -117,23 +121,16 @@ final class LeaseRouter {
     if (!peers.holdsQuorum()) {
       reply.accept(LeaseReplies.NO_QUORUM);
     } else if (!peers.mode().hasFailover() && hosted.find(key).isEmpty()) {
-      reply.accept(
-          new Failed(
-              Problem.UNAVAILABLE,
-              "until all nodes are upgraded, only its own node can end a lease"));
+      reply.accept(unavailable("until all nodes are upgraded, only its own node can end a lease"));
     } else {
-      end(key, EndCause.BY_OPERATOR, reply);
+      end(key, EndCause.OPERATOR, ReleasedTexts.BY_OPERATOR, reply);
     }
   }
 
-  private void end(LeaseKey key, String reason, Consumer<RegistryReply> reply) {
-    records.end(key, reason, true);
-    rounds.confirm(
-        outcome ->
-            reply.accept(
-                outcome == LeaseRounds.Outcome.FAILED
-                    ? new Failed(Problem.UNKNOWN, LeaseReplies.UNCONFIRMED.detail())
-                    : LeaseReplies.DONE));
+  private void end(LeaseKey key, EndCause cause, String reason, Consumer<RegistryReply> reply) {
+    records.end(key, cause, reason, true);
+    var unknown = new Failed(Problem.UNKNOWN, LeaseReplies.UNCONFIRMED.detail());
+    rounds.confirm(LeaseReplies.afterRound(LeaseReplies.DONE, unknown, reply));
   }
 
   private boolean mayDecide() {
@@ -198,7 +195,7 @@ final class LeaseRouter {
         tellEnded();
       } else if (request instanceof Settle) {
         // Its sender would only point back here, and its further moves wait for this reply.
-        fail(new Failed(Problem.UNAVAILABLE, "the lease has expired during its move"));
+        fail(unavailable("the lease has expired during its move"));
       } else {
         asked = peers.oldHosts();
         askOld(asked.iterator());
@@ -212,7 +209,7 @@ final class LeaseRouter {
       }
       NodeId host = Objects.requireNonNullElse(record.movedTo, record.promised.node());
       if (request instanceof Revoke && mayDecide()) {
-        end(key, EndCause.BY_HOLDER, reply);
+        end(key, EndCause.CLOSED, ReleasedTexts.BY_HOLDER, reply);
       } else if (hosted.find(key).isPresent()) {
         mayHaveRun = true;
         serve(key, request, since, this::onReply);
@@ -258,17 +255,18 @@ final class LeaseRouter {
 
     private void call(NodeId node, Consumer<RegistryReply> then) {
       boolean hadRun = mayHaveRun;
+      Consumer<RegistryReply> onAnswer =
+          result -> {
+            Objects.requireNonNull(timer).cancel();
+            mayHaveRun = hadRun || !(peers.isOld(node) && result instanceof Elsewhere);
+            then.accept(result);
+          };
+      // Rule ONE_TERM: a change is repeated in the next term, so this copy must not run there.
+      var onlyIn = Optional.ofNullable(term).filter(_ -> request instanceof Change);
       long id =
-          calls.call(
-              node,
-              request,
-              since,
-              Optional.ofNullable(term).filter(_ -> request instanceof Change),
-              result -> {
-                Objects.requireNonNull(timer).cancel();
-                mayHaveRun = hadRun || !(peers.isOld(node) && result instanceof Elsewhere);
-                then.accept(result);
-              });
+          peers.isOld(node)
+              ? calls.sendToOld(node, request, onAnswer)
+              : calls.send(node, it -> new Call(it, request, since, onlyIn), onAnswer);
       watch(id, node, LeaseTimes.PATIENCE);
     }
 
@@ -308,7 +306,7 @@ final class LeaseRouter {
       if (agenda.now() - startNanos >= LeaseTimes.REQUEST_TIMEOUT || (!hasMoved && isStalled())) {
         fail(
             peers.holdsQuorum()
-                ? new Failed(Problem.UNAVAILABLE, "no node could serve the lease in time")
+                ? unavailable("no node could serve the lease in time")
                 : LeaseReplies.NO_QUORUM);
         return;
       }
@@ -373,22 +371,21 @@ final class LeaseRouter {
             } else if (records.ended(key).isEmpty()
                 && !peers.mode().isLinear()
                 && peers.mayBeJoining()) {
-              fail(new Failed(Problem.UNAVAILABLE, "this node may not know all members yet"));
+              fail(unavailable("this node may not know all members yet"));
             } else {
               tellEnded();
             }
           });
     }
 
-    /** The holder learns of the end only when no node can undo it. */
+    /** Rule FINAL_END: the holder learns of an end after a round, so no adopter can miss it. */
     private void tellEnded() {
       if (!peers.holdsQuorum()) {
         fail(LeaseReplies.NO_QUORUM);
         return;
       }
-      String reason =
-          records.ended(key).map(End::reason).orElse("it has expired, or its node has failed");
-      records.end(key, reason, true);
+      String reason = records.ended(key).map(End::reason).orElse(ReleasedTexts.ORPHANED);
+      records.end(key, records.ended(key).map(End::cause).orElse(EndCause.EXPIRED), reason, true);
       rounds.confirm(
           outcome -> {
             if (outcome == LeaseRounds.Outcome.FAILED) {

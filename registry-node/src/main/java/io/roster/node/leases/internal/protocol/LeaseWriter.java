@@ -2,6 +2,7 @@ package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.ProcessName;
 import io.roster.net.wire.RegistryReply;
+import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseMessage.Drop;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
 import io.roster.node.leases.internal.message.LeaseMessage.Promised;
@@ -149,8 +150,8 @@ final class LeaseWriter {
         });
   }
 
-  void end(String reason, boolean isFinal) {
-    records.end(record.key, reason, isFinal);
+  void end(EndCause cause, String reason, boolean isFinal) {
+    records.end(record.key, cause, reason, isFinal);
   }
 
   /** The round fails if the term is over by its end, or the node has paused. */
@@ -182,6 +183,7 @@ final class LeaseWriter {
     }
   }
 
+  /** Rule CONFIRM: a holder learns only of what a round has spread, so an adopter finds it. */
   void replyWhenConfirmed(RegistryReply result, Consumer<RegistryReply> reply) {
     confirm(
         outcome ->
@@ -203,8 +205,8 @@ final class LeaseWriter {
   }
 
   /**
-   * Call it after {@link #close}. Without a quorum, the successor merges this term's changes. It
-   * must not get a grant that the holder never learned of, and may have released since.
+   * Call it after {@link #close}. Rule RETRACT: without a quorum, the successor merges this term's
+   * changes. It must not get a grant that the holder never learned of, and may have released since.
    */
   void yieldToSuccessor() {
     if (!peers.mode().isLinear() && record.includes(new LeaseVersion(term, 0))) {

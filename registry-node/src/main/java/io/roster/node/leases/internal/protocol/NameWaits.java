@@ -11,6 +11,7 @@ import io.roster.net.wire.RegistryReply.Taken;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeasedName;
+import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
 import io.roster.node.names.internal.turns.WaitingLines;
@@ -209,14 +210,11 @@ final class NameWaits {
     }
 
     private void check() {
+      var hosted = records.live(key).filter(it -> it.promised.node().equals(peers.self));
       boolean knowsReply =
           peers.holdsQuorum()
               && lines.ownerIfBehind(name, peers.self, ticket).isPresent()
-              && records
-                  .live(key)
-                  .filter(
-                      it -> it.promised.node().equals(peers.self) && !it.names.containsKey(name))
-                  .isPresent();
+              && hosted.filter(it -> !it.names.containsKey(name)).isPresent();
       if (knowsReply && agenda.now() < deadlineNanos) {
         timer = nextCheck();
       } else {
@@ -250,7 +248,7 @@ final class NameWaits {
         finish(reply);
         timer = agenda.after(LeaseTimes.SERIES_GAP, () -> quit(true));
       } else {
-        boolean isReleased = reply.equals(LeaseReplies.CANCELLED);
+        boolean isReleased = ReleasedTexts.isCancelled(reply);
         quit(!isReleased && !(reply instanceof Granted));
         finish(isReleased ? lastReply : reply);
       }

@@ -13,9 +13,9 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 
 /**
- * A voter starts without the records that its earlier run has acknowledged. Its vote is safe again
- * when it has those of one other member of every majority, or when the holders of all that it has
- * forgotten must have given up.
+ * Rule RECOVER: a voter starts without the records that its earlier run has acknowledged. Its vote
+ * is safe again when it has those of one other member of every majority, or when the holders of all
+ * that it has forgotten must have given up.
  *
  * <p>No voter can tell whether an absent one has crashed, or is cut off with the only copy of a
  * lease. The wait would stop a cluster for an hour, so a voter waits only if the operator has

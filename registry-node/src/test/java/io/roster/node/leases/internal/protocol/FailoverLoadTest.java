@@ -7,7 +7,6 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryRequest.Renew;
-import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
@@ -34,11 +33,7 @@ class FailoverLoadTest {
   @BeforeEach
   void renewAfterTheFailureOfTheHost() {
     var record =
-        new LeaseRecord(
-            LeaseKey.of("id"),
-            60_000 * MILLI,
-            new LeaseTerm(0, new Pid(HOST, 1)),
-            ProtocolLimits.USUAL);
+        new LeaseRecord(LeaseKey.of("id"), 60_000 * MILLI, new LeaseTerm(0, new Pid(HOST, 1)));
     handle(new ClientLeaseInput.LinkUp(HOST, 5));
     handle(new ClientLeaseInput.LinkUp(PEER, 5));
     receive(HOST, 0, record.header(true, 0));

@@ -23,6 +23,7 @@ import io.roster.node.names.internal.NamesMessage;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -125,7 +126,8 @@ class LeaseAgeTest {
     var ends = new LeaseEnds((_, least) -> least, forgotten::add);
     ends.linkLost(new NodeName("absent"));
     for (int i = 0; i < 2_000; i++) {
-      var end = new LeaseMessage.End(new LeaseKey(0, i), "closed", true, List.of());
+      var end =
+          new LeaseMessage.End(new LeaseKey(0, i), "closed", true, List.of(), Optional.empty());
       ends.add(end, List.of(new Pid(SELF, i)), i < 100 ? 0 : ends.losses());
       ends.linkLost(new NodeName("flapping"));
       ends.merged(new NodeName("flapping"));
@@ -171,13 +173,13 @@ class LeaseAgeTest {
 
   private LeaseRecord open() {
     var term = new LeaseTerm(0, new Pid(node("b"), ++serial));
-    var record = new LeaseRecord(new LeaseKey(0, serial), 1, term, USUAL);
+    var record = new LeaseRecord(new LeaseKey(0, serial), 1, term);
     records.add(record);
     return record;
   }
 
   private LeaseRecord copy(LeaseRecord empty) {
-    return records.read(empty.header(true, 0), List.of(), 0);
+    return new LeaseRecord(empty.header(true, 0), List.of(), 0);
   }
 
   private void grant(LeaseRecord record, ProcessName name) {

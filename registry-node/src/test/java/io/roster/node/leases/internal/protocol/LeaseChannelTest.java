@@ -36,7 +36,7 @@ class LeaseChannelTest {
   private static final ProtocolLimits LIMITS = ProtocolLimits.USUAL;
 
   private final LeaseRecord record =
-      new LeaseRecord(LeaseKey.of("id"), 1, new LeaseTerm(0, new Pid(NODE, 1)), LIMITS);
+      new LeaseRecord(LeaseKey.of("id"), 1, new LeaseTerm(0, new Pid(NODE, 1)));
   private final NameUploads.Source source =
       new NameUploads.Source() {
         @Override

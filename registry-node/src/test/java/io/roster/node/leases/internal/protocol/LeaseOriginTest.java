@@ -8,7 +8,6 @@ import io.roster.core.identity.Pid;
 import io.roster.net.wire.RegistryRequest.Open;
 import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
-import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
@@ -46,8 +45,7 @@ class LeaseOriginTest {
 
   @Test
   void a_copy_from_a_released_node_neither_hides_nor_erases_the_origin() throws WireException {
-    var record =
-        new LeaseRecord(KEY, 1_000, new LeaseTerm(0, new Pid(HOST, 1)), ProtocolLimits.USUAL);
+    var record = new LeaseRecord(KEY, 1_000, new LeaseTerm(0, new Pid(HOST, 1)));
     record.origin = new LeaseOrigin("billing", "", "::1", 7);
     Copy full = record.header(true, 0);
     Copy bare = passOn(full, Copy.class, ReleasedCopy.class);

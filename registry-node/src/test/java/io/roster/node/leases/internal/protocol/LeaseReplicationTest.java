@@ -12,6 +12,7 @@ import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeaseVersion;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -28,13 +29,11 @@ class LeaseReplicationTest {
   @Test
   void a_host_undoes_an_expiry_only_if_it_has_all_changes() {
     var hosted =
-        new LeaseRecord(
-            LeaseKey.of("id"),
-            60_000_000_000L,
-            new LeaseTerm(0, new Pid(HOST, 1)),
-            ProtocolLimits.USUAL);
+        new LeaseRecord(LeaseKey.of("id"), 60_000_000_000L, new LeaseTerm(0, new Pid(HOST, 1)));
     LeaseVersion change = hosted.nextVersion();
-    records.apply(new LeaseMessage.End(hosted.key, "it has expired", false, List.of(change)));
+    records.apply(
+        new LeaseMessage.End(
+            hosted.key, "it has expired", false, List.of(change), Optional.empty()));
 
     replication.copied(HOST, hosted.header(true, 0), List.of());
     assertThat(records.ended(hosted.key)).isPresent();

@@ -17,7 +17,6 @@ import io.roster.net.wire.RegistryRequest.Locate;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryWire.Forwarded;
 import io.roster.net.wire.RegistryWire.Returned;
-import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
@@ -108,8 +107,7 @@ class OlderNodesTest {
   void the_lease_of_a_failed_node_ends_at_once_because_older_nodes_have_freed_its_names() {
     NodeId host = node("d");
     var term = new LeaseTerm(0, new Pid(host, 1));
-    var copy =
-        new LeaseRecord(LeaseKey.of("id"), TTL_NANOS, term, ProtocolLimits.USUAL).header(true, 0);
+    var copy = new LeaseRecord(LeaseKey.of("id"), TTL_NANOS, term).header(true, 0);
     handle(new ClientLeaseInput.LinkUp(host, 5));
     handle(
         new ClientLeaseInput.Received(

@@ -7,7 +7,6 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
-import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
@@ -34,11 +33,7 @@ class StaleTermTest {
       new ClientLeases(SELF, Set.of(), new UnlimitedResources(SELF), 0);
   private final List<LeaseMessage> sent = new ArrayList<>();
   private final Copy resigned =
-      new LeaseRecord(
-              LeaseKey.of("id"),
-              TTL_NANOS,
-              new LeaseTerm(0, new Pid(PEER, 1)).vacated(),
-              ProtocolLimits.USUAL)
+      new LeaseRecord(LeaseKey.of("id"), TTL_NANOS, new LeaseTerm(0, new Pid(PEER, 1)).vacated())
           .header(false, 0);
   private long received;
 
@@ -75,7 +70,8 @@ class StaleTermTest {
 
   @Test
   void a_bidder_that_learns_of_the_end_tells_those_that_have_promised() {
-    var end = new End(resigned.key(), "it has expired", false, resigned.history());
+    var end =
+        new End(resigned.key(), "it has expired", false, resigned.history(), Optional.empty());
 
     receive(end);
 
