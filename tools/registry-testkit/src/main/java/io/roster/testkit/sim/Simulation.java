@@ -1,5 +1,6 @@
 package io.roster.testkit.sim;
 
+import com.google.common.base.Ascii;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Simulation {
   private static final int TRACE_LINES = 200;
+  private static final int LINE_CHARS_MAX = 240;
 
   private final long seed;
   private final boolean isTraced;
@@ -118,8 +120,18 @@ public final class Simulation {
 
   public String trace() {
     return trace.stream()
-        .map(note -> "%12.6f  %s%n".formatted(note.atNanos() / 1e9, note.line()))
+        .map(note -> "%12.6f  %s%n".formatted(note.atNanos() / 1e9, shorten(note.line())))
         .collect(Collectors.joining());
+  }
+
+  /**
+   * Leaves out the labels of terms and versions, half of each lease's key, and a long line's end.
+   */
+  private static String shorten(String line) {
+    String terse =
+        line.replaceAll(
+            "((term|version)=)?Lease(Term|Version|Key)|number=|process=|, low=-?\\d+", "");
+    return Ascii.truncate(terse, LINE_CHARS_MAX, "...");
   }
 
   public void runFor(Duration time) {

@@ -121,9 +121,13 @@ public record FaultSchedule<K>(List<FaultSchedule.Fault<K>> faults) {
       try {
         test.accept(simulation, shrunk);
       } catch (AssertionError | RuntimeException e) {
-        String details = simulation.explain("the test failed", e).getMessage();
-        throw new AssertionError(
-            "-Dsim.seed=%d fails with %s%n%s".formatted(seed, shrunk.faults, details), e);
+        AssertionError failure = simulation.explain("the test failed", e);
+        String message =
+            "-Dsim.seed=%d fails with %s%n%s".formatted(seed, shrunk.faults, failure.getMessage());
+        // As a cause, the failure would print its trace a second time.
+        var error = new AssertionError(message, failure.getCause());
+        error.setStackTrace(e.getStackTrace());
+        throw error;
       }
       throw new AssertionError("seed " + seed + " failed, but is not deterministic", first);
     }
