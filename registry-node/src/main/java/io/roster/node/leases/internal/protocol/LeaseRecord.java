@@ -46,6 +46,9 @@ final class LeaseRecord {
   /** Whether it has changed since this node last lost a link. */
   boolean isChangedApart;
 
+  /** Whether this node has ignored the expiry of a term that it did not know. */
+  boolean hasDoubtedEnd;
+
   /** With a quorum, the start of the first term that the holder has not been heard in since. */
   private long idleSinceNanos = NOT_IDLE;
 

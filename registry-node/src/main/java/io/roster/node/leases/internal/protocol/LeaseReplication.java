@@ -175,6 +175,9 @@ final class LeaseReplication {
       if (!record.promised.node().equals(source)) {
         peers.send(record.promised.node(), new Promised(record.key, term));
       }
+      if (record.hasDoubtedEnd) {
+        peers.send(term.node(), new Query(record.key)); // this may be the term that has expired
+      }
       records.promise(record, term);
     }
   }
@@ -295,21 +298,34 @@ final class LeaseReplication {
         String reason = ReleasedTexts.EXPIRED + " on the other side of a split";
         records.end(end.key(), EndCause.EXPIRED, reason, true);
       }
-    } else if (isHost(from, record.get(), end)
-        || (isBidding(record.get()) && !peers.isAside(from))) {
-      if (isBidding(record.get())) {
+    } else {
+      expired(from, record.get(), end);
+    }
+  }
+
+  /** An end that is not final counts if it comes from the host. */
+  private void expired(NodeId from, LeaseRecord record, End end) {
+    NodeId host = record.promised.node();
+    boolean isKnownHost = from.equals(host) || from.equals(record.term().node());
+    boolean isLaterHost =
+        end.history().stream()
+            .anyMatch(it -> it.term().node().equals(from) && it.term().isAfter(record.promised));
+    if (isLaterHost && !isKnownHost && mayStillServe(record.promised)) {
+      // Rule ASK_HOST: the sender may have adopted the lease while it was cut off, and deposed
+      // nobody.
+      record.hasDoubtedEnd = true;
+      peers.send(host, new Query(record.key));
+      sendCopy(host, record); // a host that has forgotten the lease answers only this
+    } else if (isKnownHost || isLaterHost || (isBidding(record) && !peers.isAside(from))) {
+      if (host.equals(peers.self)) {
         peers.broadcast(end); // those that have promised would wait for this node for ever
       }
       records.apply(end);
     }
   }
 
-  /** Whether the node is the host that the record knows, or a later one. */
-  private static boolean isHost(NodeId node, LeaseRecord record, End end) {
-    return node.equals(record.term().node())
-        || node.equals(record.promised.node())
-        || end.history().stream()
-            .anyMatch(it -> it.term().node().equals(node) && it.term().isAfter(record.promised));
+  private boolean mayStillServe(LeaseTerm term) {
+    return peers.mode() == LeaseMode.AVAILABLE && !term.isVacant() && peers.isAlive(term.node());
   }
 
   private boolean isBidding(LeaseRecord record) {
