@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.collect.Comparators;
 import io.roster.core.time.Ticker;
+import io.roster.net.internal.lease.LoneGrants;
 import io.roster.net.internal.lease.SharedRenewals.Renewal;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
@@ -13,7 +14,9 @@ import io.roster.net.wire.RegistryReply.Opened;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryReply.Taken;
 import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.Audit;
 import io.roster.net.wire.RegistryRequest.Change;
+import io.roster.net.wire.RegistryRequest.Held;
 import io.roster.net.wire.RegistryRequest.Open;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Revoke;
@@ -56,6 +59,7 @@ public final class Lease implements AutoCloseable {
   private final Duration ttl;
   private final String id;
   private final AtomicLong generation = new AtomicLong();
+  private final LoneGrants loneGrants;
   private final CompletableFuture<String> ended = new CompletableFuture<>();
   private final Set<Attempts> pending = ConcurrentHashMap.newKeySet();
 
@@ -88,6 +92,7 @@ public final class Lease implements AutoCloseable {
     var open = new Open(TimeUnit.MILLISECONDS.convert(ttl), label);
     this.ttl = Duration.ofMillis(open.ttlMillis());
     id = RegistryCalls.retry(Opened.class, "open a lease", () -> open(open)).lease();
+    loneGrants = new LoneGrants(id, this.ttl, ticker.nowNanos());
     scheduleRenewal();
   }
 
@@ -161,8 +166,8 @@ public final class Lease implements AutoCloseable {
   public OptionalLong lock(String name, Duration wait) {
     checkArgument(!wait.isNegative(), "expected a wait of zero or more, got: %s", wait);
     mayHoldLock = true;
-    return await("lock " + name, acquire(name, true, Map::of, wait)) instanceof Granted(long token)
-        ? OptionalLong.of(token)
+    return await("lock " + name, acquire(name, true, Map::of, wait)) instanceof Granted granted
+        ? OptionalLong.of(granted.token())
         : OptionalLong.empty();
   }
 
@@ -308,6 +313,7 @@ public final class Lease implements AutoCloseable {
             respite = respiteAfter(Duration.ofNanos(ticker.nowNanos() - sentNanos));
             calls.confirmations.incrementAndGet();
             renewedNanos.updateAndGet(last -> sentNanos - last > 0 ? sentNanos : last);
+            loneGrants.nextAudit(sentNanos).ifPresent(this::audit);
           }
           if (RegistryCalls.isTemporary(reply)) {
             repeatRenewal();
@@ -334,6 +340,13 @@ public final class Lease implements AutoCloseable {
     }
   }
 
+  private void audit(Audit request) {
+    var unused =
+        calls
+            .send(request, Comparators.min(ttl, RegistryCalls.TIMEOUT))
+            .thenApply(reply -> loneGrants.audited(request, reply).map(this::end));
+  }
+
   private void endIfTold(Failed failed) {
     if (failed.problem() == Problem.ENDED) {
       var unused = end(failed);
@@ -354,6 +367,7 @@ public final class Lease implements AutoCloseable {
   }
 
   private CompletableFuture<RegistryReply> release(String name, boolean isLock) {
+    loneGrants.forget(new Held(name, isLock));
     var attempts =
         new Attempts(Duration.ZERO, waitMillis -> new Release(id, name, isLock, generation.get()));
     if (isLock && endWaits(name)) {
@@ -451,6 +465,7 @@ public final class Lease implements AutoCloseable {
         isInDoubt = false;
         send();
       } else {
+        loneGrants.changed(request, reply);
         result.complete(reply);
       }
     }

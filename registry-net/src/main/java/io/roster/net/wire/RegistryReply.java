@@ -20,8 +20,19 @@ public sealed interface RegistryReply {
   /** This renewal takes longer than others of its request. Repeat it without those. */
   record Pending() implements RegistryReply {}
 
-  /** The fencing token stays the same while the lease owns the name or lock. */
-  record Granted(long token) implements RegistryReply {}
+  /**
+   * The fencing token stays the same while the lease owns the name or lock.
+   *
+   * @param isLone whether only the host has this grant, although others may have the lease
+   */
+  record Granted(long token, boolean isLone) implements RegistryReply {
+    public Granted(long token) {
+      this(token, false);
+    }
+  }
+
+  /** The node's record of the lease lacks this name of an {@code Audit}. */
+  record Lacks(RegistryRequest.Held held) implements RegistryReply {}
 
   record Taken(Pid owner) implements RegistryReply {}
 

@@ -83,6 +83,21 @@ public sealed interface RegistryRequest {
     }
   }
 
+  /**
+   * Asks the receiver itself about lone grants. Replies {@code Done} if it and another node have
+   * them all, or else {@code Lacks} or {@code Pending}. An older node replies INVALID.
+   */
+  record Audit(String lease, List<Held> names) implements OfLease {
+    public static final int NAMES_MAX = 256;
+
+    public Audit {
+      checkArgument(
+          names.size() <= NAMES_MAX, "expected at most %s names, got: %s", NAMES_MAX, names.size());
+    }
+  }
+
+  record Held(String name, boolean isLock) {}
+
   /** Ends the lease. Replies {@code Done}. */
   record Revoke(String lease) implements OfLease {}
 
@@ -97,6 +112,10 @@ public sealed interface RegistryRequest {
      * delayed copy cannot undo a later request. It may always be zero.
      */
     long generation();
+
+    default Held held() {
+      return new Held(name(), isLock());
+    }
   }
 
   /** Replies {@code Granted}, or {@code Taken} after the wait. */

@@ -22,6 +22,7 @@ import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryReply.Renewed;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.Audit;
 import io.roster.net.wire.RegistryRequest.Open;
 import io.roster.net.wire.RegistryRequest.Poll;
 import io.roster.net.wire.RegistryRequest.PollAll;
@@ -91,6 +92,56 @@ class LeaseTest {
 
     assertThat(lease.ended().getNow("")).contains("no renewal", "connection lost");
     assertThat(sent.getLast()).isEqualTo(new Revoke("id"));
+  }
+
+  @Test
+  void a_lease_ends_when_a_lone_grant_has_been_lacking_for_a_time_to_live() {
+    Lease lease = openWithLackingGrant();
+
+    advance(10);
+    assertThat(lease.isAlive()).isTrue();
+    advance(3);
+
+    assertThat(lease.ended().getNow("")).contains("it lost x");
+    assertThat(sent).contains(new Revoke("id"));
+  }
+
+  @Test
+  void a_lone_grant_that_is_released_ends_no_lease() {
+    Lease lease = openWithLackingGrant();
+    advance(5);
+
+    lease.unregister("x");
+    advance(60);
+
+    assertThat(lease.isAlive()).isTrue();
+    assertThat(count(Audit.class)).isOne();
+  }
+
+  @Test
+  void audits_go_in_parts_and_end_when_a_heal_has_spread_the_grants() {
+    Lease lease = openWithLackingGrant();
+    for (int i = 0; i < Audit.NAMES_MAX; i++) {
+      assertThat(lease.register("x" + i, Map.of())).isTrue();
+    }
+    advance(5);
+
+    replies.remove(Audit.class);
+    advance(60);
+
+    assertThat(lease.isAlive()).isTrue();
+    assertThat(count(Audit.class)).isEqualTo(3);
+  }
+
+  @Test
+  void an_older_node_that_refuses_audits_ends_no_lease() {
+    Lease lease = openWithLackingGrant();
+    replies.put(Audit.class, completedFuture(reply(new Failed(Problem.INVALID, "unknown"))));
+
+    advance(60);
+
+    assertThat(lease.isAlive()).isTrue();
+    assertThat(moves).isZero();
   }
 
   @Test
@@ -516,6 +567,15 @@ class LeaseTest {
 
   private long count(Class<?> kind) {
     return sent.stream().filter(kind::isInstance).count();
+  }
+
+  private Lease openWithLackingGrant() {
+    Lease lease = open();
+    var lacks = new RegistryReply.Lacks(new RegistryRequest.Held("x", false));
+    replies.put(Acquire.class, completedFuture(reply(new Granted(7, true))));
+    replies.put(Audit.class, completedFuture(reply(lacks)));
+    assertThat(lease.register("x", Map.of())).isTrue();
+    return lease;
   }
 
   private Lease open() {

@@ -131,6 +131,7 @@ class WireFuzzTest {
         RegistryWire.REQUESTS,
         Stream.of(
             new RegistryRequest.RenewAll(List.of("a", "b")),
+            new RegistryRequest.Audit("a", List.of(new RegistryRequest.Held("x", true))),
             acquire,
             new RegistryRequest.Poll(1, "x", true, RegistryRequest.AfterSnapshot.FOLLOW)));
     fuzz(

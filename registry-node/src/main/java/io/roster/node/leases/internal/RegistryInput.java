@@ -7,6 +7,7 @@ import com.google.common.base.Utf8;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Adopt;
+import io.roster.net.wire.RegistryRequest.Audit;
 import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.net.wire.RegistryRequest.Locate;
 import io.roster.net.wire.RegistryRequest.OfLease;
@@ -54,6 +55,7 @@ final class RegistryInput {
     switch (request) {
       case Acquire acquire -> checkAcquire(acquire, isWorker);
       case Release release -> globalName(release);
+      case Audit audit -> audit.names().forEach(it -> LeasedName.of(it.name(), it.isLock()));
       case Renew _, Revoke _ -> {}
       case Locate _, Adopt _, Settle _ ->
           throw new IllegalArgumentException("only nodes can send this request");

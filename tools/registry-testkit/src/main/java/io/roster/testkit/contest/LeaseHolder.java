@@ -36,7 +36,7 @@ record LeaseHolder(OwnerLog log, Prize prize, Duration pause, Runnable onDecided
     boolean isLock = prize.kind() == Prize.Kind.LOCK;
     var reply = registry.submit(new Acquire(lease, prize.name(), isLock, Map.of(), 0, 0)).join();
     onDecided.run();
-    if (reply instanceof Granted(long token)) {
+    if (reply instanceof Granted(long token, _)) {
       var entry = log.watch(isValid, prize);
       entry.setToken(token);
       entry.confirm();

@@ -11,6 +11,8 @@ import io.roster.net.wire.RegistryReply.Opened;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryReply.Taken;
 import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.Audit;
+import io.roster.net.wire.RegistryRequest.Held;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
@@ -153,7 +155,10 @@ class LeaseFailoverTest {
     Runnable heal = cluster.isolate(0);
     simulation.runFor(Duration.ofSeconds(10));
     assertThat(ask(0, new Acquire("split", "new", false, Map.of(), 0, 0)))
-        .isInstanceOf(Granted.class);
+        .matches(it -> it instanceof Granted granted && granted.isLone());
+    var held = new Held("new", false);
+    var audit = new Audit("split", List.of(new Held(NAME, false), held));
+    assertThat(ask(0, audit)).isEqualTo(new RegistryReply.Pending());
 
     if (crashes) {
       cluster.restart(0);
@@ -165,6 +170,25 @@ class LeaseFailoverTest {
     assertThat(cluster.nodes)
         .allMatch(LeaseFailoverTest::showsName)
         .allMatch(node -> node.table.table().claim("new").isEmpty() == crashes);
+    assertThat(ask(1, audit)).isEqualTo(crashes ? new RegistryReply.Lacks(held) : new Done());
+  }
+
+  @Test
+  void a_holder_learns_of_a_grant_that_was_lost_with_a_cut_off_node() {
+    start(0);
+    var entries = new ArrayList<>(List.of(0));
+    var holder = new SimHolder(cluster, new LeaseChecker(cluster), "split", entries);
+    simulation.runFor(Duration.ofSeconds(1));
+    cluster.isolate(0);
+    simulation.runFor(Duration.ofSeconds(4));
+    holder.acquire(NAME, 0);
+    simulation.runUntil("granted", SimHolder.TTL, () -> holder.names.containsKey(NAME));
+
+    cluster.crash(0);
+    entries.set(0, 1);
+    simulation.runFor(SimHolder.TTL.multipliedBy(3));
+
+    assertThat(holder.whyLost).contains("it lost " + NAME, "cut-off node");
   }
 
   @Test
@@ -272,7 +296,8 @@ class LeaseFailoverTest {
 
   private void openWithName(int node, String id) {
     open(node, id);
-    assertThat(ask(node, acquire(id, 0, 0))).isInstanceOf(Granted.class);
+    assertThat(ask(node, acquire(id, 0, 0)))
+        .matches(it -> it instanceof Granted granted && !granted.isLone());
   }
 
   private static Acquire acquire(String id, long waitMillis, long generation) {

@@ -3,6 +3,7 @@ package io.roster.testkit.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeId;
+import io.roster.net.internal.lease.LoneGrants;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.node.leases.internal.message.LeaseOrigin;
@@ -63,6 +64,7 @@ final class SimHolder {
   private final LeaseChecker checker;
   private final List<Integer> entries;
   private final Set<String> changing = new HashSet<>();
+  private final LoneGrants loneGrants;
   private long validUntilNanos;
   private long generation;
   private int node;
@@ -78,6 +80,7 @@ final class SimHolder {
     this.cluster = cluster;
     this.checker = checker;
     this.id = id;
+    loneGrants = new LoneGrants(id, TTL, now());
     node = cluster.any(entries);
     long sentNanos = now();
     send(
@@ -126,7 +129,17 @@ final class SimHolder {
           boolean isConfirmed = reply instanceof RegistryReply.Done && isAlive();
           validUntilNanos = isConfirmed ? sentNanos + VALID_NANOS : validUntilNanos;
           cluster.after(isConfirmed ? 1_000 : 100, this::renew);
+          if (isConfirmed) {
+            loneGrants.nextAudit(sentNanos).ifPresent(this::audit);
+          }
         });
+  }
+
+  private void audit(RegistryRequest.Audit audit) {
+    request(
+        audit,
+        CHANGE_TIMEOUT_MILLIS,
+        reply -> loneGrants.audited(audit, reply).filter(_ -> isAlive()).ifPresent(this::lose));
   }
 
   /** Renews a lease that its holder has given up, as a careless program might. */
@@ -152,7 +165,7 @@ final class SimHolder {
       change(
           () -> new RegistryRequest.Acquire(id, name, false, metadata, waitMillis, generation),
           reply -> {
-            if (reply instanceof RegistryReply.Granted(long token)) {
+            if (reply instanceof RegistryReply.Granted(long token, _)) {
               Held before = names.get(name);
               names.put(
                   name,
@@ -166,6 +179,7 @@ final class SimHolder {
   void release(String name) {
     if (isAlive() && changing.add(name)) {
       names.remove(name);
+      loneGrants.forget(new RegistryRequest.Held(name, false));
       change(() -> new RegistryRequest.Release(id, name, false, generation), _ -> {});
     }
   }
@@ -188,6 +202,7 @@ final class SimHolder {
             cluster.after(100, () -> change(next, then));
           } else {
             changing.remove(change.name());
+            loneGrants.changed(change, reply);
             then.accept(reply);
           }
         });

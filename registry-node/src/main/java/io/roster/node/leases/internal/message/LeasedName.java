@@ -26,7 +26,11 @@ public record LeasedName(
 
   /** The global name of a valid change. */
   public static ProcessName of(Change change) {
-    return new ProcessName(change.isLock() ? Claim.LOCK_PREFIX + change.name() : change.name());
+    return of(change.name(), change.isLock());
+  }
+
+  public static ProcessName of(String name, boolean isLock) {
+    return new ProcessName(isLock ? Claim.LOCK_PREFIX + name : name);
   }
 
   /** Estimates the heap that a name needs in a message. */

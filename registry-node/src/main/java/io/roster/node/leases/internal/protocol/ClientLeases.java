@@ -11,6 +11,7 @@ import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Elsewhere;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Adopt;
+import io.roster.net.wire.RegistryRequest.Audit;
 import io.roster.net.wire.RegistryRequest.Locate;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryWire;
@@ -181,6 +182,8 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       case ClientLeaseInput.Evict(long ticket, LeaseKey key) -> router.evict(key, replyTo(ticket));
       case ClientLeaseInput.Request(long ticket, Acquire acquire) when acquire.waitMillis() > 0 ->
           waits.start(ticket, acquire);
+      case ClientLeaseInput.Request(long ticket, Audit audit) ->
+          router.audit(audit, replyTo(ticket));
       case ClientLeaseInput.Request(long ticket, OfLease request) ->
           router.route(request, replyTo(ticket));
       case ClientLeaseInput.Cancel(long ticket) -> waits.cancel(ticket);

@@ -4,6 +4,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest.Adopt;
+import io.roster.net.wire.RegistryRequest.Audit;
 import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.net.wire.RegistryRequest.Locate;
 import io.roster.net.wire.RegistryRequest.OfLease;
@@ -119,7 +120,7 @@ final class HostedLease {
       case Change change -> names.change(change, since, reply);
       case Settle _ ->
           names.whenRestored(() -> writer.replyWhenConfirmed(LeaseReplies.DONE, reply));
-      case Revoke _, Locate _, Adopt _ ->
+      case Revoke _, Locate _, Adopt _, Audit _ ->
           throw new IllegalStateException("invariant: not for a host");
     }
   }

@@ -9,7 +9,6 @@ import io.roster.core.internal.pace.Doubling;
 import io.roster.core.naming.Registration;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
-import io.roster.net.wire.RegistryReply.Granted;
 import io.roster.net.wire.RegistryReply.Taken;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Change;
@@ -230,7 +229,7 @@ final class LeaseNames {
       if (writer.mayMeetRelease(held)) {
         writer.grant(name, held.token(), held.since(), metadata);
       }
-      writer.replyWhenConfirmed(new Granted(held.token()), reply);
+      writer.replyGranted(held.token(), reply);
     } else if (admit(name, metadata, reply)) {
       register(
           name, metadata, new Mode.Update(), it -> updated(name, metadata, it.result(), reply));
@@ -248,7 +247,7 @@ final class LeaseNames {
       reply.accept(LeaseReplies.NOT_HERE);
     } else if (result instanceof Registration.Registered) {
       writer.grant(name, held.token(), held.since(), metadata);
-      writer.replyWhenConfirmed(new Granted(held.token()), reply);
+      writer.replyGranted(held.token(), reply);
     } else {
       reply.accept(
           result instanceof Registration.Refused(_, String why)
@@ -267,7 +266,7 @@ final class LeaseNames {
       set(name, State.CLAIMED);
       // Rule CLAIM_FIRST: the name table has excluded all rivals, so a record needs no arbiter.
       writer.grant(name, claim.get().epoch(), claim.get().since(), metadata);
-      writer.replyWhenConfirmed(new Granted(claim.get().epoch()), reply);
+      writer.replyGranted(claim.get().epoch(), reply);
       return;
     }
     switch (result.result()) {

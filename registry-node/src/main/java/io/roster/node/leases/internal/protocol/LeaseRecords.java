@@ -97,6 +97,15 @@ final class LeaseRecords {
     ends.linkLost(peer.name());
   }
 
+  /**
+   * Whether this node confirms changes alone, although a node that it has lost may have the lease.
+   */
+  boolean isLone(LeaseRecord record) {
+    return peers.channels().isEmpty()
+        && peers.mode() == LeaseMode.AVAILABLE
+        && record.lossesBefore < ends.losses();
+  }
+
   void merged(NodeId peer) {
     ends.merged(peer.name());
   }

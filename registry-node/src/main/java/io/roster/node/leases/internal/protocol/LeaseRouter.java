@@ -9,6 +9,7 @@ import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Elsewhere;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryRequest.Audit;
 import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Renew;
@@ -19,6 +20,7 @@ import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Call;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.ReleasedTexts;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -114,6 +116,29 @@ final class LeaseRouter {
             paused();
           }
         });
+  }
+
+  /** Answers from this node's record, because the host may be of an older release. */
+  void audit(Audit audit, Consumer<RegistryReply> reply) {
+    var key = LeaseKey.of(audit.lease());
+    rounds.confirm(
+        key,
+        outcome ->
+            reply.accept(
+                records
+                    .live(key)
+                    .filter(_ -> outcome != LeaseRounds.Outcome.FAILED)
+                    .map(record -> verdict(audit, record))
+                    .orElseGet(RegistryReply.Pending::new)));
+  }
+
+  private RegistryReply verdict(Audit audit, LeaseRecord record) {
+    for (var held : audit.names()) {
+      if (!record.names.containsKey(LeasedName.of(held.name(), held.isLock()))) {
+        return new RegistryReply.Lacks(held);
+      }
+    }
+    return records.isLone(record) ? new RegistryReply.Pending() : LeaseReplies.DONE;
   }
 
   /** Ends a lease for an operator. Without the id, the request cannot go to an older node. */

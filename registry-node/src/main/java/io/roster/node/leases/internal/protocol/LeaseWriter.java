@@ -190,6 +190,15 @@ final class LeaseWriter {
             reply.accept(outcome == LeaseRounds.Outcome.FAILED ? LeaseReplies.NOT_HERE : result));
   }
 
+  void replyGranted(long token, Consumer<RegistryReply> reply) {
+    confirm(
+        outcome ->
+            reply.accept(
+                outcome == LeaseRounds.Outcome.FAILED
+                    ? LeaseReplies.NOT_HERE
+                    : new RegistryReply.Granted(token, records.isLone(record))));
+  }
+
   void close() {
     isOver = true;
   }
