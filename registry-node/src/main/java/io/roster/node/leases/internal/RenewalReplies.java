@@ -8,6 +8,7 @@ import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryReply.Renewed;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.RenewAll;
+import io.roster.node.leases.internal.protocol.LeaseTimes;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -19,7 +20,6 @@ import java.util.function.Function;
  * the first, such as those that move, and reports an end at once. Thread-safe.
  */
 final class RenewalReplies {
-  private static final long GRACE_NANOS = 200_000_000L;
 
   private final Ticker ticker;
   private final Timers timers;
@@ -64,7 +64,7 @@ final class RenewalReplies {
       finishAfter(0); // with the other replies of its round
     } else if (arrived == 1) {
       // A forwarded renewal takes twice as long, however slow the nodes are.
-      finishAfter(GRACE_NANOS + 2 * (ticker.nowNanos() - startNanos));
+      finishAfter(LeaseTimes.RENEWAL_GRACE + 2 * (ticker.nowNanos() - startNanos));
     }
   }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** A lease during one term on this node. Only the host renews it, and lets it expire. */
 final class HostedLease {
 
-  private enum Phase {
+  enum Phase {
     /** The term is not confirmed yet. */
     STARTING,
     ACTIVE,

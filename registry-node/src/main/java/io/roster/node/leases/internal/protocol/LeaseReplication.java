@@ -311,8 +311,7 @@ final class LeaseReplication {
         end.history().stream()
             .anyMatch(it -> it.term().node().equals(from) && it.term().isAfter(record.promised));
     if (isLaterHost && !isKnownHost && mayStillServe(record.promised)) {
-      // Rule ASK_HOST: the sender may have adopted the lease while it was cut off, and deposed
-      // nobody.
+      // Rule ASK_HOST: a sender that was cut off may have deposed nobody.
       record.hasDoubtedEnd = true;
       peers.send(host, new Query(record.key));
       sendCopy(host, record); // a host that has forgotten the lease answers only this

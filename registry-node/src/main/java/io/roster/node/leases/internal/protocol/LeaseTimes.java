@@ -4,7 +4,7 @@ import static com.google.common.base.Verify.verify;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 /** The times of the lease protocol in nanoseconds, and the relations between them. */
-final class LeaseTimes {
+public final class LeaseTimes {
   // Rounds
 
   /** How long a round waits for the peers that it does not need. */
@@ -65,6 +65,9 @@ final class LeaseTimes {
   static final long DRAIN_POLL = MILLISECONDS.toNanos(5);
 
   // Requests
+
+  /** How long the reply to a shared renewal waits at least for its slower leases. */
+  public static final long RENEWAL_GRACE = MILLISECONDS.toNanos(200);
 
   /** When an entry node gives up a request, even if the lease keeps moving. */
   static final long REQUEST_TIMEOUT = MILLISECONDS.toNanos(30_000);
