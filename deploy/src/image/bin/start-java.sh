@@ -22,7 +22,7 @@ if [[ ${1:-} = lock || ${1:-} = register ]]; then
   _roster_options+=(-XX:+StartAttachListener)
 fi
 
-# scan_options TEXT DEPTH: updates "collector" from JVM options and the files that they name.
+# scan_options TEXT DEPTH: updates "collector" and "chooses_compiler" from JVM options and the files that they name.
 scan_options() {
   local rest=$1 word file next="(\"[^\"]*\"|'[^']*'|[^[:space:]\"'])+"
   local flag='^(-XX:)?([+-])Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC$'
@@ -35,9 +35,10 @@ scan_options() {
       @*) file=${word#@} ;;
       -XX:VMOptionsFile=* | -XX:Flags=*) file=${word#*=} ;;
       -XX:+AggressiveHeap) collector=Parallel ;;
+      *TieredStopAtLevel=* | *[+-]TieredCompilation | *CompilationMode=* | *JVMCI*) chooses_compiler=yes ;;
     esac
     if [[ -f $file && -r $file && $2 -lt 3 ]]; then
-      scan_options "$(sed -n 's/#.*//; /GC/p; /-XX:/p' <"$file")" $(($2 + 1))
+      scan_options "$(sed -n 's/#.*//; /GC/p; /Tiered/p; /-XX:/p' <"$file")" $(($2 + 1))
     elif [[ $word =~ $flag ]]; then
       case ${BASH_REMATCH[2]}${BASH_REMATCH[3]} in
         +*) collector=${BASH_REMATCH[3]} ;;
@@ -53,7 +54,7 @@ scan_options() {
 #   quick       the options of short commands, which exit before the optimizing compiler or a parallel collector would help
 #   without_g1  the option that cancels the collector of node.args, or nothing
 find_collector() {
-  collector='' without_g1=''
+  collector='' without_g1='' chooses_compiler=''
   scan_options "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $1 ${_JAVA_OPTIONS:-}" 0
   quick=(-XX:TieredStopAtLevel=1)
   if [ -z "$collector" ]; then
@@ -63,6 +64,38 @@ find_collector() {
     [ "$collector" = G1 ] || without_g1=-XX:-UseG1GC
   fi
 }
+
+# may_load_modules CLASS_PATH ARGUMENT...: succeeds unless such a node certainly has no module.
+may_load_modules() {
+  local -x LC_ALL=C
+  local word previous='' jars
+  for word in "${@:2}"; do
+    [ "$previous" != --config ] || word=--config=$word
+    case $word in
+      --module* | @*) return 0 ;;
+      # Reading a pipe would empty it. The file may be UTF-16.
+      --config=*) [ -f "${word#*=}" ] && ! grep -aqiE '^[^#]*(modules|include)' < <(tr -d '\0' <"${word#*=}") || return 0 ;;
+    esac
+    previous=$word
+  done
+  IFS=: read -ra jars <<<"$1"
+  [ -n "${ROSTER_MODULES:-}" ] || grep -qF META-INF/services/io.roster.worker.RosterModule /dev/null ${jars[@]+"${jars[@]}"}
+} 2>/dev/null
+
+# tune_node CLASS_PATH ARGUMENT...: after find_collector, sets the options of a node that node.args cannot hold:
+#
+#   pages      huge pages, if Linux offers them. Elsewhere, the option is an error or prints a warning
+#   compiler   only the quick compiler, for a node without modules on few processors. Its code then counts no branches
+#              for the optimizing compiler, which would need minutes of full load to pay off
+tune_node() {
+  pages='' compiler=''
+  if grep -qE '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled && [ "${collector:-G1}" = G1 ]; then
+    pages=-XX:+UseTransparentHugePages
+  fi
+  if [ -z "$chooses_compiler" ] && [ "$(nproc || getconf _NPROCESSORS_ONLN)" -le 4 ] && ! may_load_modules "$@"; then
+    compiler='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m' # the usual size, which the first option would reduce
+  fi
+} 2>/dev/null
 
 # start_java JAVA ARGUMENT...: an assignment in a launcher also changes an exported variable of that name, so this
 # first declares the caller's again. That fails only for read-only variables.

@@ -7,8 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +33,10 @@ class LaunchersIT {
       sed 's,/opt/roster,.,g' bin/roster >image
       echo 'JAVA_VERSION="25"' >release
       { echo '#!/bin/bash'; echo 'eval "$PROBE"'; } | tee bin/java >bin/javac
+      { echo '#!/bin/bash'; echo 'echo "${PROCESSORS:-2}"'; } >bin/nproc
       chmod +x bin/*
+      echo 'roster.name = a # no modules' >plain.conf
+      echo 'roster.modules = [a.jar]' | iconv -t UTF-16 >code.conf
       { echo -XX:+UseParallelGC; echo '# -XX:+UseZGC'; } >'my options'
       touch .mvn/commit.sh
       for to in . conf target/launcher/build; do
@@ -39,6 +45,9 @@ class LaunchersIT {
       done
       ln -s build target/launcher/current
       """;
+
+  private static final String PRINT_OPTIONS = "echo \"$JDK_JAVA_OPTIONS $*\"";
+  private static final String QUICK_NODE = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize";
 
   private final Path folder;
 
@@ -103,9 +112,46 @@ class LaunchersIT {
         .contains("Using " + collector);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "checkout, node, PROCESSORS, 4, true",
+    "checkout, node, PROCESSORS, 5, false",
+    "checkout, cluster, PROCESSORS, 2, true",
+    "checkout, cluster --module a.jar, PROCESSORS, 2, false",
+    "bin/archive, cluster, PROCESSORS, 2, true",
+    "bin/archive, node --config plain.conf, PROCESSORS, 2, true",
+    "bin/archive, node --config code.conf, PROCESSORS, 2, false",
+    "bin/archive, node --config=/dev/stdin, PROCESSORS, 2, false",
+    "bin/archive, node @flags, PROCESSORS, 2, false",
+    "bin/archive, node, ROSTER_JAVA_OPTS, -XX:-TieredCompilation, false",
+    "bin/archive, node, JAVA_TOOL_OPTIONS, -XX:TieredStopAtLevel=4, false",
+    "image, cluster, PROCESSORS, 2, true",
+    "image, node, JDK_JAVA_OPTIONS, -Xmx1g, true",
+    "image, node, ROSTER_MODULES, a.jar, false"
+  })
+  void a_small_node_without_modules_has_only_the_quick_compiler(
+      String launcher, String command, String variable, String value, boolean isQuick)
+      throws Exception {
+    String options = run(launcher, command, Map.of(variable, value, "PROBE", PRINT_OPTIONS));
+
+    assertThat(options.contains(QUICK_NODE)).as(options).isEqualTo(isQuick);
+  }
+
+  @Test
+  void a_module_among_the_libraries_keeps_the_optimizing_compiler() throws Exception {
+    try (var jar = new ZipOutputStream(Files.newOutputStream(folder.resolve("lib/shop.jar")))) {
+      jar.putNextEntry(new ZipEntry("META-INF/services/io.roster.worker.RosterModule"));
+    }
+
+    assertThat(run("bin/archive", "node", Map.of("PROBE", PRINT_OPTIONS)))
+        .contains("shop.jar")
+        .doesNotContain(QUICK_NODE);
+  }
+
   private String run(String launcher, String command, Map<String, String> variables)
       throws IOException, InterruptedException {
-    var builder = new ProcessBuilder("bash", launcher, command).directory(folder.toFile());
+    var builder = new ProcessBuilder("bash", launcher).directory(folder.toFile());
+    builder.command().addAll(List.of(command.split(" ")));
     builder.environment().clear();
     builder.environment().put("PATH", folder + "/bin:/usr/bin:/bin");
     builder.environment().put("JDK", System.getProperty("java.home"));

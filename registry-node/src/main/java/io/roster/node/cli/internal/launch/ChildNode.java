@@ -36,6 +36,10 @@ record ChildNode(Process process, Path log, long logStart) {
   /** The launch scripts set it to a file with the JVM options of a node. */
   private static final String NODE_ARGS = "roster.node.args";
 
+  /** They set this to the options that depend on the machine and on the modules. */
+  private static final String NODE_OPTIONS = "roster.node.options";
+
+  private static final Splitter WORDS = Splitter.on(CharMatcher.whitespace()).omitEmptyStrings();
   private static final String ERROR = "roster: ";
   private static final int LAST_LINES = 10;
 
@@ -92,6 +96,7 @@ record ChildNode(Process process, Path log, long logStart) {
         .filter(option -> option.startsWith("--") || option.startsWith("-D"))
         .forEach(command::add);
     Collections.addAll(command, "-cp", System.getProperty("java.class.path"));
+    command.addAll(WORDS.splitToList(System.getProperty(NODE_OPTIONS, "")));
     String file = System.getProperty(NODE_ARGS, "");
     command.add(file.isEmpty() ? "-Xmx512m" : "@" + file);
     // The launch scripts name the user's collector, which replaces that of the file.
@@ -99,10 +104,7 @@ record ChildNode(Process process, Path log, long logStart) {
     if (collector != null) {
       Collections.addAll(command, "-XX:-UseG1GC", "-XX:+Use" + collector + "GC");
     }
-    Splitter.on(CharMatcher.whitespace())
-        .omitEmptyStrings()
-        .split(System.getenv().getOrDefault("ROSTER_JAVA_OPTS", ""))
-        .forEach(command::add);
+    command.addAll(WORDS.splitToList(System.getenv().getOrDefault("ROSTER_JAVA_OPTS", "")));
     return command;
   }
 
