@@ -39,6 +39,7 @@ public final class Part implements Scheduler, AutoCloseable {
 
   private final ProcessSystem system;
   private final String name;
+  private final Scheduler own;
   private final Scheduler scheduler;
   private final BlockingQueue<Pid> restarts = new LinkedBlockingQueue<>();
   private volatile Runnable recovery = () -> {};
@@ -77,11 +78,13 @@ public final class Part implements Scheduler, AutoCloseable {
     }
   }
 
-  private Part(ProcessSystem system, String name) {
+  private Part(ProcessSystem system, String name, @Nullable Part neighbour) {
     this.system = system;
     this.name = "roster." + name;
     Schedulers ownThreads = part -> new PartThread(part + "@" + system.node().name());
-    scheduler = system.extension(Schedulers.class, () -> ownThreads).forPart(name);
+    own = system.extension(Schedulers.class, () -> ownThreads).forPart(name);
+    scheduler =
+        neighbour != null && own instanceof PartThread ? new SharedThread(neighbour.own, own) : own;
   }
 
   /**
@@ -100,7 +103,11 @@ public final class Part implements Scheduler, AutoCloseable {
 
   /** Starts a part under the node's supervisor, with the local name {@code roster.<name>}. */
   public static Part start(ProcessSystem system, String name) {
-    var part = new Part(system, name);
+    return start(system, name, null);
+  }
+
+  private static Part start(ProcessSystem system, String name, @Nullable Part neighbour) {
+    var part = new Part(system, name, neighbour);
     var root = Root.of(system);
     var unused =
         root.supervisor()
@@ -108,6 +115,11 @@ public final class Part implements Scheduler, AutoCloseable {
 
     system.whenExited(root.pid(), reason -> part.close());
     return part;
+  }
+
+  /** Starts another part that uses this part's thread, except while that falls behind. */
+  public Part startBeside(String name) {
+    return start(system, name, this);
   }
 
   /** The supervisor of all parts of a node. When it exits, every part is closed. */
@@ -124,12 +136,12 @@ public final class Part implements Scheduler, AutoCloseable {
 
   /** The number of waiting tasks and timers. */
   public int queued() {
-    return scheduler instanceof PartThread thread ? thread.queued() : 0;
+    return own instanceof PartThread thread ? thread.queued() : 0;
   }
 
   /** Timers on the clock of {@link #nowNanos} that do not wait for this part's tasks. */
   public Timers timers() {
-    return scheduler instanceof PartThread ? system.timers() : scheduler;
+    return own instanceof PartThread ? system.timers() : scheduler;
   }
 
   @Override
@@ -200,7 +212,7 @@ public final class Part implements Scheduler, AutoCloseable {
   public void close() {
     isClosed = true;
     restarts.add(Pid.outside(system.node())); // a shared thread may be waiting for a restart
-    if (scheduler instanceof PartThread thread) {
+    if (own instanceof PartThread thread) {
       thread.close();
     }
   }

@@ -58,6 +58,26 @@ class PartTest {
   }
 
   @Test
+  void a_part_beside_a_blocked_one_runs_and_restarts_alone() throws Exception {
+    Pid blocked = pid();
+    var release = new CompletableFuture<Boolean>();
+    Part beside = part.startBeside("beside");
+    beside.onRestart(() -> events.add("recovery"));
+    part.execute(release::join);
+    beside.execute(PartTest::fail);
+    beside.execute(() -> events.add("task"));
+
+    assertThat(events.take()).isEqualTo("recovery");
+    assertThat(events.take()).isEqualTo("task");
+    assertThat(pid()).isEqualTo(blocked);
+
+    beside.close();
+    release.complete(true);
+    part.execute(() -> events.add("still open"));
+    assertThat(events.take()).isEqualTo("still open");
+  }
+
+  @Test
   void an_idle_part_recovers_after_a_kill() throws Exception {
     part.onRestart(() -> events.add("recovery"));
 

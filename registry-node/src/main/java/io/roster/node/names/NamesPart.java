@@ -568,6 +568,11 @@ final class NamesPart {
 
   final class ForLeases implements LeasedNames {
     @Override
+    public Part part() {
+      return part;
+    }
+
+    @Override
     public Replica replica() {
       return replica;
     }

@@ -103,7 +103,7 @@ final class LeasePart {
     table = ports.table();
     quorum = ports.quorum();
     budget = NameBudget.of(system);
-    part = Part.start(system, "leases");
+    part = table.part().startBeside("leases");
     machine =
         new ClientLeases(
             system.node(), quorum.voters(), new Resources(ports.longestLease()), part.nowNanos());

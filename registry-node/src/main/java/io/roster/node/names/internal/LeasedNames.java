@@ -2,6 +2,7 @@ package io.roster.node.names.internal;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Part;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.names.claim.Claim;
@@ -31,6 +32,9 @@ public interface LeasedNames {
   void onDisplaced(Consumer<Claim> listener);
 
   Replica replica();
+
+  /** The part that runs the names. */
+  Part part();
 
   /** The released {@code GlobalNames.start} cannot return it. */
   static LeasedNames of(ProcessSystem system) {
