@@ -16,8 +16,14 @@ public final class BenchOptions {
       paramLabel = "WORD",
       description =
           "Run only the group WORD and workloads whose title contains WORD. Repeatable, and groups"
-              + " can be separated by commas.")
+              + " can be separated by commas. GROUP/WORD looks only in that group.")
   private List<String> only = new ArrayList<>();
+
+  @Option(
+      names = "--versus",
+      paramLabel = "WORD",
+      description = "Compare only with the peers whose title contains WORD. Repeatable.")
+  private List<String> versus = new ArrayList<>();
 
   @Option(names = "--quick", description = "Run a short smoke test. The results are meaningless.")
   private boolean quick;
@@ -41,7 +47,7 @@ public final class BenchOptions {
   public int run(Suite suite, CommandSpec spec) throws InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    var result = Session.run(suite.only(only), effort(), line -> print(err, line));
+    var result = Session.run(suite.only(only).versus(versus), effort(), line -> print(err, line));
     ResultPrinter.print(result, out, json);
     result.failures().forEach(failure -> err.println("roster: " + failure));
     err.flush();

@@ -1,6 +1,7 @@
 package io.roster.bench;
 
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 
 /** How thoroughly to measure. */
@@ -57,6 +58,23 @@ public enum Effort {
           body.run();
           return count / secondsSince(started);
         });
+  }
+
+  /** Like {@link #perSecond}, for new JVMs. A round repeats {@code body} for a second or more. */
+  public Rounds perSecondFromStart(Duration warmUp, int count, Body body) throws Exception {
+    return new FirstMinute()
+        .measure(
+            warmUp,
+            rounds,
+            () -> {
+              long started = System.nanoTime();
+              double done = 0;
+              do {
+                body.run();
+                done += count;
+              } while (secondsSince(started) < 1.0 / divisor);
+              return done / secondsSince(started);
+            });
   }
 
   public Rounds repeat(Callable<Double> round) throws Exception {

@@ -18,6 +18,10 @@ public record Group(String title, List<Workload> workloads) {
     return new Group(title, workloads.stream().filter(wanted).toList());
   }
 
+  Group withPeers(Predicate<Peer> wanted) {
+    return new Group(title, workloads.stream().map(work -> work.withPeers(wanted)).toList());
+  }
+
   /** Runs {@code step} before each measurement of Roster. */
   public Group after(Effort.Body step) {
     return new Group(title, workloads.stream().map(work -> work.after(step)).toList());

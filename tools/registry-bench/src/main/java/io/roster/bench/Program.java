@@ -86,7 +86,7 @@ public final class Program implements AutoCloseable {
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     command.addAll(arguments);
     try (var program = new Program()) {
-      return ResultLines.parse(program.run(Duration.ofMinutes(3), command));
+      return ResultLines.parse(program.run(Duration.ofMinutes(8), command));
     }
   }
 

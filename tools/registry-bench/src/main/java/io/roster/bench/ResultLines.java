@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 
 /**
  * The output format of child programs. A result is a line with the word {@code figure}, a key and
- * the rounds, separated by tabs. The rounds are numbers, separated by spaces. Other lines are
- * ignored.
+ * the rounds, separated by tabs. The rounds are numbers, separated by spaces. Those of the first
+ * minute may follow after a semicolon. Other lines are ignored.
  */
 public final class ResultLines {
 
@@ -19,7 +19,12 @@ public final class ResultLines {
   private ResultLines() {}
 
   public static void print(String key, Rounds rounds) {
-    System.out.println(WORD + "\t" + key + "\t" + Joiner.on(' ').join(rounds.figures()));
+    System.out.println(WORD + "\t" + key + "\t" + numbers(rounds));
+  }
+
+  private static String numbers(Rounds rounds) {
+    Rounds early = rounds.firstMinute();
+    return Joiner.on(' ').join(rounds.figures()) + (early == null ? "" : ";" + numbers(early));
   }
 
   public static Map<String, Rounds> parse(String output) throws IOException {
@@ -36,10 +41,11 @@ public final class ResultLines {
   }
 
   private static Rounds rounds(String numbers, String line) throws IOException {
+    String[] parts = numbers.split(";", 2);
     try {
-      var values = Stream.of(numbers.split(" ", -1)).map(Double::valueOf).toList();
+      var values = Stream.of(parts[0].split(" ", -1)).map(Double::valueOf).toList();
       if (values.stream().allMatch(value -> Double.isFinite(value) && value >= 0)) {
-        return new Rounds(values);
+        return new Rounds(values, parts.length == 1 ? null : rounds(parts[1], line));
       }
     } catch (NumberFormatException e) {
       // Reported below.

@@ -33,12 +33,31 @@ final class ResultPrinter {
           ratio(row.ratio()),
           goal(row.goal()),
           row.met() == null ? "-" : row.met() ? "yes" : "no");
+      Rounds ours = firstMinute(row.ours());
+      Rounds theirs = firstMinute(row.theirs());
+      if (ours != null) {
+        table.row(
+            "  in the first minute",
+            row.unit(),
+            figure(ours),
+            count(ours),
+            Objects.toString(row.peer(), "-"),
+            figure(theirs),
+            count(theirs),
+            "-",
+            "-",
+            "-");
+      }
     }
     table.print(out);
     if (json) {
       out.println(json(result));
     }
     out.flush();
+  }
+
+  private static @Nullable Rounds firstMinute(@Nullable Rounds rounds) {
+    return rounds == null ? null : rounds.firstMinute();
   }
 
   static String json(Suite.Result result) {
@@ -57,6 +76,10 @@ final class ResultPrinter {
     add(object, "ours", row.ours());
     object.addProperty("peer", row.peer());
     add(object, "theirs", row.theirs());
+    if (firstMinute(row.ours()) != null) {
+      add(object, "oursFirstMinute", firstMinute(row.ours()));
+      add(object, "theirsFirstMinute", firstMinute(row.theirs()));
+    }
     object.addProperty("ratio", row.ratio());
     switch (row.goal()) {
       case Threshold.None() -> object.addProperty("goal", (Double) null);

@@ -6,9 +6,22 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.DoubleUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
-/** The figures that the rounds of one measurement gave. There is at least one. */
-public record Rounds(List<Double> figures) {
+/**
+ * The figures that the rounds of one measurement gave. There is at least one.
+ *
+ * @param firstMinute the rounds of the {@link FirstMinute}, if they were recorded
+ */
+public record Rounds(List<Double> figures, @Nullable Rounds firstMinute) {
+
+  public Rounds(List<Double> figures) {
+    this(figures, null);
+  }
+
+  public Rounds withFirstMinute(@Nullable Rounds early) {
+    return new Rounds(figures, early);
+  }
 
   public static Rounds of(double... figures) {
     return new Rounds(List.copyOf(Doubles.asList(figures)));
@@ -40,7 +53,9 @@ public record Rounds(List<Double> figures) {
   }
 
   public Rounds map(DoubleUnaryOperator change) {
-    return new Rounds(figures.stream().map(change::applyAsDouble).toList());
+    return new Rounds(
+        figures.stream().map(change::applyAsDouble).toList(),
+        firstMinute == null ? null : firstMinute.map(change));
   }
 
   /** The median, and the range if there are several rounds. */

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One run of a suite. A failed measurement affects only its own row. */
@@ -16,7 +17,8 @@ public final class Session {
   private final Effort effort;
   private final Consumer<String> progress;
   private final int workloads;
-  private final List<ResultRow> rows = new ArrayList<>();
+  private final Map<Workload, Rounds> ours = new HashMap<>();
+  private final Map<Peer, Map<String, Rounds>> theirs = new HashMap<>();
   private final List<String> failures = new ArrayList<>();
   private int measured;
 
@@ -36,12 +38,17 @@ public final class Session {
     for (Group group : suite.groups()) {
       measure(group);
     }
-    return new Suite.Result(suite.suite(), rows, failures);
+    var all =
+        new Group(
+            suite.suite(),
+            suite.groups().stream().flatMap(group -> group.workloads().stream()).toList());
+    measurePeers(all, peer -> peer instanceof LatePeer);
+    return new Suite.Result(suite.suite(), rows(all), failures);
   }
 
   private void measure(Group group) throws InterruptedException {
     reportCoreLatency();
-    var ours = new HashMap<Workload, Rounds>();
+
     for (Workload work : group.workloads()) {
       measured++;
       Rounds figure = attempt(work.title(), () -> work.measurement().measure(effort));
@@ -53,10 +60,22 @@ public final class Session {
       }
     }
     reportCoreLatency();
-    var theirs = new HashMap<Peer, Map<String, Rounds>>();
+    measurePeers(group, peer -> !(peer instanceof LatePeer));
+  }
+
+  private void measurePeers(Group group, Predicate<Peer> isDue) throws InterruptedException {
     for (var asked : group.keysByPeer().entrySet()) {
-      theirs.put(asked.getKey(), theirs(group, asked.getKey(), asked.getValue()));
+      Peer peer = asked.getKey();
+      if (isDue.test(peer)) {
+        theirs
+            .computeIfAbsent(peer, _ -> new HashMap<>())
+            .putAll(theirs(group, peer, asked.getValue()));
+      }
     }
+  }
+
+  private List<ResultRow> rows(Group group) {
+    var rows = new ArrayList<ResultRow>();
     for (Workload work : group.workloads()) {
       for (Workload.Comparison comparison : work.rows()) {
         Peer peer = comparison.peer();
@@ -65,6 +84,7 @@ public final class Session {
         rows.add(ResultRow.of(work, comparison, ours.get(work), figure));
       }
     }
+    return rows;
   }
 
   /** Results are comparable only if this latency is similar. */

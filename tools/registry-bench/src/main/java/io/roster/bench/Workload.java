@@ -2,6 +2,7 @@ package io.roster.bench;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One measurement. Each of its comparisons is a row in the results. */
@@ -71,6 +72,11 @@ public record Workload(
           return measurement.measure(effort);
         };
     return new Workload(title, unit, both, comparisons);
+  }
+
+  Workload withPeers(Predicate<Peer> wanted) {
+    var kept = comparisons.stream().filter(it -> it.peer() == null || wanted.test(it.peer()));
+    return new Workload(title, unit, measurement, kept.toList());
   }
 
   private Workload with(Comparison comparison) {

@@ -56,6 +56,24 @@ class ResultPrinterTest {
     assertThat(out.toString()).containsIgnoringWhitespaces("3.00 (2.00–9.00) 3 peer 1.00 1 3.00");
   }
 
+  @Test
+  void the_first_minute_of_both_sides_is_printed() throws Exception {
+    Rounds theirs = ResultLines.parse("figure\tcall\t8;5 7").get("call");
+    var row =
+        row(
+            CALL.versus(StubPeer.ABSENT, "call"),
+            Rounds.of(9).withFirstMinute(Rounds.of(2)),
+            theirs);
+    var out = new StringWriter();
+
+    ResultPrinter.print(
+        new Suite.Result("local", List.of(row), List.of()), new PrintWriter(out), true);
+
+    assertThat(out.toString())
+        .containsIgnoringWhitespaces("in the first minute 1/s 2.00 1 peer 6.00 (5.00–7.00) 2")
+        .contains("\"theirs\":8.0", "\"oursFirstMinute\":2.0", "\"theirsFirstMinute\":6.0");
+  }
+
   private static ResultRow row(Workload work, @Nullable Rounds ours, @Nullable Rounds theirs) {
     return ResultRow.of(work, work.comparisons().getFirst(), ours, theirs);
   }

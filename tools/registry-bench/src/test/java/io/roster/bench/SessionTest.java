@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SessionTest {
@@ -78,6 +79,21 @@ class SessionTest {
     assertThat(result.rows()).extracting(ResultRow::met).containsExactly(null, true);
     assertThat(result.failures())
         .containsExactly("broken: java.lang.IllegalStateException: no luck");
+  }
+
+  @Test
+  void a_late_peer_runs_once_after_all_groups() throws Exception {
+    var steps = new ArrayList<String>();
+    var peer = new LatePeer(StubPeer.with(Map.of("a", 100.0, "b", 50.0)), () -> steps.add("stop"));
+    var groups =
+        Stream.of("a", "b")
+            .map(key -> Group.of(key, FAST.versus(peer, key)).after(() -> steps.add(key)))
+            .toList();
+
+    var result = Session.run(new Suite("suite", groups), Effort.QUICK, progress::add);
+
+    assertThat(steps).containsExactly("a", "b", "stop");
+    assertThat(result.rows()).extracting(ResultRow::ratio).containsExactly(3.0, 6.0);
   }
 
   private Suite.Result run(Workload... workloads) throws InterruptedException {

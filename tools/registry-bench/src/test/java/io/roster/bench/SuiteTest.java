@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SuiteTest {
@@ -57,6 +58,23 @@ class SuiteTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(
             "expected a part of the title of a group (messages, names) or workload, got: memory");
+  }
+
+  @Test
+  void a_word_after_a_group_selects_only_there() {
+    assertThat(titles(SUITE.only(List.of("names/call")))).containsExactly("call by name");
+  }
+
+  @Test
+  void peers_are_selected_by_a_part_of_their_title() {
+    Peer wanted = ClusterPeer.of("ZooKeeper", _ -> Map.of());
+    var work = work("call").versus(wanted, "call").versus(StubPeer.FAILING, "call");
+    var suite = new Suite("suite", List.of(Group.of("calls", work)));
+
+    assertThat(suite.versus(List.of("zoo")).groups().getFirst().keysByPeer())
+        .containsOnlyKeys(wanted);
+    assertThatThrownBy(() -> suite.versus(List.of("etcd")))
+        .hasMessage("expected a part of the title of a peer (ZooKeeper; peer), got: etcd");
   }
 
   private static Workload work(String title) {

@@ -2,6 +2,7 @@ package io.roster.bench.command;
 
 import com.google.common.collect.Maps;
 import io.roster.bench.BenchOptions;
+import io.roster.bench.Effort;
 import io.roster.bench.Suite;
 import io.roster.bench.local.FootprintWorkloads;
 import io.roster.bench.local.MessageWorkloads;
@@ -14,8 +15,11 @@ import io.roster.bench.store.StoreBench;
 import io.roster.bench.stress.StressWorkloads;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -69,17 +73,28 @@ public final class BenchCommand implements RosterCommand {
   }
 
   @Command(description = "Three nodes on this machine, one JVM each.", footer = EXIT_CODES)
-  int remote(@Mixin BenchOptions options) throws Exception {
-    try (var plain = new RemoteWorkloads(/* isEncrypted= */ false);
-        var encrypted = new RemoteWorkloads(/* isEncrypted= */ true)) {
-      return options.run(new Suite("remote", plain.groups(encrypted)), spec);
+  int remote(
+      @Mixin BenchOptions options,
+      @Option(
+              names = "--warm-up",
+              paramLabel = "SECONDS",
+              description =
+                  "The warm-up of the calls from 100 clients, also on Pekko. Default: 60.")
+          @Nullable Integer warmUp)
+      throws Exception {
+    int seconds = Objects.requireNonNullElse(warmUp, options.effort() == Effort.QUICK ? 0 : 60);
+    var time = Duration.ofSeconds(BenchOptions.within("--warm-up", seconds, 0, 300));
+    try (var plain = new RemoteWorkloads(/* isEncrypted= */ false)) {
+      return options.run(new Suite("remote", plain.groups(time)), spec);
     }
   }
 
   @Command(
-      description = "Global names on three nodes, compared with ZooKeeper, Erlang and Hazelcast.",
+      description =
+          "Global names on three nodes, compared with etcd, ZooKeeper, Erlang and Hazelcast.",
       footer = {
-        "%nGroups: single, many, race, leases, http, visible, heap, growth, lookup, kill, join, heal.",
+        "%nGroups: light, rest, locks, resident, discovery, quorum, bytes, bytes-quorum, leases,"
+            + " single, many, race, http, visible, lists, heap, growth, lookup, kill, join, heal.",
         EXIT_CODES
       })
   int names(@Mixin BenchOptions options, @Mixin NamesBench names) throws Exception {

@@ -4,6 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.roster.bench.load.Polling;
+import io.roster.bench.load.ServerProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +26,11 @@ public final class EtcdCluster implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(atExit);
   }
 
-  /** Starts a server for every two ports, and returns their addresses for clients. */
-  public List<String> start(List<String> ports, Path logs) throws IOException {
+  /**
+   * Starts a server for every two ports, and returns their addresses for clients when all are
+   * ready.
+   */
+  public List<String> start(List<String> ports, Path logs) throws Exception {
     int count = ports.size() / 2;
     List<String> urls = ports.stream().map(port -> "http://" + HOST + port).toList();
     String members =
@@ -50,15 +55,26 @@ public final class EtcdCluster implements AutoCloseable {
               .redirectOutput(logs.resolve(name(i) + ".log").toFile())
               .start());
     }
+    for (String port : ports.subList(0, count)) {
+      var _ = Polling.await("a healthy etcd", () -> isHealthy(Integer.parseInt(port)));
+    }
     return ports.subList(0, count).stream().map(HOST::concat).toList();
+  }
+
+  private static boolean isHealthy(int port) {
+    try {
+      return HttpRegistry.send(port, "GET /health", "", "").contains("true");
+    } catch (IOException notYet) {
+      return false;
+    }
   }
 
   private static String name(int index) {
     return "etcd-server-" + (index + 1);
   }
 
-  public long lastPid() {
-    return servers.getLast().pid();
+  public ServerProcesses processes() {
+    return new ServerProcesses(servers.stream().map(Process::pid).toList());
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.etcd.jetcd.support.CloseableClient;
 import io.etcd.jetcd.support.Observers;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -37,8 +38,8 @@ final class EtcdServices implements ServiceClient {
   }
 
   @Override
-  public Owner lease() {
-    long id = client.getLeaseClient().grant(TIME_TO_LIVE.toSeconds()).join().getID();
+  public Owner lease(Duration timeToLive) {
+    long id = client.getLeaseClient().grant(timeToLive.toSeconds()).join().getID();
     CloseableClient renewals = client.getLeaseClient().keepAlive(id, Observers.observer(_ -> {}));
     PutOption leased = PutOption.builder().withLeaseId(id).build();
     return new Owner() {
@@ -52,6 +53,12 @@ final class EtcdServices implements ServiceClient {
       @Override
       public void unregister(String name) {
         keys.delete(encode(name)).join();
+      }
+
+      @Override
+      public Runnable lock(String name) {
+        ByteSequence held = client.getLockClient().lock(encode(name), id).join().getKey();
+        return () -> client.getLockClient().unlock(held).join();
       }
 
       @Override

@@ -1,9 +1,11 @@
 package io.roster.bench.discovery;
 
+import io.roster.bench.Harness;
 import io.roster.net.client.Lease;
 import io.roster.net.client.NameEntry;
 import io.roster.net.client.NameWatch;
 import io.roster.net.client.RosterClient;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -13,8 +15,8 @@ import java.util.function.Consumer;
 record RosterServices(RosterClient client) implements ServiceClient {
 
   @Override
-  public Owner lease() {
-    Lease lease = client.lease(TIME_TO_LIVE);
+  public Owner lease(Duration timeToLive) {
+    Lease lease = client.lease(timeToLive);
     return new Owner() {
       @Override
       public CompletableFuture<Boolean> register(String name) {
@@ -24,6 +26,12 @@ record RosterServices(RosterClient client) implements ServiceClient {
       @Override
       public void unregister(String name) {
         lease.unregister(name);
+      }
+
+      @Override
+      public Runnable lock(String name) {
+        var _ = lease.lock(name, Harness.TIMEOUT).orElseThrow();
+        return () -> lease.unlock(name);
       }
 
       @Override

@@ -18,10 +18,17 @@ interface ServiceClient {
 
     void unregister(String name);
 
+    /** Waits for a lock, and returns the action that releases it. */
+    Runnable lock(String name);
+
     void end();
   }
 
-  Owner lease();
+  Owner lease(Duration timeToLive);
+
+  default Owner lease() {
+    return lease(TIME_TO_LIVE);
+  }
 
   /** Drops the history of a registry that keeps one, which would slow later rounds. */
   default void compact() {}

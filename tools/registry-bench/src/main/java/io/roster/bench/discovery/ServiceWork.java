@@ -82,6 +82,7 @@ public final class ServiceWork {
     requests.on("crowd", _ -> crowd());
     requests.on("kill", pid -> kill(ProcessHandle.of(Long.parseLong(pid)).orElseThrow()));
     requests.on("lost", _ -> lost());
+    new FleetWork(clients).addTo(requests);
     requests.serve("");
   }
 

@@ -1,12 +1,16 @@
 package io.roster.bench.load;
 
+import io.roster.bench.FirstMinute;
+import io.roster.bench.JvmKind;
 import io.roster.bench.ResultLines;
+import io.roster.bench.Rounds;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The JVMs of a cluster of Roster or of a peer, and the measurements that both get. The callers run
@@ -15,13 +19,6 @@ import java.util.List;
 public final class LoadCluster implements AutoCloseable {
 
   public static final int NODES = 3;
-
-  private static final List<String> JVM_OPTIONS =
-      List.of(
-          "-XX:+UseG1GC",
-          "-XX:+AlwaysPreTouch",
-          "-XX:+ExitOnOutOfMemoryError",
-          JvmLaunch.NODE_LOGGING);
 
   /** A warm-up pauses while the nodes use more than this many cores without callers. */
   private static final double BUSY_CORES = 0.8;
@@ -43,7 +40,9 @@ public final class LoadCluster implements AutoCloseable {
   private final Class<?> main;
   private final BenchStore.Space space;
   private final JvmCluster jvms;
+  private final JvmKind kind;
   private final List<LoadNode> nodes = new ArrayList<>();
+  private @Nullable Rounds firstMinute;
   private boolean isWarm;
   private boolean isWarmForNewIds;
 
@@ -55,6 +54,11 @@ public final class LoadCluster implements AutoCloseable {
    *     the first node unless it is the first
    */
   public LoadCluster(Rig rig, String title, Class<?> main, BenchStore.Space space) {
+    this(rig, title, main, space, JvmKind.NODE);
+  }
+
+  public LoadCluster(Rig rig, String title, Class<?> main, BenchStore.Space space, JvmKind kind) {
+    this.kind = kind;
     this.rig = rig;
     this.title = title;
     this.main = main;
@@ -84,8 +88,7 @@ public final class LoadCluster implements AutoCloseable {
     }
     var launch =
         JvmLaunch.of(name, main.getName(), arguments)
-            .withJvmOptions(List.of("-Xms1g", "-Xmx1g"))
-            .withJvmOptions(JVM_OPTIONS)
+            .withJvmOptions(kind.withHeap(1_024))
             .withJvmOptions(JvmLaunch.classCache())
             .withJvmOptions(rig.jvmOptions().stream().map(o -> o.replace("{node}", name)).toList());
     var node = LoadNode.start(jvms, launch);
@@ -157,13 +160,14 @@ public final class LoadCluster implements AutoCloseable {
     }
     isWarmForNewIds = true;
     warmUp();
-    warmUp(
-        "new ids/s",
-        List.of(
-            "brief-alone " + Math.ceilDiv(rig.plan().ids(), 500),
-            "brief " + Math.ceilDiv(rig.plan().ids(), 10)),
-        rig.plan().warmUp().dividedBy(3),
-        rig.store().isMemory() ? NEW_ID_STEPS_IN_MEMORY : Integer.MAX_VALUE);
+    var _ =
+        warmUp(
+            "new ids/s",
+            List.of(
+                "brief-alone " + Math.ceilDiv(rig.plan().ids(), 500),
+                "brief " + Math.ceilDiv(rig.plan().ids(), 10)),
+            rig.plan().warmUp().dividedBy(3),
+            rig.store().isMemory() ? NEW_ID_STEPS_IN_MEMORY : Integer.MAX_VALUE);
     var _ = first().ask("passivated");
   }
 
@@ -171,24 +175,35 @@ public final class LoadCluster implements AutoCloseable {
   public void warmUp() throws InterruptedException {
     if (!isWarm) {
       Duration round = rig.plan().round();
-      warmUp(
-          "calls/s",
-          List.of("own-alone " + round.dividedBy(10), "own " + round.dividedBy(3)),
-          rig.plan().warmUp());
+      firstMinute =
+          warmUp(
+              "calls/s",
+              List.of("own-alone " + round.dividedBy(10), "own " + round.dividedBy(3)),
+              rig.plan().warmUp(),
+              Integer.MAX_VALUE);
       isWarm = true;
     }
+  }
+
+  /** The rates of {@link #warmUp()} in its first minute. */
+  public @Nullable Rounds firstMinute() {
+    return firstMinute;
   }
 
   /** Repeats requests in turn until the JIT compilers are idle or the time is over. */
   public void warmUp(String unit, List<String> requests, Duration limit)
       throws InterruptedException {
-    warmUp(unit, requests, limit, Integer.MAX_VALUE);
+    var _ = warmUp(unit, requests, limit, Integer.MAX_VALUE);
   }
 
-  /** Each step sends these requests, and reports the answer to the last. */
-  private void warmUp(String unit, List<String> requests, Duration limit, int stepsMax)
+  /**
+   * Each step sends these requests, and reports the answer to the last. Returns those of the first
+   * minute.
+   */
+  private @Nullable Rounds warmUp(String unit, List<String> requests, Duration limit, int stepsMax)
       throws InterruptedException {
     long begun = System.nanoTime();
+    var early = new FirstMinute();
     var reported = Duration.ZERO;
     double compiled = sum("compiling");
     int steady = 0;
@@ -199,6 +214,7 @@ public final class LoadCluster implements AutoCloseable {
       for (String request : requests) {
         figure = first().ask(request);
       }
+      early.add(unit, figure);
       awaitCompilers(limit.minus(since(begun)));
       double before = compiled;
       compiled = sum("compiling");
@@ -214,6 +230,7 @@ public final class LoadCluster implements AutoCloseable {
                     .formatted(title, ResultLines.text(figure), unit, time.toSeconds(), end));
       }
     }
+    return early.of(unit);
   }
 
   /** Many callers leave the JIT compilers no processor, so they get a pause to catch up. */

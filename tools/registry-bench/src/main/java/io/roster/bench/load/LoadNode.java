@@ -84,6 +84,10 @@ public final class LoadNode {
     return jvm.name();
   }
 
+  public long pid() {
+    return jvm.pid();
+  }
+
   /** Waits until the node is ready, and returns its address. */
   public String awaitReady() throws InterruptedException {
     return jvm.awaitReady(START_MAX).substring(Requests.READY.length());

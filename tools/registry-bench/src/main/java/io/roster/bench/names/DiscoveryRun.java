@@ -1,19 +1,17 @@
 package io.roster.bench.names;
 
 import com.google.common.collect.Maps;
-import io.roster.bench.Effort;
+import io.roster.bench.ClusterPeer;
 import io.roster.bench.Group;
+import io.roster.bench.JvmKind;
 import io.roster.bench.Peer;
-import io.roster.bench.Program;
 import io.roster.bench.ResultLines;
 import io.roster.bench.Rounds;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
-import io.roster.bench.discovery.EtcdCluster;
-import io.roster.bench.discovery.ServiceWork;
 import io.roster.bench.load.LoadNode;
+import io.roster.bench.names.NamesBench.Peers;
 import io.roster.bench.store.Once;
-import io.roster.testkit.cluster.Place;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,10 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
- * Lists and watches from outside. Each system has the machine to itself, until it loses a server.
+ * Lists and watches from outside. Each system has the machine to itself, until it loses a server. A
+ * second, young cluster is only filled and weighed, and then gives the crash in the first minute.
  */
 final class DiscoveryRun {
   private static final int OTHER_WATCHES = 4_000;
@@ -34,21 +32,56 @@ final class DiscoveryRun {
   private final boolean hasPeer;
   private final String title;
   private final Once<Map<String, Rounds>> roster;
-  private final Peer etcd = new Etcd();
+  private final Once<Map<String, Rounds>> youngRoster;
+  private final Once<Map<String, Rounds>> youngEtcd;
+  private final Peer etcd = ClusterPeer.etcd(this::onEtcd);
 
   private DiscoveryRun(NamesPlan plan, String title, boolean hasPeer, boolean hasQuorum) {
     this.plan = plan;
     this.title = title;
     this.hasPeer = hasPeer;
-    roster = new Once<>(() -> onRoster(hasQuorum));
+    List<String> timed = NamesCluster.timed(JvmKind.REGISTRY);
+    List<String> weighed = NamesCluster.weighed(JvmKind.REGISTRY);
+    String young = title + "-young";
+    roster =
+        new Once<>(
+            () ->
+                RegistryServers.onRoster(
+                    plan, title, hasQuorum, timed, it -> run(it, plan.warmUp())));
+    youngRoster =
+        new Once<>(() -> RegistryServers.onRoster(plan, young, hasQuorum, weighed, this::runYoung));
+    youngEtcd = new Once<>(() -> RegistryServers.onEtcd(plan, young, this::runYoung));
   }
 
-  static Group withoutQuorum(NamesPlan plan, boolean hasPeer) {
-    return new DiscoveryRun(plan, "discovery", hasPeer, false).group();
+  static List<Group> groups(NamesPlan plan, Peers peers) {
+    var plain = new DiscoveryRun(plan, "discovery", peers == Peers.ALL, false);
+    return List.of(
+        plain.resident(peers),
+        plain.group(),
+        new DiscoveryRun(plan, "quorum", false, true).group());
   }
 
-  static Group withQuorum(NamesPlan plan) {
-    return new DiscoveryRun(plan, "quorum", false, true).group();
+  private Group resident(Peers peers) {
+    var others = new ArrayList<Peer>();
+    if (hasPeer) {
+      others.add(ClusterPeer.etcd(_ -> youngEtcd.get()));
+    }
+    if (peers != Peers.NONE) {
+      others.add(new ZooKeeperRun(plan).weighed());
+    }
+    return Group.of(
+        "resident",
+        resident("ready", "when ready", others),
+        resident("filled", "with %,d names".formatted(plan.tenth()), others));
+  }
+
+  private Workload resident(String key, String when, List<Peer> peers) {
+    var work =
+        Workload.of("resident: a server " + when, Unit.BYTES, _ -> figure(youngRoster.get(), key));
+    for (Peer peer : peers) {
+      work = work.versus(peer, key);
+    }
+    return work;
   }
 
   private Group group() {
@@ -57,7 +90,8 @@ final class DiscoveryRun {
         compared("list", "list 10 of %,d names".formatted(plan.tenth()), Unit.MILLISECONDS, 2),
         compared("open", "open 1,000 watches of 10 names", Unit.MILLISECONDS, 2),
         compared("reach", "a new name reaches 1,000 watches", Unit.MILLISECONDS, 2),
-        compared("kill", "the same, from the crash of a server", Unit.MILLISECONDS, 1),
+        compared("kill", "the same, from the crash of a server", Unit.MILLISECONDS, 1)
+            .atMost(1_200),
         compared("bulk", "register in bulk beside these watches", Unit.PER_SECOND, 5),
         compared("single", "register and unregister", Unit.MILLISECONDS, 1.5),
         row("others", "the same beside 4,000 other watches", Unit.TIMES).atMost(1.1),
@@ -71,47 +105,66 @@ final class DiscoveryRun {
 
   private Workload row(String key, String work, Unit unit) {
     return Workload.of(
-        title + ": " + work, unit, _ -> Objects.requireNonNull(roster.get().get(key)));
+        title + ": " + work,
+        unit,
+        _ ->
+            key.equals("kill")
+                ? crashes(roster.get(), youngRoster.get())
+                : figure(roster.get(), key));
   }
 
-  private Map<String, Rounds> onRoster(boolean hasQuorum) throws Exception {
-    try (var cluster = new NamesCluster(plan, title)) {
-      cluster.start(_ -> hasQuorum ? cluster.addVoter() : cluster.addNode(Place.HERE));
-      long victim = (long) cluster.node(NamesCluster.NODES - 1).ask("pid");
-      return run(cluster, "roster", cluster.clientAddresses(), victim, plan.warmUp());
-    }
+  private static Rounds figure(Map<String, Rounds> figures, String key) {
+    return Objects.requireNonNull(figures.get(key));
   }
 
-  private final class Etcd implements Peer {
-    @Override
-    public String title() {
-      return "etcd";
-    }
-
-    @Override
-    public boolean isInstalled() {
-      return Program.areInstalled("etcd");
-    }
-
-    @Override
-    public Map<String, Rounds> measure(Set<String> keys, Effort effort) throws Exception {
-      try (var servers = new EtcdCluster();
-          var clients = new NamesCluster(plan, "etcd")) {
-        List<String> addresses =
-            servers.start(NamesCluster.freePorts(2 * NamesCluster.NODES), plan.logs());
-        return run(clients, "etcd", addresses, servers.lastPid(), plan.clientWarmUp());
-      }
-    }
+  private static Rounds crashes(Map<String, Rounds> warm, Map<String, Rounds> young) {
+    return figure(warm, "kill").withFirstMinute(figure(young, "kill"));
   }
 
-  private Map<String, Rounds> run(
-      NamesCluster cluster, String system, List<String> servers, long victim, Duration warmUp)
+  private Map<String, Rounds> onEtcd(Set<String> keys) throws Exception {
+    var figures =
+        new HashMap<>(RegistryServers.onEtcd(plan, title, it -> run(it, plan.clientWarmUp())));
+    if (keys.contains("kill")) {
+      figures.put("kill", crashes(figures, youngEtcd.get()));
+    }
+    return figures;
+  }
+
+  private Rates fill(RegistryServers servers) throws InterruptedException {
+    Rates clients = servers.addClients();
+    servers.cluster().report("registering %,d names".formatted(plan.tenth()));
+    var _ = clients.driver().ask("fill " + plan.tenth());
+    return clients;
+  }
+
+  private double kill(RegistryServers servers, LoadNode clients) throws InterruptedException {
+    Thread.sleep(plan.round());
+    servers.cluster().report("killing a server");
+    return clients.ask("kill " + servers.processes().pids().getLast());
+  }
+
+  private Map<String, Rounds> runYoung(RegistryServers servers) throws Exception {
+    Rounds ready = servers.processes().residentBytes();
+    LoadNode clients = fill(servers).driver();
+    Rounds filled = servers.processes().residentBytes();
+    var _ = clients.ask("crowd");
+    return Map.of("ready", ready, "filled", filled, "kill", Rounds.of(kill(servers, clients)));
+  }
+
+  private Map<String, Rounds> run(RegistryServers servers, Duration warmUp)
       throws InterruptedException {
-    List<String> arguments = Stream.concat(Stream.of(system), servers.stream()).toList();
-    LoadNode clients = cluster.addClients(ServiceWork.class, arguments).driver();
-    cluster.report("registering %,d names".formatted(plan.tenth()));
-    var _ = clients.ask("fill " + plan.tenth());
-    new Rates(plan, cluster, clients).warmUp("single", "bulk", warmUp, () -> rates(round(clients)));
+    NamesCluster cluster = servers.cluster();
+    Rates filled = fill(servers);
+    LoadNode clients = filled.driver();
+    filled.warmUp(
+        "single",
+        "bulk",
+        warmUp,
+        () -> {
+          Map<String, Double> round = round(clients);
+          round.forEach(filled.early()::add);
+          return rates(round);
+        });
     var figures = new HashMap<String, List<Double>>();
     for (int i = 1; i <= NamesCluster.ROUNDS; i++) {
       Map<String, Double> round = round(clients);
@@ -119,12 +172,10 @@ final class DiscoveryRun {
       round.forEach((key, it) -> figures.computeIfAbsent(key, _ -> new ArrayList<>()).add(it));
     }
     figures.put("crowd", List.of(clients.ask("crowd")));
-    Thread.sleep(plan.round());
-    cluster.report("killing a server");
-    figures.put("kill", List.of(clients.ask("kill " + victim)));
+    figures.put("kill", List.of(kill(servers, clients)));
     Thread.sleep(plan.round());
     figures.put("lost", List.of(clients.ask("lost")));
-    return Maps.transformValues(figures, Rounds::new);
+    return Maps.transformEntries(figures, (key, warm) -> new Rounds(warm, filled.early().of(key)));
   }
 
   private static double[] rates(Map<String, Double> round) {

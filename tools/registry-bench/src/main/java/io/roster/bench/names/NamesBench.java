@@ -2,7 +2,6 @@ package io.roster.bench.names;
 
 import io.roster.bench.BenchOptions;
 import io.roster.bench.Effort;
-import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.network.NetnsSupport;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,17 +26,6 @@ public final class NamesBench {
   private static final int WARM_UP_SECONDS_MAX = 3_600;
   private static final Duration ROUND = Duration.ofSeconds(2);
   private static final Duration ROUND_QUICK = Duration.ofMillis(50);
-
-  /** Those of {@code roster node}, without the size of the heap. */
-  private static final List<String> JVM_OPTIONS =
-      List.of(
-          "-XX:+UseG1GC",
-          "-XX:InitialRAMPercentage=100",
-          "-XX:MaxHeapFreeRatio=100",
-          "-XX:MaxGCPauseMillis=15",
-          "-XX:MetaspaceSize=256m",
-          "-XX:+ExitOnOutOfMemoryError",
-          JvmLaunch.NODE_LOGGING);
 
   enum Peers {
     ALL,
@@ -64,7 +52,7 @@ public final class NamesBench {
       names = "--warm-up",
       paramLabel = "SECONDS",
       description =
-          "The longest warm-up of each cluster; its clients get a third. Default: "
+          "The longest warm-up of each cluster; etcd's watches and HTTP calls get a third. Default: "
               + WARM_UP_SECONDS
               + ".")
   private @Nullable Integer warmUp;
@@ -100,9 +88,7 @@ public final class NamesBench {
     int seconds = Objects.requireNonNullElse(warmUp, isQuick ? 0 : WARM_UP_SECONDS);
     BenchOptions.within("--names", count, NAMES_MIN, NAMES_MAX);
     BenchOptions.within("--warm-up", seconds, 0, WARM_UP_SECONDS_MAX);
-    var flags = new ArrayList<>(JVM_OPTIONS);
-    // Page faults can cost more than the measured work.
-    flags.add(isQuick ? "-XX:-AlwaysPreTouch" : "-XX:+AlwaysPreTouch");
+    var flags = new ArrayList<String>(isQuick ? List.of("-XX:-AlwaysPreTouch") : List.of());
     flags.addAll(jvmOptions);
     Path folder = logs == null ? Files.createTempDirectory("roster-bench") : logs.toAbsolutePath();
     return new NamesPlan(

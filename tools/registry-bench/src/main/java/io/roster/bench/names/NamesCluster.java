@@ -1,8 +1,11 @@
 package io.roster.bench.names;
 
 import com.google.common.primitives.Doubles;
+import io.roster.bench.JvmKind;
 import io.roster.bench.hazelcast.NameMember;
+import io.roster.bench.load.LiveHeap;
 import io.roster.bench.load.LoadNode;
+import io.roster.bench.load.ServerProcesses;
 import io.roster.bench.zookeeper.ZooKeeperMember;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
@@ -16,6 +19,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /** The JVMs of Roster's nodes or of a peer, and those of their clients. */
 final class NamesCluster implements AutoCloseable {
@@ -24,18 +28,35 @@ final class NamesCluster implements AutoCloseable {
 
   static final int ROUNDS = 3;
   private static final int CLIENTS_PER_NODE = 4;
+  private static final int HEAP_MB = 1_536;
 
   private final NamesPlan plan;
   private final String title;
   private final JvmCluster jvms;
+  private final List<String> serverOptions;
   private final List<LoadNode> nodes = new ArrayList<>();
   private final List<LoadNode> clients = new ArrayList<>();
 
   /** Creates a cluster without nodes. {@code title} begins their names. */
   NamesCluster(NamesPlan plan, String title) {
+    this(plan, title, timed(JvmKind.NODE));
+  }
+
+  NamesCluster(NamesPlan plan, String title, List<String> serverOptions) {
+    this.serverOptions = serverOptions;
     this.plan = plan;
     this.title = title;
     jvms = JvmCluster.open(plan.logs(), LoadNode::isReadyLine);
+  }
+
+  /** The options of a JVM whose speed is measured. */
+  static List<String> timed(JvmKind kind) {
+    return kind.withHeap(HEAP_MB);
+  }
+
+  /** The options of a JVM whose resident memory is measured: a node's default heap, untouched. */
+  static List<String> weighed(JvmKind kind) {
+    return Stream.concat(kind.options().stream(), Stream.of("-Xmx512m")).toList();
   }
 
   /** Starts three nodes. {@code add} starts the one with a number from 1 to 3. */
@@ -97,22 +118,26 @@ final class NamesCluster implements AutoCloseable {
     return add(NamesNode.class, arguments, place);
   }
 
-  /** Starts one of the three nodes of a quorum. */
-  LoadNode addVoter() throws InterruptedException {
-    return addNode(Place.HERE, title + "-1", title + "-2", title + "-3");
+  /**
+   * Starts one of the three nodes of a quorum, with further arguments for {@link NamesNode#main}.
+   */
+  LoadNode addVoter(String... more) throws InterruptedException {
+    var voters = Stream.of(title + "-1", title + "-2", title + "-3");
+    return addNode(Place.HERE, Stream.concat(voters, Stream.of(more)).toArray(String[]::new));
   }
 
   private LoadNode add(Class<?> main, List<String> arguments, Place place) {
-    nodes.add(launch(main, arguments, place));
+    nodes.add(launch(main, arguments, place, serverOptions));
     return nodes.getLast();
   }
 
-  private LoadNode launch(Class<?> main, List<String> arguments, Place place) {
+  private LoadNode launch(
+      Class<?> main, List<String> arguments, Place place, List<String> options) {
     String name = nextName();
     var launch =
         JvmLaunch.of(name, main.getName(), arguments)
             .withPlace(place)
-            .withJvmOptions(List.of("-Xmx1536m")) // up to nine JVMs run at once
+            .withJvmOptions(options)
             .withJvmOptions(main == NamesNode.class ? JvmLaunch.classCache() : List.of())
             .withJvmOptions(LiveHeap.jvmOptions(plan.logs().resolve(name + ".liveness")))
             .withJvmOptions(
@@ -126,6 +151,10 @@ final class NamesCluster implements AutoCloseable {
 
   LoadNode node(int index) {
     return nodes.get(index);
+  }
+
+  ServerProcesses processes() {
+    return new ServerProcesses(nodes.stream().map(LoadNode::pid).toList());
   }
 
   int size() {
@@ -165,9 +194,10 @@ final class NamesCluster implements AutoCloseable {
 
   /** Warms up with the registrations of the first node. */
   Rates warmUp() throws InterruptedException {
+    var rates = new Rates(plan, this, node(0)).warmUp("single", "many", plan.warmUp());
     // Uses every name once. Later rounds then add no tombstones, which would blur the heap.
     var _ = node(0).ask("many " + plan.warmUp().dividedBy(3));
-    return new Rates(plan, this, node(0)).warmUp("single", "many", plan.warmUp());
+    return rates;
   }
 
   /** Starts a JVM whose arguments are the addresses to connect to, one for each client. */
@@ -186,7 +216,7 @@ final class NamesCluster implements AutoCloseable {
   }
 
   Rates addClients(Class<?> main, List<String> arguments) throws InterruptedException {
-    var jvm = launch(main, arguments, Place.HERE);
+    var jvm = launch(main, arguments, Place.HERE, timed(JvmKind.PLAIN));
     clients.add(jvm);
     var _ = jvm.awaitReady();
     return new Rates(plan, this, jvm);

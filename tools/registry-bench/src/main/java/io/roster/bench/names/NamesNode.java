@@ -3,6 +3,7 @@ package io.roster.bench.names;
 import io.roster.bench.BenchServer;
 import io.roster.bench.Harness;
 import io.roster.bench.hazelcast.DuplicateNames;
+import io.roster.bench.load.LiveHeap;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.NameRounds;
 import io.roster.bench.load.Polling;
@@ -59,23 +60,25 @@ final class NamesNode {
 
   /**
    * Arguments: the name, a seed or nothing, and optionally either a tokens file for the HTTP port,
-   * or an address outside loopback and a secret file, or three voters.
+   * or an address outside loopback and a secret file, or three voters and optionally a tokens file.
    */
   public static void main(String[] arguments) throws Exception {
     var options = NodeOptions.loopback(arguments[0]).withClientOwns("*");
     if (!arguments[1].isEmpty()) {
       options = options.seeds(arguments[1]);
     }
-    if (arguments.length == 3) {
-      options = options.withHttp(InetAddress.getLoopbackAddress(), 0, Path.of(arguments[2]));
-    } else if (arguments.length == 4) {
+    if (arguments.length == 3 || arguments.length == 6) {
+      var tokens = Path.of(arguments[arguments.length - 1]);
+      options = options.withHttp(InetAddress.getLoopbackAddress(), 0, tokens);
+    }
+    if (arguments.length == 4) {
       var address = InetAddress.ofLiteral(arguments[2]);
       var secret = new Secret(Files.readString(Path.of(arguments[3])).strip());
       options =
           options
               .withSecurity(ClusterSecurity.of(secret).withoutEncryption())
               .withAddress(address, address);
-    } else if (arguments.length == 5) {
+    } else if (arguments.length >= 5) {
       options = options.withQuorum(arguments[2], arguments[3], arguments[4]);
     }
     RosterModule module = context -> context.message(GET, BenchServer.Get.class);
@@ -94,7 +97,7 @@ final class NamesNode {
         start ->
             NameRounds.race(
                 start, (caller, name) -> registrar.compete(name, briefOwners.get(caller))));
-    requests.on("pid", _ -> (double) ProcessHandle.current().pid());
+
     requests.on("client-port", _ -> node.linkAddress().getPort());
     requests.on("http-port", _ -> node.httpAddress().orElseThrow().getPort());
     requests.on("open-echo", _ -> HttpCallers.openEcho(node.id().name()));

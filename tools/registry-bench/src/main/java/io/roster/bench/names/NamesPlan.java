@@ -19,7 +19,7 @@ record NamesPlan(
     Path logs,
     Consumer<String> progress) {
 
-  /** The longest warm-up of a JVM with clients. */
+  /** The longest warm-up that is mainly for a JVM with clients. */
   Duration clientWarmUp() {
     return warmUp.dividedBy(3);
   }

@@ -109,16 +109,8 @@ final class NamesRun implements AutoCloseable {
     return killed.get();
   }
 
-  Rates startLeaseClients() throws Exception {
-    return warm.get()
-        .cluster()
-        .addClients(LeaseClients.class)
-        .warmUp("single", "many", plan.clientWarmUp());
-  }
-
   Rates startHttpCallers() throws Exception {
-    started.get().stopClients();
-    cluster.tellAll("serve");
+    started.get().tellAll("serve");
     var entry = cluster.node(0);
     String remote = NamesNode.SERVER + cluster.node(1).name();
     var _ = entry.ask("await " + remote);

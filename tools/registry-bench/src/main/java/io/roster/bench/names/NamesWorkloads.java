@@ -1,6 +1,9 @@
 package io.roster.bench.names;
 
+import io.roster.bench.ClusterPeer;
 import io.roster.bench.Group;
+import io.roster.bench.JvmKind;
+import io.roster.bench.LatePeer;
 import io.roster.bench.Peer;
 import io.roster.bench.Rounds;
 import io.roster.bench.Suite;
@@ -12,6 +15,7 @@ import io.roster.bench.names.NamesBench.Peers;
 import io.roster.bench.remote.Baseline;
 import io.roster.bench.store.Once;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -22,42 +26,44 @@ final class NamesWorkloads implements AutoCloseable {
   private final NamesPlan plan;
   private final Peers peers;
   private final NamesRun run;
-  private final NamesCluster members;
-  private final Peer hazelcast;
-  private final ZooKeeperRun zooKeeper;
+  private final Peer hazelcast = late(ClusterPeer.of("Hazelcast", _ -> onHazelcast()));
+  private final Peer beam = late(BeamPeer.ERLANG_NODES);
+  private final Peer cachedZooKeeper;
+  private final Peer zooKeeper;
 
   NamesWorkloads(NamesPlan plan, Peers peers) {
     this.plan = plan;
     this.peers = peers;
-    zooKeeper = new ZooKeeperRun(plan);
     run = new NamesRun(plan);
-    members = new NamesCluster(plan, "hazelcast");
-    var warm =
-        new Once<>(
-            () -> {
-              members.startHazelcast();
-              return members.warmUp();
-            });
-    hazelcast =
-        new Baseline(
-            "Hazelcast",
-            Map.of("single", _ -> warm.get().rate("single"), "many", _ -> warm.get().rate("many")));
+    cachedZooKeeper = late(new ZooKeeperRun(plan).cached());
+    zooKeeper = late(new ZooKeeperRun(plan).uncached());
+  }
+
+  private Peer late(Peer peer) {
+    return new LatePeer(peer, this::close);
+  }
+
+  private Map<String, Rounds> onHazelcast() throws Exception {
+    try (var members = new NamesCluster(plan, "hazelcast", NamesCluster.timed(JvmKind.PLAIN))) {
+      members.startHazelcast();
+      Rates warm = members.warmUp();
+      return Map.of("single", warm.rate("single"), "many", warm.rate("many"));
+    }
   }
 
   /** The groups are in the order in which they change the cluster. */
   Suite suite(boolean canSplit) {
-    var groups =
-        new ArrayList<>(
-            List.of(
-                DiscoveryRun.withoutQuorum(plan, peers == Peers.ALL),
-                DiscoveryRun.withQuorum(plan),
-                LeasedHeap.group(plan, false),
-                LeasedHeap.group(plan, true),
-                single(),
-                many(),
-                race().after(members::close),
-                leases(),
-                http().after(this::closePeers)));
+    var groups = new ArrayList<>(new EverydayRun(plan, peers == Peers.ALL).groups());
+    groups.addAll(DiscoveryRun.groups(plan, peers));
+    Collections.addAll(
+        groups,
+        LeasedHeap.group(plan, false),
+        LeasedHeap.group(plan, true),
+        leases(),
+        single(),
+        many(),
+        race(),
+        http());
     for (Group group :
         List.of(
             visible(),
@@ -68,7 +74,7 @@ final class NamesWorkloads implements AutoCloseable {
             lookup(),
             kill(),
             join())) {
-      groups.add(group.after(this::closePeers).after(run::stopClients));
+      groups.add(group.after(run::stopClients));
     }
     if (canSplit) {
       groups.add(heal().after(this::close));
@@ -79,9 +85,7 @@ final class NamesWorkloads implements AutoCloseable {
   private Group single() {
     var work = Workload.rate("register and unregister, one by one", _ -> run.rate("single"));
     if (peers == Peers.ALL) {
-      work =
-          work.versus(hazelcast, "single", 1 / 1.3)
-              .versus(BeamPeer.ERLANG_NODES, "remote_names_single", 4);
+      work = work.versus(hazelcast, "single", 1 / 1.3).versus(beam, "remote_names_single", 4);
     }
     return Group.of("single", versusZooKeeper(work, "single", new Threshold.Ratio(4)));
   }
@@ -89,9 +93,7 @@ final class NamesWorkloads implements AutoCloseable {
   private Group many() {
     var work = Workload.rate("register from 1,000 processes", _ -> run.rate("many"));
     if (peers == Peers.ALL) {
-      work =
-          work.versus(hazelcast, "many", 0.5)
-              .versus(BeamPeer.ERLANG_NODES, "remote_names_many", 50);
+      work = work.versus(hazelcast, "many", 0.5).versus(beam, "remote_names_many", 50);
     }
     return Group.of("many", versusZooKeeper(work, "many", new Threshold.Ratio(25)));
   }
@@ -99,7 +101,7 @@ final class NamesWorkloads implements AutoCloseable {
   private Workload versusZooKeeper(Workload work, String key, Threshold goal) {
     return peers == Peers.NONE
         ? work
-        : work.versus(zooKeeper.cached, key, goal).versus(zooKeeper.uncached, key);
+        : work.versus(cachedZooKeeper, key, goal).versus(zooKeeper, key);
   }
 
   private Group race() {
@@ -114,34 +116,46 @@ final class NamesWorkloads implements AutoCloseable {
         peers == Peers.NONE
             ? List.of(owners.withGoal(one), rate)
             : List.of(
-                owners.versus(zooKeeper.cached, "owners", one),
-                rate.versus(zooKeeper.cached, "race")));
+                owners.versus(cachedZooKeeper, "owners", one),
+                rate.versus(cachedZooKeeper, "race")));
   }
 
   /** Neither system's clients have a copy of the names. */
   private Group leases() {
-    var clients = new Once<>(run::startLeaseClients);
+    List<String> options = NamesCluster.timed(JvmKind.REGISTRY);
+    var rates =
+        new Once<>(
+            () -> RegistryServers.onRoster(plan, "leases", false, options, this::leaseRates));
     var single =
-        Workload.rate(
-            "leases: a client registers and unregisters", _ -> clients.get().rate("single"));
+        Workload.rate("leases: a client registers and unregisters", _ -> rates.get().get(0));
     var many =
-        Workload.rate(
-            "leases: 1,000 threads of 12 clients register", _ -> clients.get().rate("many"));
+        Workload.rate("leases: 1,000 threads of 12 clients register", _ -> rates.get().get(1));
     if (peers != Peers.NONE) {
-      single = single.versus(zooKeeper.uncached, "clients-single");
-      many = many.versus(zooKeeper.uncached, "clients-many", 5);
+      single = single.versus(zooKeeper, "clients-single");
+      many = many.versus(zooKeeper, "many", 5);
     }
     return Group.of("leases", single, many);
   }
 
+  private List<Rounds> leaseRates(RegistryServers servers) throws Exception {
+    Rates clients =
+        servers.cluster().addClients(LeaseClients.class).warmUp("single", "many", plan.warmUp());
+    return List.of(clients.rate("single"), clients.rate("many"));
+  }
+
+  /** Has no first minute, because the nodes may have run other groups. */
   private Group http() {
     var callers = new Once<>(run::startHttpCallers);
     var bare = new Baseline("bare route", Map.of("echo", _ -> callers.get().rate("echo")));
     return Group.of(
         "http",
-        Workload.rate("HTTP calls to a name on another node", _ -> callers.get().rate("remote"))
+        Workload.rate(
+                "HTTP calls to a name on another node",
+                _ -> callers.get().rate("remote").withFirstMinute(null))
             .versus(bare, "echo", 0.5),
-        Workload.rate("HTTP calls to a name on the same node", _ -> callers.get().rate("local"))
+        Workload.rate(
+                "HTTP calls to a name on the same node",
+                _ -> callers.get().rate("local").withFirstMinute(null))
             .versus(bare, "echo", 0.5));
   }
 
@@ -224,16 +238,8 @@ final class NamesWorkloads implements AutoCloseable {
     return Workload.single(title, unit, measurement).atMost(bound);
   }
 
-  private void closePeers() {
-    try (members) {
-      zooKeeper.close();
-    }
-  }
-
   @Override
   public void close() {
-    try (run) {
-      closePeers();
-    }
+    run.close();
   }
 }

@@ -1,5 +1,6 @@
 package io.roster.bench.names;
 
+import io.roster.bench.FirstMinute;
 import io.roster.bench.ResultLines;
 import io.roster.bench.Rounds;
 import io.roster.bench.load.LoadCluster;
@@ -8,9 +9,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 
 /** Measures the workloads that one JVM, a node or a client, runs against a cluster. */
-record Rates(NamesPlan plan, NamesCluster cluster, LoadNode driver) {
+record Rates(NamesPlan plan, NamesCluster cluster, LoadNode driver, FirstMinute early) {
 
   private static final Duration REPORT_EVERY = Duration.ofSeconds(10);
+
+  Rates(NamesPlan plan, NamesCluster cluster, LoadNode driver) {
+    this(plan, cluster, driver, new FirstMinute());
+  }
 
   /** One window of a warm-up, which returns two rates. */
   interface Work {
@@ -19,7 +24,7 @@ record Rates(NamesPlan plan, NamesCluster cluster, LoadNode driver) {
 
   /** Runs windows of two workloads until their rates are steady or the time is over. */
   Rates warmUp(String first, String second, Duration limit) throws InterruptedException {
-    warmUp(first, second, limit, () -> new double[] {round(first), round(second)});
+    warmUp(first, second, limit, () -> new double[] {warmUpRound(first), warmUpRound(second)});
     var _ = cluster.takeFailed("the warm-up");
     return this;
   }
@@ -68,6 +73,12 @@ record Rates(NamesPlan plan, NamesCluster cluster, LoadNode driver) {
       throw new IllegalStateException(
           "expected no failure, got: %d, beside %s successes a second".formatted(failed, rate));
     }
+    return rate.withFirstMinute(early.of(workload));
+  }
+
+  double warmUpRound(String workload) throws InterruptedException {
+    double rate = round(workload);
+    early.add(workload, rate);
     return rate;
   }
 

@@ -2,84 +2,98 @@ package io.roster.bench.names;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.roster.bench.ClusterPeer;
+import io.roster.bench.JvmKind;
 import io.roster.bench.Peer;
 import io.roster.bench.Rounds;
-import io.roster.bench.remote.Baseline;
 import io.roster.bench.store.Once;
 import io.roster.bench.zookeeper.ZooKeeperClients;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
-/** Three ZooKeeper servers, which start when a row first needs them. */
-final class ZooKeeperRun implements AutoCloseable {
+/**
+ * ZooKeeper as a peer, each time on three new servers. Many callers always share twelve sessions in
+ * a fourth JVM, which is twice as fast as one session.
+ */
+record ZooKeeperRun(NamesPlan plan) {
+
+  private interface Job {
+    Map<String, Rounds> run(NamesCluster servers) throws Exception;
+  }
 
   /** Every server's JVM has all names in a cache, as a node has. */
-  final Peer cached;
+  Peer cached() {
+    return timed("ZooKeeper", "");
+  }
 
   /** A lookup would have to ask a server. */
-  final Peer uncached;
-
-  private final NamesCluster cluster;
-  private @Nullable Path data;
-
-  ZooKeeperRun(NamesPlan plan) {
-    cluster = new NamesCluster(plan, "zookeeper");
-    var warm = new Once<>(() -> startWarm(plan));
-    var clients =
-        new Once<>(
-            () ->
-                warm.get()
-                    .cluster()
-                    .addClients(ZooKeeperClients.class)
-                    .warmUp("single-uncached", "many-uncached", plan.clientWarmUp()));
-    var race = new Once<>(() -> Race.run(warm.get().cluster(), !plan.warmUp().isZero()));
-    cached =
-        new Baseline(
-            "ZooKeeper",
-            Map.of(
-                "single",
-                _ -> warm.get().rate("single"),
-                "many",
-                _ -> warm.get().rate("many"),
-                "owners",
-                _ -> Rounds.of(race.get().owners()),
-                "race",
-                _ -> race.get().rate()));
-    uncached =
-        new Baseline(
-            "ZooKeeper, no caches",
-            Map.of(
-                "single",
-                _ -> warm.get().rate("single-uncached"),
-                "many",
-                _ -> warm.get().rate("many-uncached"),
-                "clients-single",
-                _ -> clients.get().rate("single-uncached"),
-                "clients-many",
-                _ -> clients.get().rate("many-uncached")));
+  Peer uncached() {
+    return timed("ZooKeeper, no caches", "-uncached");
   }
 
-  private Rates startWarm(NamesPlan plan) throws IOException, InterruptedException {
-    data = Files.createTempDirectory("roster-bench-zookeeper");
-    cluster.startZooKeeper(data);
-
-    return new Rates(plan, cluster, cluster.node(0)).warmUp("single", "many", plan.warmUp());
+  Peer weighed() {
+    return ClusterPeer.of(
+        "ZooKeeper, no caches",
+        _ -> run("-young", NamesCluster.weighed(JvmKind.PLAIN), this::weigh));
   }
 
-  @Override
-  public void close() {
-    cluster.close();
-    try {
-      if (data != null) {
-        MoreFiles.deleteRecursively(data, RecursiveDeleteOption.ALLOW_INSECURE);
-        data = null;
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  private Peer timed(String title, String suffix) {
+    return ClusterPeer.of(
+        title,
+        keys -> run(suffix, NamesCluster.timed(JvmKind.PLAIN), it -> time(it, suffix, keys)));
+  }
+
+  private Map<String, Rounds> time(NamesCluster servers, String suffix, Set<String> keys)
+      throws Exception {
+    String single = "single" + suffix;
+    String many = "many" + suffix;
+    Rates clients = servers.addClients(ZooKeeperClients.class);
+    var leader = new Rates(plan, servers, servers.node(0));
+    clients.warmUp(
+        single,
+        many,
+        plan.warmUp(),
+        () -> {
+          if (keys.contains("single")) {
+            var _ = leader.warmUpRound(single);
+          }
+          return new double[] {clients.warmUpRound(single), clients.warmUpRound(many)};
+        });
+    var race = new Once<>(() -> Race.run(servers, !plan.warmUp().isZero()));
+    var figures = new HashMap<String, Rounds>();
+    for (String key : keys) {
+      figures.put(
+          key,
+          switch (key) {
+            case "single" -> leader.rate(single);
+            case "clients-single" -> clients.rate(single);
+            case "many" -> clients.rate(many);
+            case "owners" -> Rounds.of(race.get().owners());
+            case "race" -> race.get().rate();
+            default -> throw new IllegalArgumentException("expected a workload, got: " + key);
+          });
+    }
+    return figures;
+  }
+
+  private Map<String, Rounds> weigh(NamesCluster servers) throws Exception {
+    Rounds ready = servers.processes().residentBytes();
+    var _ = servers.addClients(ZooKeeperClients.class).driver().ask("fill " + plan.tenth());
+    return Map.of("ready", ready, "filled", servers.processes().residentBytes());
+  }
+
+  private Map<String, Rounds> run(String suffix, List<String> jvmOptions, Job job)
+      throws Exception {
+    Path data = Files.createTempDirectory("roster-bench-zookeeper");
+    try (var servers = new NamesCluster(plan, "zookeeper" + suffix, jvmOptions)) {
+      servers.startZooKeeper(data);
+      return job.run(servers);
+    } finally {
+      MoreFiles.deleteRecursively(data, RecursiveDeleteOption.ALLOW_INSECURE);
     }
   }
 }

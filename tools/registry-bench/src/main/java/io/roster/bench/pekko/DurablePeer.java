@@ -1,9 +1,12 @@
 package io.roster.bench.pekko;
 
+import io.roster.bench.JvmKind;
+import io.roster.bench.Rounds;
 import io.roster.bench.load.BenchStore;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Rig;
 import java.sql.SQLException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Pekko Cluster Sharding with durable state on PostgreSQL, in three JVMs. */
@@ -35,6 +38,7 @@ public final class DurablePeer implements AutoCloseable {
   private final String nodeName;
   private BenchStore.@Nullable Space space;
   private @Nullable LoadCluster started;
+  private @Nullable LoadCluster latest;
 
   private DurablePeer(Rig rig, String title, String nodeName) {
     this.rig = rig;
@@ -59,10 +63,18 @@ public final class DurablePeer implements AutoCloseable {
     if (started == null) {
       space = rig.store().newSpace();
       space.execute(TABLE);
-      started = new LoadCluster(rig, nodeName, DurableNode.class, space);
+      started = new LoadCluster(rig, nodeName, DurableNode.class, space, JvmKind.PLAIN);
+      latest = started;
       started.start();
     }
     return started;
+  }
+
+  /**
+   * Adds the first minute to the rates of callers with their own ids, also after {@link #close}.
+   */
+  public Rounds withFirstMinute(Rounds rates) {
+    return rates.withFirstMinute(Objects.requireNonNull(latest).firstMinute());
   }
 
   @Override

@@ -3,11 +3,13 @@ package io.roster.bench.pekko;
 import com.typesafe.config.ConfigFactory;
 import io.roster.bench.Effort;
 import io.roster.bench.Harness;
+import io.roster.bench.JvmKind;
 import io.roster.bench.ResultLines;
 import io.roster.bench.Rounds;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -31,6 +33,8 @@ final class PekkoNodes {
         remote.artery.advanced.outbound-message-queue-size = 1000000
       }
       """;
+
+  private static final int CALLERS = 100;
 
   private PekkoNodes() {}
 
@@ -58,7 +62,9 @@ final class PekkoNodes {
         JvmCluster.open(
             Files.createTempDirectory("roster-bench"), line -> line.startsWith("pekko://"))) {
       String other =
-          jvms.start(JvmLaunch.of("pekko", PekkoNodes.class.getName(), List.of()))
+          jvms.start(
+                  JvmLaunch.of("pekko", PekkoNodes.class.getName(), List.of())
+                      .withJvmOptions(JvmKind.PLAIN.withHeap(1_024)))
               .awaitReady(Harness.TIMEOUT);
       var counter =
           system
@@ -76,14 +82,22 @@ final class PekkoNodes {
 
   private static Rounds measure(String key, ActorRef counter, Effort effort) throws Exception {
     return switch (key) {
-      case "remote_call_100" ->
-          rate(effort, 100, 50_000, count -> IntStream.range(0, count).forEach(_ -> ask(counter)));
+      case "remote_call_100" -> calls(effort, counter);
       case "remote_cast" -> rate(effort, 1, 200_000, count -> tell(counter, 1L, count));
       case "remote_cast_8" -> rate(effort, 8, 200_000, count -> tell(counter, 1L, count));
       case "remote_cast_kib" ->
           rate(effort, 1, 50_000, count -> tell(counter, new byte[1024], count));
       default -> throw new IllegalArgumentException("expected a workload, got: " + key);
     };
+  }
+
+  private static Rounds calls(Effort effort, ActorRef counter) throws Exception {
+    int each = effort.count(50_000, CALLERS) / CALLERS;
+    return effort.perSecondFromStart(
+        Duration.parse(System.getProperty(PekkoPeer.WARM_UP)),
+        each * CALLERS,
+        () ->
+            Harness.runThreads(CALLERS, _ -> IntStream.range(0, each).forEach(_ -> ask(counter))));
   }
 
   private static Rounds rate(Effort effort, int parties, int full, IntConsumer party)

@@ -1,26 +1,37 @@
 package io.roster.bench.pekko;
 
 import io.roster.bench.Effort;
+import io.roster.bench.JvmKind;
 import io.roster.bench.Peer;
 import io.roster.bench.Program;
 import io.roster.bench.Rounds;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /** Runs the workloads on Pekko. */
-public enum PekkoPeer implements Peer {
+public final class PekkoPeer implements Peer {
   /** Actors of one JVM. */
-  PEKKO(PekkoProgram.class),
-  /** Actors of two JVMs, over Artery's TCP. */
-  PEKKO_NODES(PekkoNodes.class);
+  public static final PekkoPeer PEKKO = new PekkoPeer(PekkoProgram.class, List.of(), Duration.ZERO);
+
+  static final String WARM_UP = "roster.bench.warmUp";
 
   private final Class<?> program;
+  private final List<String> jvmOptions;
+  private final Duration warmUp;
 
-  PekkoPeer(Class<?> program) {
+  private PekkoPeer(Class<?> program, List<String> jvmOptions, Duration warmUp) {
     this.program = program;
+    this.jvmOptions = jvmOptions;
+    this.warmUp = warmUp;
+  }
+
+  /** Actors of two JVMs, over Artery's TCP. {@code warmUp} is that of the calls. */
+  public static PekkoPeer nodes(Duration warmUp) {
+    return new PekkoPeer(PekkoNodes.class, JvmKind.PLAIN.withHeap(1_024), warmUp);
   }
 
   @Override
@@ -34,6 +45,9 @@ public enum PekkoPeer implements Peer {
     var arguments = new ArrayList<String>();
     arguments.add(effort.name());
     arguments.addAll(keys);
-    return Program.runJava(program, List.of("--sun-misc-unsafe-memory-access=allow"), arguments);
+    var flags = new ArrayList<>(jvmOptions);
+    flags.add("--sun-misc-unsafe-memory-access=allow");
+    flags.add("-D" + WARM_UP + "=" + warmUp);
+    return Program.runJava(program, flags, arguments);
   }
 }

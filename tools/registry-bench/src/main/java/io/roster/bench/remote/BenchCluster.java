@@ -2,6 +2,7 @@ package io.roster.bench.remote;
 
 import static io.roster.bench.Harness.TIMEOUT;
 
+import io.roster.bench.JvmKind;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.CertificateAuthority.Role;
 import io.roster.node.RosterNode;
@@ -47,8 +48,7 @@ record BenchCluster(RosterNode node, JvmCluster others) implements AutoCloseable
     var joined =
         others.start(
             JvmLaunch.of(name, BenchNode.class.getName(), arguments)
-                .withJvmOptions(
-                    List.of("-Xms1g", "-Xmx1g", "-XX:+AlwaysPreTouch", JvmLaunch.NODE_LOGGING)));
+                .withJvmOptions(JvmKind.NODE.withHeap(1_024)));
     var _ = joined.awaitReady(TIMEOUT);
   }
 

@@ -6,6 +6,8 @@ import io.roster.bench.BenchServer;
 import io.roster.bench.Clients;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
+import io.roster.bench.LatePeer;
+import io.roster.bench.Peer;
 import io.roster.bench.Rounds;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
@@ -33,12 +35,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Calls, casts and names between three nodes on loopback. */
 public final class RemoteWorkloads implements AutoCloseable {
 
   private static final int TIMED_CALLS = 50_000;
-  private static final BeamPeer PEER = BeamPeer.ERLANG_NODES;
+
   private static final int CALLS_OF_ONE = 20_000;
   private static final int CALLS_OF_ALL = 100_000;
   private static final int CLIENTS = 100;
@@ -56,6 +59,10 @@ public final class RemoteWorkloads implements AutoCloseable {
   private final RosterNode node;
   private final ServerRef<BenchServer.Message> server;
 
+  private final Peer beam = new LatePeer(BeamPeer.ERLANG_NODES, this::close);
+  private @Nullable RemoteWorkloads encrypted;
+  private boolean isClosed;
+
   /** Starts the nodes. */
   public RemoteWorkloads(boolean isEncrypted) throws Exception {
     cluster = BenchCluster.start(isEncrypted);
@@ -63,13 +70,23 @@ public final class RemoteWorkloads implements AutoCloseable {
     server = ServerRef.of(node.system(), new Named(new ProcessName(BenchModule.SERVER), REMOTE));
   }
 
-  public List<Group> groups(RemoteWorkloads encrypted) {
+  /** The calls of 100 clients come first and warm up for so long, because they need new JVMs. */
+  public List<Group> groups(Duration warmUp) {
+    var pekko = new LatePeer(PekkoPeer.nodes(warmUp), this::close);
     return List.of(
+        Group.of(
+            "throughput",
+            versusBoth(
+                pekko,
+                "call, 100 clients",
+                effort -> firstCalls(effort, warmUp),
+                "remote_call_100",
+                6)),
         new Group("latency", latency()),
-        new Group("throughput", throughput()),
-        new Group("toolbox", new ToolboxWorkloads(node, REMOTE).workloads()),
+        new Group("throughput", throughput(pekko)),
+        new Group("toolbox", new ToolboxWorkloads(node, REMOTE).workloads(beam)),
         new Group("bounds", bounds()),
-        new Group("tls", encrypted.versus(this)));
+        new Group("tls", tls()));
   }
 
   private List<Workload> latency() {
@@ -78,32 +95,31 @@ public final class RemoteWorkloads implements AutoCloseable {
         Workload.of("bare ping-pong of two JVMs, p50", Unit.MICROSECONDS, bare),
         Workload.of("call {name, node}, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50))
             .versus(new Baseline("bare", Map.of("p50", bare)), "p50", 1 / 1.3)
-            .versus(PEER, "remote_call_p50"),
+            .versus(beam, "remote_call_p50"),
         Workload.of("call {name, node}, p99", Unit.MICROSECONDS, effort -> callTime(effort, 99))
-            .versus(PEER, "remote_call_p99", 1));
+            .versus(beam, "remote_call_p99", 1));
   }
 
-  private List<Workload> throughput() {
+  private List<Workload> throughput(Peer pekko) {
     return List.of(
         Workload.rate("call, 1 client", effort -> calls(effort, 1, CALLS_OF_ONE))
-            .versus(PEER, "remote_call_1"),
-        versusBoth("call, 100 clients", this::callsOfAll, "remote_call_100", 6),
-        versusBoth("cast 1→1", this::castsOfOne, "remote_cast", 10),
-        versusBoth("cast 8→1", effort -> casts(effort, 8, CASTS, SMALL), "remote_cast_8", 10),
+            .versus(beam, "remote_call_1"),
+        versusBoth(pekko, "cast 1→1", this::castsOfOne, "remote_cast", 10),
         versusBoth(
+            pekko, "cast 8→1", effort -> casts(effort, 8, CASTS, SMALL), "remote_cast_8", 10),
+        versusBoth(
+            pekko,
             "cast 1→1, 1 KiB",
             effort -> casts(effort, 1, LARGE_CASTS, LARGE),
             "remote_cast_kib",
             5),
         Workload.rate("register and unregister a global name, one by one", this::registrations)
-            .versus(PEER, "remote_register"));
+            .versus(beam, "remote_register"));
   }
 
-  private static Workload versusBoth(
-      String title, Workload.Measurement ours, String key, double factor) {
-    return Workload.rate(title, ours)
-        .versus(PEER, key, factor)
-        .versus(PekkoPeer.PEKKO_NODES, key, factor);
+  private Workload versusBoth(
+      Peer pekko, String title, Workload.Measurement ours, String key, double factor) {
+    return Workload.rate(title, ours).versus(beam, key, factor).versus(pekko, key, factor);
   }
 
   private List<Workload> bounds() {
@@ -116,13 +132,22 @@ public final class RemoteWorkloads implements AutoCloseable {
             .atMost(2));
   }
 
-  private List<Workload> versus(RemoteWorkloads plain) {
-    var peer =
-        new Baseline("plain", Map.of("calls", plain::callsOfAll, "casts", plain::castsOfOne));
+  private List<Workload> tls() {
+    var peer = new Baseline("plain", Map.of("calls", this::callsOfAll, "casts", this::castsOfOne));
     return List.of(
-        Workload.of("TLS: call, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50)),
-        Workload.rate("TLS: call, 100 clients", this::callsOfAll).versus(peer, "calls", 0.6),
-        Workload.rate("TLS: cast 1→1", this::castsOfOne).versus(peer, "casts", 0.6));
+        Workload.of(
+            "TLS: call, p50", Unit.MICROSECONDS, effort -> encrypted().callTime(effort, 50)),
+        Workload.rate("TLS: call, 100 clients", effort -> encrypted().callsOfAll(effort))
+            .versus(peer, "calls", 0.6),
+        Workload.rate("TLS: cast 1→1", effort -> encrypted().castsOfOne(effort))
+            .versus(peer, "casts", 0.6));
+  }
+
+  private RemoteWorkloads encrypted() throws Exception {
+    if (encrypted == null) {
+      encrypted = new RemoteWorkloads(/* isEncrypted= */ true);
+    }
+    return encrypted;
   }
 
   /** Includes the length prefix, and assumes a sender with a high serial. */
@@ -183,6 +208,13 @@ public final class RemoteWorkloads implements AutoCloseable {
       node.system().exit(flooder, ExitReason.shutdown());
       node.system().exit(slow, ExitReason.shutdown());
     }
+  }
+
+  private Rounds firstCalls(Effort effort, Duration warmUp) throws Exception {
+    int calls = effort.count(CALLS_OF_ALL, CLIENTS);
+    var servers = Collections.nCopies(CLIENTS, server);
+    return effort.perSecondFromStart(
+        warmUp, calls, () -> Clients.call(node.system(), servers, calls / CLIENTS));
   }
 
   private Rounds callsOfAll(Effort effort) throws Exception {
@@ -252,6 +284,11 @@ public final class RemoteWorkloads implements AutoCloseable {
 
   @Override
   public void close() {
-    cluster.close();
+    if (!isClosed) {
+      isClosed = true;
+      try (var _ = encrypted) {
+        cluster.close();
+      }
+    }
   }
 }

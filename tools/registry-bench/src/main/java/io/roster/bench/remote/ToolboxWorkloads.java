@@ -2,9 +2,9 @@ package io.roster.bench.remote;
 
 import io.roster.bench.Effort;
 import io.roster.bench.Harness;
+import io.roster.bench.Peer;
 import io.roster.bench.Rounds;
 import io.roster.bench.Workload;
-import io.roster.bench.beam.BeamPeer;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
@@ -25,8 +25,7 @@ record ToolboxWorkloads(RosterNode node, NodeName remote) {
   private static final int MEMBERS = 10_000;
   private static final int PUBLICATIONS = 50;
 
-  List<Workload> workloads() {
-    var beam = BeamPeer.ERLANG_NODES;
+  List<Workload> workloads(Peer beam) {
     return List.of(
         Workload.rate("rpc, 1 client", effort -> rpc(effort, 1, CALLS_OF_ONE))
             .versus(beam, "remote_rpc_1", 1.5),

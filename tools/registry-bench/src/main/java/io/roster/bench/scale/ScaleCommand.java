@@ -47,8 +47,6 @@ public final class ScaleCommand implements RosterCommand {
           "-Xms512m",
           "-Xmx512m",
           "-Xmn32m",
-          "-XX:MaxGCPauseMillis=15",
-          "-XX:MetaspaceSize=256m",
           "-XX:-AlwaysPreTouch",
           "-XX:-UseG1GC",
           "-XX:+UseSerialGC",

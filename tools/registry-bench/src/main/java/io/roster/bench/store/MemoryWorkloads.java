@@ -42,7 +42,8 @@ final class MemoryWorkloads implements AutoCloseable {
                 Unit.MICROSECONDS,
                 _ -> latency.ours(RunningCluster.Latency::stored)),
             Workload.rate(
-                "1,000 callers, each with its own id", _ -> own.ours(CallRound::perSecond)),
+                "1,000 callers, each with its own id",
+                _ -> running.withFirstMinute(own.ours(CallRound::perSecond))),
             Workload.rate("first calls to " + ids + " new ids", _ -> first.ours(rate -> rate)),
             Workload.rate(
                 "first calls, passivated a second later", _ -> passivated.ours(rate -> rate)),

@@ -1,5 +1,6 @@
 package io.roster.bench.store;
 
+import io.roster.bench.Rounds;
 import io.roster.bench.load.BenchStore;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.LoadNode;
@@ -69,6 +70,11 @@ final class RunningCluster implements AutoCloseable {
 
   RoundSeries<CallRound> ownIds() {
     return new RoundSeries<>(TITLE, this::warmUp, () -> CallRound.measure(rig, started.get()));
+  }
+
+  /** Adds the first minute to the rates of {@link #ownIds}. */
+  Rounds withFirstMinute(Rounds rates) throws Exception {
+    return rates.withFirstMinute(started.get().firstMinute());
   }
 
   RoundSeries<Double> distant() {

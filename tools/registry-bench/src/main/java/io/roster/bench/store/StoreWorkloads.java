@@ -40,6 +40,7 @@ final class StoreWorkloads implements AutoCloseable {
   static final int SHORT_ROUNDS = 7;
 
   private static final String FIGURE = "figure";
+  private static final Threshold AHEAD_OF_PEKKO = new Threshold.Ratio(1.25);
 
   /** Two starts of the same cluster differ by up to this factor. */
   private static final double START_TOLERANCE = 1.2;
@@ -132,8 +133,13 @@ final class StoreWorkloads implements AutoCloseable {
   private List<Workload> manyCallers() throws SQLException {
     var calls = versusPekko(running.ownIds(), () -> CallRound.measure(rig, pekko.cluster()));
     var jdbc = DurablePeer.jdbc(rig);
+    var batching =
+        pekko(pekko.title(), () -> pekko.withFirstMinute(calls.theirs(CallRound::perSecond)));
     var rate =
-        row("each with its own id", Unit.PER_SECOND, calls, CallRound::perSecond)
+        Workload.rate(
+                "1,000 callers, each with its own id",
+                _ -> running.withFirstMinute(calls.ours(CallRound::perSecond)))
+            .versus(batching, FIGURE, AHEAD_OF_PEKKO)
             .versus(pekko(jdbc.title(), () -> jdbcRates(jdbc)), FIGURE)
             .versus(bare("PostgreSQL, batched", isPostgres(), bare::batchedUpdates), FIGURE);
     var nodes =
@@ -150,7 +156,7 @@ final class StoreWorkloads implements AutoCloseable {
     close();
     try (jdbc) {
       jdbc.cluster().warmUp();
-      return Rounds.repeat(shortRounds(), jdbc.cluster()::ownIdsRate);
+      return jdbc.withFirstMinute(Rounds.repeat(shortRounds(), jdbc.cluster()::ownIdsRate));
     }
   }
 
@@ -184,7 +190,7 @@ final class StoreWorkloads implements AutoCloseable {
         .versus(
             pekko(pekko.title(), () -> calls.theirs(figure)),
             FIGURE,
-            unit == Unit.PER_SECOND ? new Threshold.Ratio(1.25) : new Threshold.None());
+            unit == Unit.PER_SECOND ? AHEAD_OF_PEKKO : new Threshold.None());
   }
 
   private <T> Contest<T> versusPekko(RoundSeries<T> ours, Callable<T> round) {

@@ -1,5 +1,6 @@
 package io.roster.bench.zookeeper;
 
+import io.roster.bench.Harness;
 import io.roster.bench.load.NameRounds;
 import io.roster.bench.load.Requests;
 import java.time.Duration;
@@ -27,7 +28,21 @@ public final class ZooKeeperClients {
         "single-uncached", time -> single(sessions.getFirst(), ZooKeeperSession.UNCACHED, time));
     requests.on("many", time -> many(sessions, ZooKeeperSession.CACHED, time));
     requests.on("many-uncached", time -> many(sessions, ZooKeeperSession.UNCACHED, time));
+    requests.on("fill", names -> fill(sessions, Integer.parseInt(names)));
     return requests;
+  }
+
+  private static int fill(List<ZooKeeperSession> sessions, int names) throws InterruptedException {
+    Harness.runThreads(
+        NameRounds.PROCESSES,
+        caller -> {
+          ZooKeeperSession session = sessions.get(caller % sessions.size());
+          for (int i = caller; i < names; i += NameRounds.PROCESSES) {
+            String name = NameRounds.name("name-", i);
+            var _ = NameRounds.require(session.register(ZooKeeperSession.UNCACHED, name), name);
+          }
+        });
+    return names;
   }
 
   private static double single(ZooKeeperSession session, String parent, String time) {

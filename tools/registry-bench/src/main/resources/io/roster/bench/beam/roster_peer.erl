@@ -137,13 +137,11 @@ remote(remote_names_many, _) -> steady(remote_names_many, fun names_many/1).
 %% Warms up until a round is no faster than the one before, for at most five rounds.
 steady(Key, Round) ->
   Timed = fun() -> Round(erlang:monotonic_time(millisecond) + max(count(2000), 50)) end,
-  warm_up(Timed, Timed(), 4),
-  figure(Key, [Timed() || _ <- [1, 2, 3]]).
+  Early = warm_up(Timed, [Timed()]),
+  figure(Key, [Timed() || _ <- [1, 2, 3]], Early).
 
-warm_up(_, _, 0) -> ok;
-warm_up(Round, Before, Left) ->
-  Rate = Round(),
-  Rate =< Before * 1.03 orelse warm_up(Round, Rate, Left - 1).
+warm_up(_, [Last, Before | _] = Rates) when Last =< Before * 1.03; length(Rates) =:= 5 -> Rates;
+warm_up(Round, Rates) -> warm_up(Round, [Round() | Rates]).
 
 names_single(End) ->
   Begun = erlang:monotonic_time(nanosecond),
@@ -228,8 +226,8 @@ together(Servers, Work, N) ->
 count(Full) -> max(Full div get(divisor), 1).
 
 rate(Key, Count, Work) ->
-  Work(),
-  figure(Key, [Count * 1.0e9 / max(elapsed(Work), 1) || _ <- lists:seq(1, 5)]).
+  [Early | Rounds] = [Count * 1.0e9 / max(elapsed(Work), 1) || _ <- lists:seq(0, 5)],
+  figure(Key, Rounds, [Early]).
 
 elapsed(Work) ->
   T = erlang:monotonic_time(nanosecond),
@@ -237,6 +235,9 @@ elapsed(Work) ->
   erlang:monotonic_time(nanosecond) - T.
 
 figure(Key, Value) when is_number(Value) -> figure(Key, [Value]);
-figure(Key, Rounds) ->
-  Numbers = [io_lib:format("~.6f", [Value * 1.0]) || Value <- Rounds],
-  io:format("figure\t~s\t~s~n", [Key, lists:join(" ", Numbers)]).
+figure(Key, Rounds) -> io:format("figure\t~s\t~s~n", [Key, numbers(Rounds)]).
+
+%% Early has the rounds of the warm-up, which is shorter than a minute.
+figure(Key, Rounds, Early) -> io:format("figure\t~s\t~s;~s~n", [Key, numbers(Rounds), numbers(Early)]).
+
+numbers(Rounds) -> lists:join(" ", [io_lib:format("~.6f", [Value * 1.0]) || Value <- Rounds]).

@@ -1,4 +1,4 @@
-package io.roster.bench.names;
+package io.roster.bench.load;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
  * Measures the live heap by G1's concurrent marking. A full collection of a million names pauses a
  * node for so long that the others declare it dead. Only G1's log has the result of a marking.
  */
-final class LiveHeap {
+public final class LiveHeap {
 
   private static final String PROPERTY = "roster.bench.liveness";
   private static final Pattern REGION =
@@ -22,14 +22,14 @@ final class LiveHeap {
   private LiveHeap() {}
 
   /** The flags of a JVM that is to be measured. */
-  static List<String> jvmOptions(Path log) {
+  public static List<String> jvmOptions(Path log) {
     return List.of(
         "-XX:+ExplicitGCInvokesConcurrent",
         "-Xlog:gc+liveness=trace:file=\"" + log + "\":none:filecount=0",
         "-D" + PROPERTY + "=" + log);
   }
 
-  static long bytes() throws IOException {
+  public static long bytes() throws IOException {
     long least = Long.MAX_VALUE;
     for (int i = 0; i < MARKINGS; i++) {
       System.gc();
@@ -39,7 +39,7 @@ final class LiveHeap {
   }
 
   /** The live bytes of the last marking. Eden has only what was allocated since it began. */
-  static long parse(String log) throws IOException {
+  public static long parse(String log) throws IOException {
     int from = log.lastIndexOf("PHASE Post-Marking");
     int to = from < 0 ? -1 : log.indexOf("SUMMARY", from);
     long bytes =

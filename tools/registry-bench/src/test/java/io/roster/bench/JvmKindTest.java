@@ -1,0 +1,25 @@
+package io.roster.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class JvmKindTest {
+  @Test
+  void only_a_registry_gets_the_extra_options_and_a_peer_gets_none(@TempDir Path folder)
+      throws Exception {
+    Path node = Files.writeString(folder.resolve("node"), "-Da # not -Dc\n\n   -Db\n");
+
+    var properties =
+        Map.of("roster.node.args", node.toString(), "roster.registry.options", "-Dextra");
+
+    assertThat(JvmKind.REGISTRY.options(properties::get)).endsWith("-Da", "-Db", "-Dextra");
+    assertThat(JvmKind.NODE.options(properties::get)).endsWith("-Da", "-Db");
+    assertThat(JvmKind.PLAIN.options(properties::get))
+        .isEqualTo(JvmKind.REGISTRY.options(_ -> null));
+  }
+}
