@@ -19,9 +19,9 @@ import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.net.wire.RegistryRequest.Held;
 import io.roster.net.wire.RegistryRequest.Open;
 import io.roster.net.wire.RegistryRequest.Release;
+import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -57,6 +57,10 @@ public final class Lease implements AutoCloseable {
   private final RegistryCalls calls;
   private final Ticker ticker;
   private final Duration ttl;
+
+  /** Between renewals. It leaves out the time that a busy node may hold one. */
+  private final Duration gap;
+
   private final String id;
   private final AtomicLong generation = new AtomicLong();
   private final LoneGrants loneGrants;
@@ -91,6 +95,7 @@ public final class Lease implements AutoCloseable {
     this.ticker = ticker;
     var open = new Open(TimeUnit.MILLISECONDS.convert(ttl), label);
     this.ttl = Duration.ofMillis(open.ttlMillis());
+    gap = Comparators.min(RENEWAL_GAP_MAX, this.ttl.dividedBy(4)).minus(Renew.HOLD);
     id = RegistryCalls.retry(Opened.class, "open a lease", () -> open(open)).lease();
     loneGrants = new LoneGrants(id, this.ttl, ticker.nowNanos());
     scheduleRenewal();
@@ -271,7 +276,7 @@ public final class Lease implements AutoCloseable {
   }
 
   private void scheduleRenewal() {
-    Duration delay = Collections.min(List.of(RENEWAL_GAP_MAX, ttl.dividedBy(4), untilExpiry()));
+    Duration delay = Comparators.min(gap, untilExpiry());
     calls.renewals.within(
         ticker.nowNanos(), Comparators.max(delay, Duration.ZERO), this::onRenewalDue);
   }
@@ -280,7 +285,10 @@ public final class Lease implements AutoCloseable {
     if (!isAlive()) {
       return;
     }
-    if (unconfirmed.get() == 0 && ttl.minus(untilExpiry()).compareTo(respite) < 0) {
+    // With what the gaps leave out. A limit that is just missed would cost a whole further gap.
+    Duration age = ttl.minus(untilExpiry());
+    age = age.plus(Renew.HOLD.multipliedBy(age.toNanos() / gap.toNanos()));
+    if (unconfirmed.get() == 0 && age.compareTo(respite) < 0) {
       scheduleRenewal();
       return;
     }
@@ -289,7 +297,7 @@ public final class Lease implements AutoCloseable {
     long confirmations = calls.confirmations.get();
     boolean isSilent = seenConfirmations.getAndSet(confirmations) == confirmations;
     if (unconfirmed.getAndIncrement() >= 2
-        && untilExpiry().compareTo(ttl.minus(ttl.dividedBy(calls.awaitsManyRenewals() ? 2 : 4))) < 0
+        && age.compareTo(ttl.dividedBy(calls.awaitsManyRenewals() ? 2 : 4)) > 0
         && isSilent
         && calls.moveOn()) {
       repeatRenewal();
@@ -323,7 +331,8 @@ public final class Lease implements AutoCloseable {
 
   /** Even with the gap after it, a respite ends within a quarter of the time to live. */
   private Duration respiteAfter(Duration replyTime) {
-    return Comparators.min(replyTime.multipliedBy(3), ttl.dividedBy(4).minus(RENEWAL_GAP_MAX));
+    return Comparators.min(
+        replyTime.minus(Renew.HOLD).multipliedBy(3), ttl.dividedBy(4).minus(RENEWAL_GAP_MAX));
   }
 
   private void repeatRenewal() {

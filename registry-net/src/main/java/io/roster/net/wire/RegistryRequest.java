@@ -3,6 +3,7 @@ package io.roster.net.wire;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import io.roster.core.identity.Pid;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -68,7 +69,10 @@ public sealed interface RegistryRequest {
   }
 
   /** Restarts the time to live. Replies {@code Done}. */
-  record Renew(String lease) implements OfLease {}
+  record Renew(String lease) implements OfLease {
+    /** A busy node may hold a renewal for so long, to confirm it together with others. */
+    public static final Duration HOLD = Duration.ofMillis(25);
+  }
 
   /** A {@link Renew} for each lease. Replies {@code Renewed}; an older node replies INVALID. */
   record RenewAll(List<String> leases) implements RegistryRequest {

@@ -47,6 +47,8 @@ import java.util.concurrent.PriorityBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The client's side of a lease and of what is built on leases and watches, with a scripted node and
@@ -92,6 +94,32 @@ class LeaseTest {
 
     assertThat(lease.ended().getNow("")).contains("no renewal", "connection lost");
     assertThat(sent.getLast()).isEqualTo(new Revoke("id"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 750", "3000, 2250", "10000, 9000", "60000, 59000"})
+  void a_node_that_holds_each_renewal_takes_nothing_from_the_time_left_for_a_fault(
+      long ttlMillis, long leftMillis) {
+    Lease lease = registry().lease(Duration.ofMillis(ttlMillis));
+    for (int i = 0; i < 10; i++) {
+      var held = new CompletableFuture<Result>();
+      replies.put(Renew.class, held);
+      long sentNanos = timers.element().nanos;
+      nowNanos = sentNanos;
+      advance(0);
+      nowNanos = sentNanos + Renew.HOLD.toNanos();
+
+      assertThat(lease.remaining()).hasMillis(leftMillis);
+      held.complete(reply(new Done()));
+    }
+  }
+
+  @Test
+  void a_client_leaves_a_silent_node_in_the_second_that_passes_a_quarter_of_its_time() {
+    var _ = registry().lease(Duration.ofMillis(15_900));
+    replies.put(Renew.class, new CompletableFuture<>());
+    advance(4);
+    assertThat(moves).isOne();
   }
 
   @Test
@@ -160,7 +188,7 @@ class LeaseTest {
 
     assertThat(count(RenewAll.class)).isOne();
     assertThat(count(Renew.class)).isOne();
-    assertThat(renewed.remaining()).hasMillis(9_900);
+    assertThat(renewed.remaining()).hasMillis(9_875);
     assertThat(ended.isAlive()).isFalse();
     assertThat(slow.remaining()).hasMillis(9_000);
   }
@@ -208,7 +236,7 @@ class LeaseTest {
     var slow = new CompletableFuture<Result>();
     replies.put(Renew.class, slow);
     advance(1);
-    nowNanos = 1_900_000_000;
+    nowNanos = 1_800_000_000;
     slow.complete(reply(new Done()));
 
     advance(2);
@@ -226,7 +254,7 @@ class LeaseTest {
     advance(40);
 
     assertThat(leases).allMatch(Lease::isAlive);
-    assertThat(count(Renew.class)).isEqualTo(80);
+    assertThat(count(Renew.class)).isEqualTo(82);
     assertThat(count(RenewAll.class)).isEqualTo(2);
   }
 

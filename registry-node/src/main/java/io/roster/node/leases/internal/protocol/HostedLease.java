@@ -46,6 +46,9 @@ final class HostedLease {
   private Agenda.@Nullable Timer expiry;
   private long deadlineNanos = Long.MIN_VALUE;
 
+  /** When the last confirmed renewal of this term arrived. The next arrival clears it. */
+  private long renewedNanos = Long.MIN_VALUE;
+
   /** The decisions that wait for a round. No request is served meanwhile. */
   private int checks;
 
@@ -142,10 +145,36 @@ final class HostedLease {
     if (peers.mode() == LeaseMode.QUORUM || peers.isSick()) {
       // An adopter starts its time after its bid, so it covers each renewal that a majority saw.
       // The others take the leases of a sick node, which may never hear of that.
-      writer.replyWhenConfirmed(LeaseReplies.DONE, reply);
+      confirmRenewal(reply);
     } else {
       reply.accept(LeaseReplies.DONE);
     }
+  }
+
+  private void confirmRenewal(Consumer<RegistryReply> reply) {
+    long arrivalNanos = agenda.now();
+    Consumer<LeaseRounds.Outcome> then =
+        outcome -> {
+          if (outcome == LeaseRounds.Outcome.FAILED) {
+            reply.accept(LeaseReplies.NOT_HERE);
+          } else {
+            renewedNanos = arrivalNanos;
+            reply.accept(LeaseReplies.DONE);
+          }
+        };
+    if (isRoutine()) {
+      writer.confirmSoon(then);
+    } else {
+      writer.confirm(then);
+    }
+    renewedNanos = Long.MIN_VALUE;
+  }
+
+  /** Whether the holder of a renewal that arrives now is in no hurry. */
+  private boolean isRoutine() {
+    return record.ttlNanos >= LeaseTimes.HOLD_TTL_MIN
+        && renewedNanos >= agenda.now() - record.ttlNanos / 2
+        && renewedNanos <= agenda.now() - LeaseTimes.ROUTINE_GAP;
   }
 
   private void extend() {

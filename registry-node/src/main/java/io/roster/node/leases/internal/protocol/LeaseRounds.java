@@ -51,6 +51,11 @@ final class LeaseRounds {
   private final ArrayDeque<Round> open = new ArrayDeque<>();
   private final ArrayDeque<Straggler> stragglers = new ArrayDeque<>();
   private List<Waiter> next = new ArrayList<>();
+
+  /** They join the next round, and start one themselves only at {@link #paceNanos}. */
+  private final List<Waiter> held = new ArrayList<>();
+
+  private long paceNanos = Long.MIN_VALUE;
   private boolean nextWantsAll;
   private long last;
   private long lastClosed;
@@ -76,6 +81,11 @@ final class LeaseRounds {
 
   void confirm(LeaseKey key, Consumer<Outcome> then) {
     next.add(new Waiter(key, then));
+  }
+
+  /** Like {@link #confirm}, but the round may start up to {@link LeaseTimes#HOLD} later. */
+  void confirmSoon(LeaseKey key, Consumer<Outcome> then) {
+    held.add(new Waiter(key, then));
   }
 
   /** The peer counts for the lease again when it has seen the next round. */
@@ -132,7 +142,12 @@ final class LeaseRounds {
   /** Closes the rounds that are over, and starts one for the new waiters. */
   void flush() {
     review();
+    if (next.isEmpty() && !held.isEmpty() && agenda.now() >= paceNanos) {
+      paceNanos = Math.max(paceNanos, agenda.now() - LeaseTimes.HOLD_CREDIT) + LeaseTimes.HOLD;
+      next.addAll(takeHeld());
+    }
     if (!next.isEmpty()) {
+      next.addAll(takeHeld());
       open.add(new Round(++last, agenda.now(), nextWantsAll, next));
       nextWantsAll = false;
       next = new ArrayList<>();
@@ -141,11 +156,18 @@ final class LeaseRounds {
     }
   }
 
+  private List<Waiter> takeHeld() {
+    var taken = List.copyOf(held);
+    held.clear();
+    return taken;
+  }
+
   long wakeNanos() {
     if (!next.isEmpty()) {
       return agenda.now();
     }
-    return open.isEmpty() && stragglers.isEmpty() && isLoaded ? Machine.NEVER : reviewNanos;
+    long wake = open.isEmpty() && stragglers.isEmpty() && isLoaded ? Machine.NEVER : reviewNanos;
+    return held.isEmpty() ? wake : Math.min(wake, Math.max(paceNanos, agenda.now()));
   }
 
   void review() {
@@ -190,6 +212,7 @@ final class LeaseRounds {
     while (!open.isEmpty()) {
       close(Outcome.FAILED);
     }
+    takeHeld().forEach(waiter -> waiter.then.accept(Outcome.FAILED));
   }
 
   private void close(Outcome outcome) {

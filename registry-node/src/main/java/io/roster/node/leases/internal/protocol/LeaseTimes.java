@@ -3,6 +3,8 @@ package io.roster.node.leases.internal.protocol;
 import static com.google.common.base.Verify.verify;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.roster.net.wire.RegistryRequest.Renew;
+
 /** The times of the lease protocol in nanoseconds, and the relations between them. */
 public final class LeaseTimes {
   // Rounds
@@ -32,6 +34,20 @@ public final class LeaseTimes {
 
   /** How long a node keeps the names of an interrupted transfer. */
   static final long LEFTOVER = MILLISECONDS.toNanos(30_000);
+
+  // Renewals
+
+  /** The gap between a busy node's rounds for routine renewals, and so the longest wait for one. */
+  static final long HOLD = Renew.HOLD.toNanos();
+
+  /** How far those rounds may be ahead of that pace, so that a quiet node holds no renewal. */
+  static final long HOLD_CREDIT = MILLISECONDS.toNanos(250);
+
+  /** The shortest time to live with routine renewals. */
+  static final long HOLD_TTL_MIN = MILLISECONDS.toNanos(10_000);
+
+  /** A renewal that follows the last one sooner may be a repeat, and is not routine. */
+  static final long ROUTINE_GAP = MILLISECONDS.toNanos(500);
 
   // Failover
 
@@ -91,7 +107,9 @@ public final class LeaseTimes {
     // A host notices every pause that is long enough for a linked node to depose it.
     verify(PULSE + PAUSE <= PATIENCE);
     // A lost frame and a late third node together do not cost a healthy host its leases.
-    verify(PROBE + COURTESY + ROUND_REVIEW < PATIENCE);
+    verify(HOLD + PROBE + COURTESY + ROUND_REVIEW < PATIENCE);
+    // The round of a held renewal ends before the holder's time does.
+    verify(HOLD + ROUND_TIMEOUT + ROUND_REVIEW < HOLD_TTL_MIN / 2);
     // A round outlasts what it waits for.
     verify(Math.max(COURTESY, LINK_WAIT) + ROUND_REVIEW < ROUND_TIMEOUT);
     // A node that has started a round in order to bid asks again while the result still counts.

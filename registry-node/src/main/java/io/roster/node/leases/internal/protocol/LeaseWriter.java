@@ -156,19 +156,26 @@ final class LeaseWriter {
 
   /** The round fails if the term is over by its end, or the node has paused. */
   void confirm(Consumer<LeaseRounds.Outcome> then) {
+    rounds.confirm(record.key, expect(then));
+  }
+
+  /** See {@link LeaseRounds#confirmSoon}. */
+  void confirmSoon(Consumer<LeaseRounds.Outcome> then) {
+    rounds.confirmSoon(record.key, expect(then));
+  }
+
+  private Consumer<LeaseRounds.Outcome> expect(Consumer<LeaseRounds.Outcome> then) {
     long version = record.version();
     int pausesBefore = pauses;
     unconfirmed++;
-    rounds.confirm(
-        record.key,
-        ofRound -> {
-          var outcome = isOver || pauses != pausesBefore ? LeaseRounds.Outcome.FAILED : ofRound;
-          unconfirmed--;
-          if (outcome != LeaseRounds.Outcome.FAILED) {
-            confirmed(version);
-          }
-          then.accept(outcome);
-        });
+    return ofRound -> {
+      var outcome = isOver || pauses != pausesBefore ? LeaseRounds.Outcome.FAILED : ofRound;
+      unconfirmed--;
+      if (outcome != LeaseRounds.Outcome.FAILED) {
+        confirmed(version);
+      }
+      then.accept(outcome);
+    };
   }
 
   /** See {@link LeaseRounds#askAll}. */
