@@ -17,6 +17,10 @@ public final class ShardLoop {
 
   public static final Duration TICK = Duration.ofMillis(50);
   private static final Duration BUSY_TICK = Duration.ofMillis(20);
+  private static final Duration RESTING_TICK = Duration.ofMillis(500);
+
+  /** What follows an input, such as the store's failover, shows only in later ticks. */
+  private static final long ALERT_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final NodeId self;
   private final Part part;
@@ -25,6 +29,8 @@ public final class ShardLoop {
   private List<Runnable> steps = List.of();
   private boolean isTickDue;
   private boolean isBusy;
+  private boolean isResting;
+  private long activeNanos;
   private Timers.Scheduled timer = () -> false;
 
   public ShardLoop(NodeId self, Part part) {
@@ -64,6 +70,7 @@ public final class ShardLoop {
   public void execute(Runnable task) {
     part.execute(
         () -> {
+          activeNanos = nowNanos();
           tickSoon();
           task.run();
         });
@@ -85,12 +92,22 @@ public final class ShardLoop {
     var _ = timer.cancel();
     isBusy = false;
     steps.forEach(Runnable::run);
-    timer = part.after(isBusy ? BUSY_TICK : TICK, this::tickSoon);
+    timer = part.after(isBusy ? BUSY_TICK : isResting ? RESTING_TICK : TICK, this::tickSoon);
   }
 
   /** Lets a step bring the next tick forward. */
   public void hurryIf(boolean hasMoreWork) {
     isBusy |= hasMoreWork;
+  }
+
+  /**
+   * Lets one step make the ticks rare while it has been idle for a while, and no task has come.
+   * Returns whether they are.
+   */
+  public boolean restIf(boolean isIdle) {
+    activeNanos = isIdle ? activeNanos : nowNanos();
+    isResting = nowNanos() - activeNanos >= ALERT_NANOS;
+    return isResting;
   }
 
   public static Runnable onlyIf(BooleanSupplier condition, Runnable step) {

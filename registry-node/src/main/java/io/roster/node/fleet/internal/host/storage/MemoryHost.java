@@ -41,6 +41,9 @@ public final class MemoryHost implements StoreHost {
   private static final long SURVEY_SOON_NANOS = Duration.ofMillis(500).toNanos();
   private static final long SURVEY_AGAIN_NANOS = Duration.ofMillis(50).toNanos();
 
+  /** Replaces the first in a quiet cluster without worker types. */
+  private static final long SURVEY_RESTING_NANOS = Duration.ofSeconds(10).toNanos();
+
   /** Longer than a failover. */
   private static final long OUTAGE_NANOS = Duration.ofSeconds(4).toNanos();
 
@@ -219,10 +222,12 @@ public final class MemoryHost implements StoreHost {
     isOutdated |= !now.equals(side) || declarations != directory.declarations();
     side = now;
     declarations = directory.declarations();
+    boolean isSettled = !isOutdated && !now.nodes().isEmpty() && !standIn.isActive();
+    long routine = loop.restIf(isSettled && use.isNeedless()) ? SURVEY_RESTING_NANOS : SURVEY_NANOS;
     long interval =
         (failingSince.isPresent() || now.nodes().isEmpty()) && isUsable
             ? SURVEY_AGAIN_NANOS
-            : isOutdated ? SURVEY_SOON_NANOS : SURVEY_NANOS;
+            : isOutdated ? SURVEY_SOON_NANOS : routine;
     if (!isSurveying && loop.nowNanos() - surveyNanos >= interval) {
       survey();
     }

@@ -29,6 +29,11 @@ public final class StoreUse {
     }
   }
 
+  /** Whether the cluster is only a registry so far. */
+  boolean isNeedless() {
+    return !hadWorkers && !hasTypes.getAsBoolean();
+  }
+
   /** A node that has joined after a loss cannot know that the store was empty. */
   boolean isUsed(Census.Report report) {
     if (report.states() + report.lostRows() > 0 || !report.declared().isEmpty()) {

@@ -26,6 +26,7 @@ class StoreUseTest {
     var _ = use.isUsed(report(states, lost));
 
     assertThat(use.isUsed(report(0, 9))).isEqualTo(counts);
+    assertThat(use.isNeedless()).isEqualTo(!hasTypes && states == 0);
   }
 
   private static Census.Report report(long states, int lost) {
