@@ -33,6 +33,8 @@ import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -170,6 +172,22 @@ class LeaseTest {
 
     assertThat(lease.isAlive()).isTrue();
     assertThat(moves).isZero();
+  }
+
+  @Test
+  void leases_that_began_at_any_time_come_to_share_one_request_and_none_is_late() {
+    var leases = new ArrayList<Lease>();
+    for (int i = 0; i < 9; i++) {
+      nowNanos = i * 100_000_000L;
+      leases.add(open());
+    }
+    for (int i = 0; i < 10; i++) {
+      nowNanos = timers.element().nanos;
+      assertThat(leases).allMatch(it -> it.remaining().toMillis() >= 9_025);
+      advance(0);
+    }
+
+    assertThat(sent.getLast()).isEqualTo(new RenewAll(Collections.nCopies(9, "id")));
   }
 
   @Test
@@ -618,7 +636,11 @@ class LeaseTest {
   private CompletableFuture<Result> receive(Operation operation) {
     try {
       var request = RegistryWire.REQUESTS.decode(((Operation.Registry) operation).request());
-      var reply = replies.getOrDefault(request.getClass(), completedFuture(reply(new Done())));
+      RegistryReply usual =
+          request instanceof RenewAll(var ids) && !replies.containsKey(Renew.class)
+              ? new Renewed(Collections.nCopies(ids.size(), new Done()))
+              : new Done();
+      var reply = replies.getOrDefault(request.getClass(), completedFuture(reply(usual)));
       sent.add(request);
       return reply;
     } catch (WireException e) {

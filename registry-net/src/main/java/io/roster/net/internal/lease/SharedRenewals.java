@@ -24,6 +24,7 @@ import java.util.function.Consumer;
  * never late. Thread-safe.
  */
 public final class SharedRenewals {
+  /** Once a request is full. Thousands of leases should not reach a node in one burst. */
   private static final long EARLY_NANOS_MAX = 250_000_000L;
 
   /** For so long after an older node has refused a shared request, each renewal has its own. */
@@ -59,7 +60,9 @@ public final class SharedRenewals {
     synchronized (due) {
       var earlier = due.floorEntry(latest);
       if (earlier != null
-          && latest - earlier.getKey() <= Math.min(EARLY_NANOS_MAX, delay.toNanos() / 2)) {
+          && latest - earlier.getKey() <= delay.toNanos() / 2
+          && (latest - earlier.getKey() <= EARLY_NANOS_MAX
+              || earlier.getValue().size() < RenewAll.LEASES_MAX)) {
         earlier.getValue().add(task);
         return;
       }

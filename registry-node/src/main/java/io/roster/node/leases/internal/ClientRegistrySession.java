@@ -71,9 +71,7 @@ public final class ClientRegistrySession implements RegistrySession {
         reply.accept(new Done());
       }
       case RegistryRequest.RenewAll all -> {
-        var _ =
-            RenewalReplies.collect(all, registry::submit, registry.part(), registry.part())
-                .thenAccept(reply);
+        var _ = registry.renewAll(all).thenAccept(reply);
       }
       case Open _ when ownable.isEmpty() -> reply.accept(forbidden("anything"));
       case Open open -> {

@@ -29,6 +29,7 @@ import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Release;
+import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
 import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
@@ -56,6 +57,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
@@ -168,6 +170,11 @@ final class LeasePart {
     return CompletableFuture.supplyAsync(() -> Maps.toMap(keys, machine::namesOf), part);
   }
 
+  /** {@code onPart} must run its task on {@link #part}. */
+  CompletableFuture<RegistryReply> renew(Renew request, Executor onPart) {
+    return ask(ticket -> new ClientLeaseInput.Request(ticket, request), onPart).result();
+  }
+
   /** Cancelling the result ends a wait. {@code onEnd} runs when the request is over here. */
   CompletableFuture<RegistryReply> submit(
       OfLease request, BooleanSupplier isSilent, Runnable onEnd) {
@@ -199,8 +206,14 @@ final class LeasePart {
   }
 
   private PendingRequests.Call<RegistryReply> ask(LongFunction<ClientLeaseInput> input) {
+    return ask(input, part);
+  }
+
+  private PendingRequests.Call<RegistryReply> ask(
+      LongFunction<ClientLeaseInput> input, Executor onPart) {
     var call = pending.add(system.node(), STOPPING);
-    host.send(input.apply(call.id()));
+    ClientLeaseInput request = input.apply(call.id());
+    onPart.execute(() -> host.handle(request));
     if (isClosed) {
       pending.abandon(call.id());
     }

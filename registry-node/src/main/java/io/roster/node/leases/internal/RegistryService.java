@@ -16,6 +16,7 @@ import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Open;
 import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.net.wire.RegistryRequest.RenewAll;
 import io.roster.node.groups.Groups;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
@@ -24,11 +25,15 @@ import io.roster.node.names.GlobalNames;
 import io.roster.node.names.internal.LeasedNames;
 import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -38,6 +43,7 @@ import java.util.function.Predicate;
 public final class RegistryService implements AutoCloseable {
   private static final Range<Long> TTL_MILLIS = Range.closed(1_000L, 3_600_000L);
   private static final int PENDING_MAX = 65_536;
+  private static final Failed NO_ID = new Failed(Problem.ENDED, "this is not the id of a lease");
 
   private final Predicate<ProcessName> isWorker;
   private final long ttlMillisMax;
@@ -45,7 +51,7 @@ public final class RegistryService implements AutoCloseable {
   private final LeasePart leases;
   private final Allowance acquisitions;
   private final Allowance otherRequests;
-  private final RenewalQueue renewals = new RenewalQueue(renew -> admit(renew, () -> false));
+  private final RenewalQueue renewals = new RenewalQueue(renew -> renew(renew, part()));
   private final NameDirectory directory;
 
   /** The parts of a node that the leases and lookups use. */
@@ -137,13 +143,50 @@ public final class RegistryService implements AutoCloseable {
       return completedFuture(new Failed(Problem.INVALID, String.valueOf(e.getMessage())));
     }
     if (!LeaseIds.isWellFormed(request.lease())) {
-      return completedFuture(new Failed(Problem.ENDED, "this is not the id of a lease"));
+      return completedFuture(NO_ID);
     }
     return request instanceof Renew renew ? renewals.submit(renew) : admit(request, isSilent);
   }
 
+  /** The renewals reach the part as one task, so they share a wake-up and a round. */
+  CompletableFuture<RegistryReply> renewAll(RenewAll request) {
+    var tasks = new ArrayList<Runnable>(request.leases().size());
+    Function<Renew, CompletableFuture<RegistryReply>> start = it -> renew(it, tasks::add);
+    var result =
+        RenewalReplies.collect(
+            request,
+            it ->
+                LeaseIds.isWellFormed(it.lease())
+                    ? renewals.submit(it, start)
+                    : completedFuture(NO_ID),
+            part(),
+            part());
+    if (!tasks.isEmpty()) {
+      part().execute(() -> runAll(tasks.iterator()));
+    }
+    return result;
+  }
+
+  /** A task that crashes the part must not leave the others without a reply. */
+  private void runAll(Iterator<Runnable> tasks) {
+    try {
+      while (tasks.hasNext()) {
+        tasks.next().run();
+      }
+    } finally {
+      tasks.forEachRemaining(part()::execute);
+    }
+  }
+
+  private CompletableFuture<RegistryReply> renew(Renew request, Executor onPart) {
+    Optional<Failed> refusal = otherRequests.take(0);
+    return refusal.isPresent()
+        ? completedFuture(refusal.get())
+        : leases.renew(request, onPart).whenComplete((_, _) -> otherRequests.giveBack(0));
+  }
+
   private CompletableFuture<RegistryReply> admit(OfLease request, BooleanSupplier isSilent) {
-    // A node without room must still renew and release.
+    // A node without room must still release.
     Allowance room = request instanceof Acquire ? acquisitions : otherRequests;
     int bytes =
         request instanceof Acquire acquire

@@ -26,7 +26,7 @@ final class RenewalQueue {
   private final Function<Renew, CompletableFuture<RegistryReply>> leases;
 
   // Guarded by this.
-  private final Map<Renew, OfLease> byLease = new HashMap<>();
+  private final Map<String, OfLease> byLease = new HashMap<>();
   private int running;
 
   private static final class OfLease {
@@ -39,10 +39,16 @@ final class RenewalQueue {
   }
 
   CompletableFuture<RegistryReply> submit(Renew request) {
+    return submit(request, leases);
+  }
+
+  /** Calls {@code atOnce} before it returns, unless the renewal has to wait. */
+  CompletableFuture<RegistryReply> submit(
+      Renew request, Function<Renew, CompletableFuture<RegistryReply>> atOnce) {
     var result = new CompletableFuture<RegistryReply>();
     OfLease lease;
     synchronized (this) {
-      lease = byLease.computeIfAbsent(request, _ -> new OfLease());
+      lease = byLease.computeIfAbsent(request.lease(), _ -> new OfLease());
       if (lease.waiting.size() >= WAITING_MAX) {
         String detail = "the limit of " + WAITING_MAX + " waiting renewals of a lease is reached";
         return CompletableFuture.completedFuture(new Failed(Problem.FULL, detail));
@@ -54,22 +60,24 @@ final class RenewalQueue {
       lease.running++;
       running++;
     }
-    run(request, lease, List.of(result));
+    follow(atOnce.apply(request), request, lease, List.of(result));
     return result;
   }
 
-  private void run(Renew request, OfLease lease, List<CompletableFuture<RegistryReply>> results) {
+  private void follow(
+      CompletableFuture<RegistryReply> started,
+      Renew request,
+      OfLease lease,
+      List<CompletableFuture<RegistryReply>> results) {
     var _ =
-        leases
-            .apply(request)
-            .thenAccept(
-                reply -> {
-                  var next = takeNext(request, lease);
-                  results.forEach(result -> result.complete(reply));
-                  if (!next.isEmpty()) {
-                    run(request, lease, next);
-                  }
-                });
+        started.thenAccept(
+            reply -> {
+              var next = takeNext(request, lease);
+              results.forEach(result -> result.complete(reply));
+              if (!next.isEmpty()) {
+                follow(leases.apply(request), request, lease, next);
+              }
+            });
   }
 
   private synchronized List<CompletableFuture<RegistryReply>> takeNext(
@@ -79,7 +87,7 @@ final class RenewalQueue {
     if (next.isEmpty()) {
       running--;
       if (--lease.running == 0) {
-        byLease.remove(request);
+        byLease.remove(request.lease());
       }
     }
     return next;
