@@ -82,6 +82,7 @@ public final class HttpPort implements AutoCloseable {
   private volatile BooleanSupplier isReady = () -> false;
   private volatile long readyNanos;
   private final Javalin javalin;
+  private final Thread tokenChecks;
 
   /**
    * Opens the port of the options. It refuses all requests until {@link #serveWhen}, and those of
@@ -118,6 +119,11 @@ public final class HttpPort implements AutoCloseable {
             List.of(),
             HttpPort::describe));
     javalin = socket.open("http", options.name(), "HTTP", this::configure);
+    tokenChecks =
+        Thread.ofPlatform()
+            .daemon()
+            .name("http-tokens@" + options.name())
+            .start(tokens::checkAhead);
   }
 
   /** A node that has never been ready may not know the cluster's names. */
@@ -161,6 +167,7 @@ public final class HttpPort implements AutoCloseable {
   @Override
   public void close() {
     phase.set(Phase.STOPPING);
+    tokenChecks.interrupt();
     javalin.stop();
   }
 

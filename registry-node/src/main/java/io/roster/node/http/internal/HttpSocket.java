@@ -141,7 +141,7 @@ public final class HttpSocket {
     http.addCustomizer(new RoutingCheck());
     var plain = new HttpConnectionFactory(http);
     var connector =
-        new ServerConnector(
+        new SelectorConnector(
             server,
             certificates
                 .map(present -> new ConnectionFactory[] {detector(present, http), plain})

@@ -34,6 +34,9 @@ public final class HttpTokens {
   private static final int BYTES_MAX = 1 << 20;
   private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /** Below {@link #CHECK_NANOS}, so that a request finds the tokens current. */
+  private static final Duration AHEAD_GAP = Duration.ofMillis(800);
+
   private final Path file;
   private final Ticker ticker;
   final DiskTask reload = new DiskTask("roster-http-tokens", this::loadIfChanged);
@@ -95,6 +98,18 @@ public final class HttpTokens {
       reload.run();
     }
     return Optional.ofNullable(byHash.get(sha256));
+  }
+
+  /** Keeps checking the file, so that no request waits for that. Blocks until an interrupt. */
+  void checkAhead() {
+    try {
+      while (true) {
+        Thread.sleep(AHEAD_GAP);
+        loadIfChanged();
+      }
+    } catch (InterruptedException _) {
+      // The port has closed.
+    }
   }
 
   private synchronized void loadIfChanged() {
