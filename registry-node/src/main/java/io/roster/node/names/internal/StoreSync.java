@@ -36,9 +36,11 @@ final class StoreSync {
   private static final int VERIFYING_MAX = 5_000;
 
   /** The rows that a tick examines for a repair, and for the routine write-back. */
-  private static final int REPAIR_ROWS = 2_000;
+  private static final int STEP_ROWS = 2_000;
 
-  private static final int ROUTINE_ROWS = 100;
+  /** The routine's pause for each row of a step. Rare, large steps fill the store's batches. */
+  private static final long ROUTINE_ROW_NANOS = 1_000_000L;
+
   private static final long ROUTINE_NANOS = 60_000_000_000L;
 
   private static final int REPAIRS_MAX = 100;
@@ -60,6 +62,7 @@ final class StoreSync {
   private final List<Predicate<ProcessName>> repairs = new ArrayList<>();
   private Iterator<ClaimRow> routineRows = Collections.emptyIterator();
   private long lastScanNanos;
+  private long routineDueNanos;
 
   private long lastTicket;
   private int writing;
@@ -128,7 +131,7 @@ final class StoreSync {
     if (canRepair()) {
       writeBack(
           repairRows,
-          state.limits.of(REPAIR_ROWS, 1),
+          state.limits.of(STEP_ROWS, 1),
           name -> repairs.stream().anyMatch(it -> it.test(name)));
     }
   }
@@ -145,8 +148,13 @@ final class StoreSync {
 
       state.outbox.effect(new NamesEffect.Scan());
       routineRows = state.index.table.rows().iterator();
+      routineDueNanos = state.nowNanos;
     }
-    writeBack(routineRows, state.limits.of(ROUTINE_ROWS, 1), _ -> true);
+    if (state.nowNanos - routineDueNanos >= 0) {
+      int rows = state.limits.of(STEP_ROWS, 1);
+      routineDueNanos = state.nowNanos + rows * ROUTINE_ROW_NANOS;
+      writeBack(routineRows, rows, _ -> true);
+    }
   }
 
   private void writeBack(Iterator<ClaimRow> rows, int count, Predicate<ProcessName> filter) {

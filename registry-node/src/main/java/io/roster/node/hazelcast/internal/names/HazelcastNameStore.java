@@ -58,8 +58,8 @@ public final class HazelcastNameStore implements NameStore {
   /** How long each batch of a scan waits for a join, a failover or a heal. */
   private static final Duration SCAN_YIELD = Duration.ofSeconds(1);
 
-  /** Without a pause after each batch, the scan of a large table takes all processors. */
-  private static final long SCAN_PAUSE_NANOS = 50_000_000L;
+  /** Between two batches. Nobody waits for a scan, so it must not slow requests. */
+  private static final long SCAN_PAUSE_NANOS = 1_000_000_000L;
 
   private static final long POLL_NANOS = 20_000_000L;
 
@@ -171,7 +171,9 @@ public final class HazelcastNameStore implements NameStore {
           batches.hasNext(); ) {
         awaitTurn(SCAN_YIELD);
         found.accept(held(Lists.transform(batches.next(), Map.Entry::getValue)));
-        LockSupport.parkNanos(SCAN_PAUSE_NANOS);
+        if (batches.hasNext()) {
+          LockSupport.parkNanos(SCAN_PAUSE_NANOS);
+        }
       }
     } catch (RuntimeException e) {
       LOG.debug("name store: scan failed", e);
