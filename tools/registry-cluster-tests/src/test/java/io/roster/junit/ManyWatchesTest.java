@@ -58,6 +58,39 @@ class ManyWatchesTest {
   }
 
   @Test
+  void watches_with_one_prefix_count_and_end_one_by_one() throws Exception {
+    snapshot(0, "s/", AfterSnapshot.FOLLOW);
+    register("s/early");
+    for (int watch = 1; watch < 1_100; watch++) {
+      assertThat(snapshot(watch, "s/", AfterSnapshot.FOLLOW).registered()).hasSize(1);
+    }
+    assertThat(pollAll().getFirst().watches()).contains(0L).hasSize(1_024);
+
+    ask(new RegistryRequest.Unwatch(0));
+    register("s/late");
+
+    var change = new Changes(List.of(new Entry("s/late", owner, Map.of())), List.of(), true);
+    assertThat(pollAll())
+        .containsExactly(new OfWatch(LongStream.range(1, 1_100).boxed().toList(), change));
+    assertThat(registry.directory().openWatches()).isEqualTo(1_099);
+    connection.close();
+    assertThat(registry.directory().openWatches()).isZero();
+    assertThat(budget.usedBytes()).isZero();
+  }
+
+  @Test
+  void a_new_watch_does_not_end_with_earlier_ones_of_its_prefix() throws Exception {
+    snapshot(1, "", AfterSnapshot.FOLLOW);
+    snapshot(2, "", AfterSnapshot.FOLLOW);
+    cluster.advance(Duration.ofMinutes(1));
+
+    snapshot(3, "", AfterSnapshot.FOLLOW);
+
+    assertThat(registry.directory().openWatches()).isOne();
+    assertThat(pollAll()).flatMap(OfWatch::watches).containsExactly(1L, 2L);
+  }
+
+  @Test
   void changes_that_exceed_a_frame_come_with_the_next_polls() throws Exception {
     for (int watch = 0; watch < 1_000; watch++) {
       snapshot(watch, watch + "/", AfterSnapshot.FOLLOW);

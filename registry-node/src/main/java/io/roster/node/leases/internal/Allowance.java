@@ -35,6 +35,10 @@ final class Allowance {
     return Optional.empty();
   }
 
+  int count() {
+    return countMax - free.availablePermits();
+  }
+
   void giveBack(long bytes) {
     backlog.release(bytes);
     free.release();

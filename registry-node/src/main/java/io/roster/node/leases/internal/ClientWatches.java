@@ -77,6 +77,25 @@ final class ClientWatches {
       return;
     }
     checkArgument(!feeds.containsKey(poll.watch()), "expected a new watch");
+    Optional<Changes> joined =
+        poll.then() == RegistryRequest.AfterSnapshot.FOLLOW
+            ? followed.betweenReads(poll.prefix(), feed -> join(poll, feed))
+            : Optional.empty();
+    joined.ifPresentOrElse(reply, () -> openFeed(poll, reply));
+  }
+
+  /** Returns the snapshot, if the watch could join the feed of an earlier one. */
+  private Optional<Changes> join(RegistryRequest.Poll poll, NameFeed feed) {
+    Optional<Changes> snapshot = smallSnapshot(poll);
+    if (snapshot.isEmpty() || !directory.share(feed)) {
+      return Optional.empty();
+    }
+    feeds.put(poll.watch(), feed);
+    follow(poll, feed);
+    return snapshot;
+  }
+
+  private void openFeed(RegistryRequest.Poll poll, Consumer<RegistryReply> reply) {
     NameFeed feed = directory.watch(poll.prefix(), NameDirectory.ALL, WATCH_BYTES);
     feeds.put(poll.watch(), feed);
     Optional<Changes> snapshot =
@@ -84,7 +103,7 @@ final class ClientWatches {
             ? smallSnapshot(poll)
             : Optional.empty();
     if (snapshot.isPresent() && feed.skipSnapshot()) {
-      follow(poll.watch(), feed);
+      follow(poll, feed);
       reply.accept(snapshot.get());
     } else {
       Thread.startVirtualThread(() -> reply.accept(read(poll, feed)));
@@ -114,15 +133,16 @@ final class ClientWatches {
     if (part.isSynced() && poll.then() == RegistryRequest.AfterSnapshot.END) {
       unwatch(poll.watch());
     } else if (part.isSynced() && poll.then() == RegistryRequest.AfterSnapshot.FOLLOW) {
-      follow(poll.watch(), feed);
+      follow(poll, feed);
     } else {
       beginIdle(poll.watch(), feed);
     }
     return new Changes(part.registered(), part.unregistered(), part.isSynced(), session);
   }
 
-  private void follow(long watch, NameFeed feed) {
-    followed.add(watch, feed);
+  private void follow(RegistryRequest.Poll poll, NameFeed feed) {
+    long watch = poll.watch();
+    followed.add(watch, feed, poll.prefix());
     beginAllIdle();
     if (!feed.equals(feeds.get(watch))) {
       followed.remove(watch);
@@ -203,7 +223,7 @@ final class ClientWatches {
     NameFeed feed = feeds.remove(watch);
     if (feed != null) {
       followed.remove(watch);
-      feed.close();
+      directory.release(feed);
       endIdle(feed);
     }
   }

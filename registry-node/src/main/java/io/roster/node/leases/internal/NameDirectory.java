@@ -39,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -84,7 +85,7 @@ public final class NameDirectory {
   private final OwnerSearch search;
   private final boolean needsQuorum;
   private final AtomicLong startedWatches = new AtomicLong();
-  private final Map<NameFeed, Runnable> feeds = new ConcurrentHashMap<>();
+  private final Map<NameFeed, Subscribed> feeds = new ConcurrentHashMap<>();
 
   /** Large snapshots get half of the cores, so that a crowd of them delays no renewal. */
   private final Semaphore snapshotTurns =
@@ -95,6 +96,9 @@ public final class NameDirectory {
 
   private volatile boolean isLeaving;
   private volatile boolean hasSynced;
+
+  /** A feed serves {@code count} watches, each of which has taken {@code bytes}. */
+  private record Subscribed(List<NameEvent.Subscription> events, int bytes, AtomicInteger count) {}
 
   NameDirectory(RegistryService.Ports ports, Ticker clock) {
     self = ports.system().node();
@@ -301,12 +305,33 @@ public final class NameDirectory {
             };
     var subscriptions = prefixes.stream().map(it -> names.watchPrefix(it, listener)).toList();
     startedWatches.incrementAndGet();
-    feeds.put(
-        feed,
-        () -> {
-          subscriptions.forEach(NameEvent.Subscription::close);
-          watches.giveBack(bytes);
-        });
+    feeds.put(feed, new Subscribed(subscriptions, bytes, new AtomicInteger(1)));
+  }
+
+  /** Counts one more watch for the feed. Returns false if it has ended, or there is no room. */
+  boolean share(NameFeed feed) {
+    synchronized (feed) {
+      Subscribed open = feeds.get(feed);
+      if (open == null || watches.take(open.bytes).isPresent()) {
+        return false;
+      }
+      open.count.incrementAndGet();
+      startedWatches.incrementAndGet();
+      return true;
+    }
+  }
+
+  /** Ends one watch of the feed, and the feed with its last. */
+  void release(NameFeed feed) {
+    synchronized (feed) {
+      Subscribed open = feeds.get(feed);
+      if (open != null && open.count.get() > 1) {
+        open.count.decrementAndGet();
+        watches.giveBack(open.bytes);
+      } else {
+        feed.close();
+      }
+    }
   }
 
   /** The time since the node started, or last caught up after a loss of the quorum. */
@@ -315,7 +340,7 @@ public final class NameDirectory {
   }
 
   public int openWatches() {
-    return feeds.size();
+    return watches.count();
   }
 
   public long startedWatches() {
@@ -323,7 +348,13 @@ public final class NameDirectory {
   }
 
   private void unsubscribe(NameFeed feed) {
-    Optional.ofNullable(feeds.remove(feed)).ifPresent(Runnable::run);
+    Subscribed ended = feeds.remove(feed);
+    if (ended != null) {
+      ended.events.forEach(NameEvent.Subscription::close);
+      for (int i = 0; i < ended.count.get(); i++) {
+        watches.giveBack(ended.bytes);
+      }
+    }
   }
 
   /** Sorted prefixes that do not overlap, for the allowed names that begin with {@code prefix}. */
