@@ -22,7 +22,7 @@ if [[ ${1:-} = lock || ${1:-} = register ]]; then
   _roster_options+=(-XX:+StartAttachListener)
 fi
 
-# scan_options TEXT DEPTH: updates "collector" and "chooses_compiler" from JVM options and the files that they name.
+# scan_options TEXT DEPTH: updates "collector", "processors" and "chooses_*" from JVM options and the files that they name.
 scan_options() {
   local rest=$1 word file next="(\"[^\"]*\"|'[^']*'|[^[:space:]\"'])+"
   local flag='^(-XX:)?([+-])Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC$'
@@ -36,9 +36,12 @@ scan_options() {
       -XX:VMOptionsFile=* | -XX:Flags=*) file=${word#*=} ;;
       -XX:+AggressiveHeap) collector=Parallel ;;
       *TieredStopAtLevel=* | *[+-]TieredCompilation | *CompilationMode=* | *JVMCI*) chooses_compiler=yes ;;
+      *ReservedCodeCacheSize=*) chooses_code_cache=yes ;;
+      *[+-]UseTransparentHugePages | *[+-]UseLargePages) chooses_pages=yes ;;
+      *ActiveProcessorCount=[1-9]*) processors=${word#*=} ;;
     esac
     if [[ -f $file && -r $file && $2 -lt 3 ]]; then
-      scan_options "$(sed -n 's/#.*//; /GC/p; /Tiered/p; /-XX:/p' <"$file")" $(($2 + 1))
+      scan_options "$(sed -n 's/#.*//; /GC/p; /Tiered/p; /Pages/p; /^[A-Z].*=/p; /-XX:/p' <"$file")" $(($2 + 1))
     elif [[ $word =~ $flag ]]; then
       case ${BASH_REMATCH[2]}${BASH_REMATCH[3]} in
         +*) collector=${BASH_REMATCH[3]} ;;
@@ -54,7 +57,7 @@ scan_options() {
 #   quick       the options of short commands, which exit before the optimizing compiler or a parallel collector would help
 #   without_g1  the option that cancels the collector of node.args, or nothing
 find_collector() {
-  collector='' without_g1='' chooses_compiler=''
+  collector='' without_g1='' processors='' chooses_compiler='' chooses_code_cache='' chooses_pages=''
   scan_options "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $1 ${_JAVA_OPTIONS:-}" 0
   quick=(-XX:TieredStopAtLevel=1)
   if [ -z "$collector" ]; then
@@ -74,13 +77,22 @@ may_load_modules() {
     case $word in
       --module* | @*) return 0 ;;
       # Reading a pipe would empty it. The file may be UTF-16.
-      --config=*) [ -f "${word#*=}" ] && ! grep -aqiE '^[^#]*(modules|include)' < <(tr -d '\0' <"${word#*=}") || return 0 ;;
+      --config=*) [ -f "${word#*=}" ] && ! grep -aqiE '^[^#]*(".*)?(modules|include)' < <(tr -d '\0' <"${word#*=}") || return 0 ;;
     esac
     previous=$word
   done
   IFS=: read -ra jars <<<"$1"
   [ -n "${ROSTER_MODULES:-}" ] || grep -qF META-INF/services/io.roster.worker.RosterModule /dev/null ${jars[@]+"${jars[@]}"}
 } 2>/dev/null
+
+# Succeeds if Java will count at most four. nproc obeys OpenMP's variables, and ignores the CPU limit of a container.
+has_few_processors() {
+  local quota period group=/sys/fs/cgroup
+  read -r quota period <"$group/cpu.max" ||
+    { read -r quota <"$group/cpu/cpu.cfs_quota_us" && read -r period <"$group/cpu/cpu.cfs_period_us"; } || quota=max
+  [[ -z $processors && $quota = [1-9]* && $quota -le 4*period ]] ||
+    [ "${processors:-$(OMP_NUM_THREADS='' OMP_THREAD_LIMIT='' nproc || getconf _NPROCESSORS_ONLN)}" -le 4 ]
+}
 
 # tune_node CLASS_PATH ARGUMENT...: after find_collector, sets the options of a node that node.args cannot hold:
 #
@@ -89,11 +101,12 @@ may_load_modules() {
 #              for the optimizing compiler, which would need minutes of full load to pay off
 tune_node() {
   pages='' compiler=''
-  if grep -qE '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled && [ "${collector:-G1}" = G1 ]; then
+  if [[ -z $chooses_pages && ${collector:-G1} = G1 ]] && grep -qE '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled; then
     pages=-XX:+UseTransparentHugePages
   fi
-  if [ -z "$chooses_compiler" ] && [ "$(nproc || getconf _NPROCESSORS_ONLN)" -le 4 ] && ! may_load_modules "$@"; then
-    compiler='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m' # the usual size, which the first option would reduce
+  if [ -z "$chooses_compiler" ] && has_few_processors && ! may_load_modules "$@"; then
+    compiler=-XX:TieredStopAtLevel=1
+    [ -n "$chooses_code_cache" ] || compiler+=' -XX:ReservedCodeCacheSize=240m' # the usual size, which the first option would reduce
   fi
 } 2>/dev/null
 

@@ -29,11 +29,12 @@ class LaunchersIT {
       cp deploy/registry-app/src/roster "$0/bin/archive"
       cp -r deploy/src/image/bin "$0/deploy/src/image"
       cd "$0"
+      sed -i.old 's,/sys/fs/cgroup,.,' deploy/src/image/bin/start-java.sh
       for to in bin lib; do cp deploy/src/image/bin/* $to; done
       sed 's,/opt/roster,.,g' bin/roster >image
       echo 'JAVA_VERSION="25"' >release
       { echo '#!/bin/bash'; echo 'eval "$PROBE"'; } | tee bin/java >bin/javac
-      { echo '#!/bin/bash'; echo 'echo "${PROCESSORS:-2}"'; } >bin/nproc
+      { echo '#!/bin/bash'; echo 'echo "${OMP_NUM_THREADS:-${PROCESSORS:-2}}"'; } >bin/nproc
       chmod +x bin/*
       echo 'roster.name = a # no modules' >plain.conf
       echo 'roster.modules = [a.jar]' | iconv -t UTF-16 >code.conf
@@ -116,6 +117,8 @@ class LaunchersIT {
   @CsvSource({
     "checkout, node, PROCESSORS, 4, true",
     "checkout, node, PROCESSORS, 5, false",
+    "checkout, node, OMP_NUM_THREADS, 16, true",
+    "checkout, node, ROSTER_JAVA_OPTS, -XX:ActiveProcessorCount=16, false",
     "checkout, cluster, PROCESSORS, 2, true",
     "checkout, cluster --module a.jar, PROCESSORS, 2, false",
     "bin/archive, cluster, PROCESSORS, 2, true",
@@ -135,6 +138,31 @@ class LaunchersIT {
     String options = run(launcher, command, Map.of(variable, value, "PROBE", PRINT_OPTIONS));
 
     assertThat(options.contains(QUICK_NODE)).as(options).isEqualTo(isQuick);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"400000, true", "400001, false", "max, false"})
+  void the_cpu_limit_of_a_container_counts(String quota, boolean isQuick) throws Exception {
+    Files.writeString(folder.resolve("cpu.max"), quota + " 100000\n");
+
+    String options = run("bin/archive", "node", Map.of("PROCESSORS", "64", "PROBE", PRINT_OPTIONS));
+
+    assertThat(options.contains(QUICK_NODE)).as(options).isEqualTo(isQuick);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "-XX:-UseTransparentHugePages, HugePages",
+    "-XX:+UseLargePages, HugePages",
+    "-XX:ReservedCodeCacheSize=64m, CodeCache"
+  })
+  void no_default_overrides_an_option_that_java_reads_earlier(String option, String overriding)
+      throws Exception {
+    var variables = Map.of("JAVA_TOOL_OPTIONS", option, "PROBE", PRINT_OPTIONS);
+
+    assertThat(run("bin/archive", "node", variables))
+        .contains("TieredStopAtLevel=1")
+        .doesNotContain(overriding);
   }
 
   @Test
