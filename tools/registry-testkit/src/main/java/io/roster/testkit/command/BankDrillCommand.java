@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
           + " accounts, then counts it.",
       "Exit code 0 only if every call, reliable send and tick of a durable timer was applied"
           + " exactly once, no refused call was applied, and the cluster recovered from every"
-          + " fault. Reply times do not count.",
+          + " fault. Reply times do not count. A call that may have run may be applied once or not at all.",
       "split, link and drain-kill need a SQL store in this drill. split, link and store-cut need"
           + " Linux network namespaces: root, or a user who may create namespaces."
     })

@@ -23,6 +23,7 @@ import picocli.CommandLine.Option;
       "Starts nodes that run only gossip, injects a fault and checks failure detection.",
       "Exit code 0 only if every node reports each unreachable node as down and up once and in"
           + " time, and no other node as down. Deaths during JVM startup only count as startDeaths.",
+      "The limits are 1 s after a kill, 2.5 s after other faults (4 s on the smaller side), and 3 s after a return.",
       "Needs Linux network namespaces: root, or a user who may create namespaces."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call

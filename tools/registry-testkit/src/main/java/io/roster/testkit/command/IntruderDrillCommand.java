@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
       "Starts three nodes and attacks every port of one of them while clients call: without"
           + " credentials, with wrong ones, with recorded and malformed bytes, with 1,000 idle"
           + " connections, as a foreign Hazelcast member and as a web page.",
-      "Exit code 0 only if every attack was refused, no call failed and no heap grew."
+      "Exit code 0 only if every attack was refused, no call failed and no heap grew by 16 MB. Needs a JDK."
     })
 public final class IntruderDrillCommand implements RosterCommand {
 

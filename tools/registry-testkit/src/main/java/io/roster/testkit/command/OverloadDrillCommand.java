@@ -18,7 +18,12 @@ import picocli.CommandLine.Option;
     description = {
       "Overloads two nodes of 256 MB in several ways, beside a bystander.",
       "Exit code 0 only if no node died, every message was handled or counted as refused, no call of"
-          + " the bystander failed, and the goals for speed were met."
+          + " the bystander failed or took over 5 s, and these goals for speed were met:",
+      "keys: with 100,000 keys or 10,000 timers, calls cost at most 3 times as much as with ten keys.",
+      "outbox: 30,000 sends of one handler cost at most 15 times as much as 3,000.",
+      "calls: at 2 and 10 times a worker's capacity, replies reach 0.9 of that capacity.",
+      "neighbour: the median time of a small worker grows at most 5 times.",
+      "The cost is time and, with --store postgres, log bytes. In the load stalled, drops can hide a loss."
     })
 public final class OverloadDrillCommand implements RosterCommand {
   @Mixin private final DrillRunner runner = new DrillRunner();

@@ -40,7 +40,8 @@ import picocli.CommandLine.Option;
           + " and no released name reappears.",
       "Calls, names, groups, a lock and a topic are used and checked throughout.",
       "With --quorum, all nodes compete for names, locks and workers instead. None may ever have"
-          + " two owners, and only a side with a majority of the voters may go on.",
+          + " two owners, and only a side with a majority of the voters may go on."
+          + " An overlap is excused if the old owner's JVM stalled for a second.",
       "With --fault, programs outside hold leases over HTTP and Java instead. None may be lost,"
           + " overlap as a leader, or be reported as gone.",
       "With --fault loss, flap or slow, one node stays sick, and then Hazelcast's master. From ten"

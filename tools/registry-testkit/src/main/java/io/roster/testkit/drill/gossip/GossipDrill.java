@@ -20,10 +20,6 @@ import java.util.stream.IntStream;
 
 /**
  * Injects a fault into nodes that run only gossip, for several rounds, and checks their reports.
- *
- * <p>Each node must report a killed node as down within 1 s, and any other unreachable node within
- * 2.5 s, or 4 s on the smaller side of a cut. It must report the node as up within 3 s of its
- * return.
  */
 public final class GossipDrill {
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);

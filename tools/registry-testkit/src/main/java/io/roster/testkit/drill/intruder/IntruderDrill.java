@@ -22,8 +22,6 @@ import java.util.function.Consumer;
 /**
  * Attacks every port of one node while a client calls all three, and checks that each attack is
  * refused and has no effect.
- *
- * <p>It needs a JDK. No heap may grow by 16 MB.
  */
 public final class IntruderDrill {
 

@@ -17,8 +17,7 @@ import java.util.function.Consumer;
  * Cuts and heals the network of a cluster with a quorum, while all nodes compete for names, locks
  * and workers. Each stage lasts until its goals are reached, so a slow machine only takes longer.
  *
- * <p>The nodes record when each owner was certainly alive. An overlap is excused if the old owner's
- * JVM stalled for a second or more.
+ * <p>The nodes record when each owner was certainly alive.
  */
 public final class QuorumDrill {
 

@@ -14,21 +14,7 @@ import java.util.function.Consumer;
  * <p>The bystander calls 16 small workers and must get every reply within five seconds. It rests
  * while the database is away, all nodes restart or keyed calls are timed.
  *
- * <p>Four loads have a goal for speed:
- *
- * <ul>
- *   <li>{@code keys}: keyed calls to workers with 100,000 keys or 10,000 timers take at most 3
- *       times the time and log bytes of those with ten keys.
- *   <li>{@code outbox}: 30,000 reliable sends of one handler take at most 15 times the time and log
- *       bytes of 3,000.
- *   <li>{@code calls}: at 2 and 10 times a worker's capacity, with a timeout of 500 ms, replies
- *       reach 0.9 of the capacity from the third second.
- *   <li>{@code neighbour}: beside a worker that keeps writing a state of 4 MB, the median time of a
- *       small worker grows at most 5 times.
- * </ul>
- *
- * <p>In the load {@code stalled}, the drops for the clients can hide a loss. Log bytes are measured
- * only with {@code --store postgres}.
+ * <p>The load {@code calls} has a timeout of 500 ms, and is measured from its third second.
  */
 public final class OverloadDrill {
   private OverloadDrill() {}
