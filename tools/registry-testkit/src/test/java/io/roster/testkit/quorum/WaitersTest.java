@@ -131,6 +131,18 @@ class WaitersTest {
   }
 
   @Test
+  void a_lock_that_one_program_keeps_taking_saves_most_releases_in_the_store() {
+    Program only = start(0);
+    simulation.runFor(Duration.ofSeconds(1));
+    only.turnsLeft = 100;
+
+    only.unlock();
+    awaitGrants(100);
+
+    assertThat(cluster.nodes.stream().mapToInt(it -> it.storeOperations).sum()).isBetween(110, 170);
+  }
+
+  @Test
   void a_lease_keeps_its_place_when_each_request_goes_to_another_node() {
     Program holder = start(3);
     var all =
