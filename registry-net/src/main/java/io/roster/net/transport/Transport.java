@@ -35,6 +35,17 @@ public interface Transport {
     return send(peer, lane, frame);
   }
 
+  /**
+   * Like {@link #send} on the control lane, but a small frame may wait for the lane's next one, or
+   * for {@link #flush}.
+   */
+  default Sent sendWithNext(NodeName peer, Frame frame) {
+    return send(peer, Lane.control(), frame);
+  }
+
+  /** Ends the wait of all frames of {@link #sendWithNext}. */
+  default void flush() {}
+
   /** The used share of a lane's buffer; zero without a link. */
   default double fill(NodeName peer, Lane lane) {
     return 0;

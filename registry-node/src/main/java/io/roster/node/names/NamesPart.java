@@ -25,6 +25,7 @@ import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.node.common.internal.EndedShare;
 import io.roster.node.common.internal.RecentMap;
+import io.roster.node.common.internal.SharedWrites;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
@@ -64,6 +65,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -103,6 +105,7 @@ final class NamesPart {
   private final NameStore store;
   private final NodeId self;
   private final Part part;
+  private final SharedWrites writes;
   private final NameTable table;
   private final NameBudget budget;
   private final Tenure tenure;
@@ -111,6 +114,7 @@ final class NamesPart {
   private final Host<NamesInput, NamesEffect> host;
   private final HybridClock clock = HybridClock.system();
   private final ExitHook exitHook = this::processExited;
+  private final AtomicInteger leaseRegistrations = new AtomicInteger();
   private final Semaphore scanSlots = new Semaphore(QUEUED_SCANS_MAX);
   private final Semaphore frameSlots = new Semaphore(QUEUED_FRAMES_MAX);
   private final PendingRequests<NodeId, Registration> registrations = new PendingRequests<>();
@@ -147,13 +151,14 @@ final class NamesPart {
     this.options = options;
     self = transport.self();
     part = Part.start(system, "names");
+    writes = new SharedWrites(transport, part);
     busyUntilNanos = part.nowNanos();
     lossLog = new LogLimit(part, LOSSES_GAP);
     table = new NameTable(self, options.resolver(), part.nowNanos());
     replica = new Replica(table.table(), WorkerNames.of(system));
     budget = NameBudget.of(system);
     budget.watch(replica.table);
-    lines = new LineHost(transport, new LineTable(replica::whereis), part);
+    lines = new LineHost(transport, new LineTable(replica::whereis), part, writes);
     table.followWaiters(lines.table::hasLine);
     tenure = Tenure.of(system);
     gate = StartGate.of(system);
@@ -501,7 +506,7 @@ final class NamesPart {
       case NamesEffect.Send(var peers, var message) -> {
         var frame = frame(message);
         for (var peer : peers) {
-          var _ = transport.send(peer.name(), Lane.control(), frame);
+          var _ = writes.send(peer, frame);
         }
       }
       case NamesEffect.Publish(var name, var before, var now) -> {
@@ -519,9 +524,20 @@ final class NamesPart {
       case NamesEffect.Submit(long ticket, var operation) ->
           store.submit(operation, answer -> host.send(new NamesInput.Stored(ticket, answer)));
       case NamesEffect.Scan() -> store.scan(this::onScanned);
-      case NamesEffect.Reply(long id, var result) -> registrations.complete(id, result);
-      case NamesEffect.Unregistered(long id, boolean held) -> removals.complete(id, held);
-      case NamesEffect.OfGate(var ofGate) -> quorum.orElseThrow().performForGate(ofGate);
+      case NamesEffect.Reply(long id, var result) -> {
+        // A lease adds its own frames. Other callers should not overtake their change.
+        if (leaseRegistrations.get() == 0) {
+          writes.flush();
+        }
+        registrations.complete(id, result);
+      }
+      case NamesEffect.Unregistered(long id, boolean held) -> {
+        if (id != 0) {
+          writes.flush();
+        }
+        removals.complete(id, held);
+      }
+      case NamesEffect.OfGate(var ofGate) -> quorum.orElseThrow().performForGate(ofGate, writes);
       case NamesEffect.StopLoser(var lost, var winner) -> stopLoser(lost, winner);
       case NamesEffect.Resolved(var lost, var winner) ->
           record(new Conflict(lost.name(), lost, winner, HybridClock.millis(clock.next())));
@@ -536,6 +552,7 @@ final class NamesPart {
 
   private void stopLoser(Claim lost, Claim winner) {
     var pid = lost.owner();
+    writes.flush();
     logLoss(lost, winner);
     if (!lost.isFenced()) {
       system.exit(pid, new ExitReason.NameConflict(lost.name(), winner.owner()));
@@ -587,16 +604,31 @@ final class NamesPart {
       Supplier<Optional<Claim>> holder =
           () ->
               replica.table.claimOf(name.value(), self).or(() -> replica.table.claim(name.value()));
+      leaseRegistrations.incrementAndGet();
       // The lease has asked the budget, because its refusal has a type.
       var _ =
           NamesPart.this
               .register(name, pid, metadata, mode, _ -> Optional.empty())
-              .thenAccept(result -> done.accept(result, holder.get()));
+              .thenAccept(
+                  result -> {
+                    leaseRegistrations.decrementAndGet();
+                    done.accept(result, holder.get());
+                  });
     }
 
     @Override
     public void send(NamesInput input) {
       host.send(input);
+    }
+
+    @Override
+    public void sendChanges() {
+      part.execute(
+          () -> {
+            if (table.hasUnsent()) {
+              host.handle(new NamesInput.Flush());
+            }
+          });
     }
 
     @Override

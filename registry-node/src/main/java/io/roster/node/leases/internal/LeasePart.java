@@ -2,7 +2,6 @@ package io.roster.node.leases.internal;
 
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
-import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -91,6 +90,9 @@ final class LeasePart {
 
   /** Confined to the part. */
   private final ClientLeases machine;
+
+  /** Whether frames wait for {@link #flush}. Confined to the part. */
+  private boolean isFlushDue;
 
   /** From then on, the exit of a lease's process must not end the lease. */
   private volatile boolean isStopping;
@@ -263,15 +265,16 @@ final class LeasePart {
     switch (effect) {
       case ClientLeaseEffect.Reply(long ticket, RegistryReply reply) ->
           pending.complete(ticket, reply);
-      case ClientLeaseEffect.Send(NodeId to, LeaseBatch batch) ->
-          send(to, Lane.control(), LeaseCodec.encode(batch));
+      case ClientLeaseEffect.Send(NodeId to, LeaseBatch batch) -> send(to, batch);
       case ClientLeaseEffect.SendToOld(NodeId to, var message) -> {
         // Without a window, a flood of changes must not delay the other control frames.
         Lane lane =
             message instanceof RegistryWire.Forwarded(_, Change change)
                 ? Lane.data(change.lease().hashCode())
                 : Lane.control();
-        send(to, lane, RegistryWire.NODES.encode(message));
+        var _ =
+            transport.send(
+                to.name(), lane, new Frame(Feature.CLIENT, RegistryWire.NODES.encode(message)));
       }
       case ClientLeaseEffect.ToNames(NamesInput input) -> table.send(input);
       case ClientLeaseEffect.Register(long ticket, var name, Pid process, var metadata, var mode) ->
@@ -294,8 +297,19 @@ final class LeasePart {
     }
   }
 
-  private void send(NodeId to, Lane lane, ByteString payload) {
-    var _ = transport.send(to.name(), lane, new Frame(Feature.CLIENT, payload));
+  /** The changes of the names go into the same packet, instead of waiting for their own. */
+  private void send(NodeId to, LeaseBatch batch) {
+    var _ = transport.sendWithNext(to.name(), new Frame(Feature.CLIENT, LeaseCodec.encode(batch)));
+    if (!isFlushDue) {
+      isFlushDue = true;
+      table.sendChanges();
+      part.execute(this::flush);
+    }
+  }
+
+  private void flush() {
+    isFlushDue = false;
+    transport.flush();
   }
 
   private final class Resources implements LeaseResources {

@@ -25,6 +25,9 @@ public interface LeasedNames {
   /** Queues an input. Registrations and inputs keep their order. */
   void send(NamesInput input);
 
+  /** Sends the changes of all earlier inputs to the peers, without the usual pause. */
+  void sendChanges();
+
   /** Runs {@code task} when lookups show the effects of all earlier inputs. */
   void afterInputs(Runnable task);
 

@@ -157,6 +157,10 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return state.peers.isReachable(peer) && table().isComplete(peer);
   }
 
+  public boolean hasUnsent() {
+    return state.own.hasUnsent();
+  }
+
   /** Adds a digest to the next tick. */
   public void sendDigest(List<NodeId> peers) {
     state.outbox.send(

@@ -11,6 +11,7 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
+import io.roster.node.common.internal.SharedWrites;
 import io.roster.node.quorum.internal.protocol.GateEffect;
 import io.roster.node.quorum.internal.protocol.GateInput;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
@@ -85,10 +86,10 @@ public final class QuorumPart {
   }
 
   /** Performs an effect of the gate, on the names thread. */
-  public void performForGate(GateEffect effect) {
+  public void performForGate(GateEffect effect, SharedWrites writes) {
     switch (effect) {
       case GateEffect.Send(var to, var message) -> {
-        var _ = transport.send(to.name(), Lane.control(), frame(to, message));
+        var _ = writes.send(to, frame(to, message));
       }
       case GateEffect.ToTenure(var input) -> host.send(input);
       case GateEffect.EndOwners(var pids) -> pids.forEach(tenure::end);

@@ -74,7 +74,8 @@ final class Connector {
     this.self = self;
     this.name = name;
     this.options = options;
-    loops = new MultiThreadIoEventLoopGroup(threads, threads("link-io", name), ioHandlers());
+    IoHandlerFactory guarded = loop -> new CloseGuard(ioHandlers().newHandler(loop));
+    loops = new MultiThreadIoEventLoopGroup(threads, threads("link-io", name), guarded);
     tlsTasks.allowCoreThreadTimeOut(true);
   }
 

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * An authenticated connection of a link or client. Any thread may call its package-private methods.
  *
  * <p>Senders append to a buffer. The event loop drains it and flushes once, so a busy connection
- * needs one system call for many frames and an idle one sends immediately.
+ * needs one system call for many frames. An idle one sends immediately, often by {@link
+ * DirectWrites}.
  */
 final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.Connection {
 
@@ -56,6 +57,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   final Channel channel;
   private final LinkOptions.Limits limits;
   private final int protocol;
+  private final DirectWrites direct;
   private volatile SendBuffer buffer = new SendBuffer(this::drainSoon);
 
   /** False while another connection writes the frames of {@link #buffer}. */
@@ -75,17 +77,20 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   /** Whether a frame was refused since the peer last took some bytes. */
   private volatile boolean hasRefused;
 
-  /** The bytes of the frames that were read or written. Only the event loop writes it. */
-  private final AtomicLong movedBytes = new AtomicLong();
+  /** Only the event loop writes it. */
+  private final AtomicLong readBytes = new AtomicLong();
 
-  // Confined to the event loop.
-  private long writtenBytes;
+  private final AtomicLong writtenBytes = new AtomicLong();
+
+  /** Confined to the event loop. */
   private long polledBytes;
 
   LaneConnection(Channel channel, LinkOptions.Limits limits, int protocol) {
     this.channel = channel;
     this.limits = limits;
     this.protocol = protocol;
+    Runnable drain = this::drain;
+    direct = new DirectWrites(channel, this::onWritten, () -> execute(drain));
   }
 
   @Override
@@ -144,6 +149,9 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
         () -> {
           if (reading == Reading.WAITING) {
             reading = Reading.OPEN;
+            if (isWriter) {
+              direct.enable();
+            }
             while (!early.isEmpty()) {
               onData.accept(early.remove());
             }
@@ -194,6 +202,10 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     execute(
         () -> {
           isWriter = false;
+          ByteBuf rest = direct.disable();
+          if (rest != null) {
+            var unusedBytes = write(rest);
+          }
           var unusedFuture =
               Handshake.write(channel, LinkWire.encode(new LinkMessage.Switch()))
                   .addListener(
@@ -217,7 +229,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   boolean pollStalled() {
     buffer.trim();
     var writing = channel.unsafe().outboundBuffer();
-    long taken = writtenBytes + (writing == null ? 0 : writing.currentProgress());
+    long taken = writtenBytes.get() + (writing == null ? 0 : writing.currentProgress());
     if (taken != polledBytes || buffer.bytes() == 0) {
       polledBytes = taken;
       hasRefused = false;
@@ -232,7 +244,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   }
 
   long movedBytes() {
-    return movedBytes.get();
+    return readBytes.get() + writtenBytes.get();
   }
 
   boolean isSilentFor(Duration time) {
@@ -253,18 +265,35 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   }
 
   Sent send(int feature, ByteString payload, long reserveBytes, Urgency urgency) {
+    return send(feature, payload, reserveBytes, urgency, false);
+  }
+
+  private Sent send(
+      int feature, ByteString payload, long reserveBytes, Urgency urgency, boolean mayWait) {
     if (payload.size() > limits.frameBytesMax()) {
       return new Sent.TooLarge(payload.size(), limits.frameBytesMax());
     }
     SendBacklog backlog = buffer.backlog;
     boolean hasRoom = backlog == null || backlog.admits(payload.size(), urgency);
     Sent sent =
-        buffer.offer(feature, payload, hasRoom ? limits.bufferBytesMax() + reserveBytes : 0);
+        buffer.offer(
+            feature, payload, hasRoom ? limits.bufferBytesMax() + reserveBytes : 0, mayWait);
     if (backlog != null && sent instanceof Sent.Overloaded) {
       hasRefused = true;
       backlog.onRefused();
     }
     return sent;
+  }
+
+  /** Queues a frame that may wait for the next one, or for {@link #flush}. */
+  Sent sendWithNext(Feature feature, ByteString payload) {
+    return send(feature.number(), payload, 0, Urgency.VITAL, true);
+  }
+
+  void flush() {
+    if (buffer.bytes() > 0 && !direct.tryWrite(buffer)) {
+      buffer.flush();
+    }
   }
 
   /** Queues a frame only if a quarter of the buffer stays free. */
@@ -279,7 +308,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   }
 
   private void drainSoon() {
-    execute(this::drain);
+    direct.writeSoon(buffer);
   }
 
   /** Returns whether the buffer is empty. */
@@ -290,7 +319,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     }
     boolean isEmpty = false;
     for (int bytes = 0; !isEmpty && channel.isWritable() && bytes < DRAIN_BYTES_MAX; ) {
-      ByteBuf frames = buffer.take(channel.alloc());
+      ByteBuf frames = direct.take(buffer);
       if (frames == null) {
         isEmpty = true;
       } else {
@@ -311,14 +340,17 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
             .write(frames)
             .addListener(
                 done -> {
-                  writtenBytes += bytes;
-                  movedBytes.lazySet(movedBytes.getPlain() + bytes);
-                  buffer.written(bytes);
+                  onWritten(bytes);
                   if (!done.isSuccess()) {
                     closeNow();
                   }
                 });
     return bytes;
+  }
+
+  private void onWritten(int bytes) {
+    writtenBytes.addAndGet(bytes);
+    buffer.written(bytes);
   }
 
   private void abort() {
@@ -353,7 +385,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) throws WireException {
     var frame = (ByteString) message;
-    movedBytes.lazySet(movedBytes.getPlain() + frame.size());
+    readBytes.lazySet(readBytes.getPlain() + frame.size());
     switch (LinkWire.decode(frame)) {
       case Data data -> {
         switch (reading) {

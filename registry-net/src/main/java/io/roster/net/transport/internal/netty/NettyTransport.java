@@ -252,6 +252,19 @@ public final class NettyTransport implements Transport, ClientPort, AutoCloseabl
   }
 
   @Override
+  public Sent sendWithNext(NodeName peer, Frame frame) {
+    var open = links.open.get(peer);
+    return open == null
+        ? new Sent.NotConnected()
+        : open.connection(Lane.control()).sendWithNext(frame.feature(), frame.payload());
+  }
+
+  @Override
+  public void flush() {
+    links.open.forEach((peer, open) -> open.connection(Lane.control()).flush());
+  }
+
+  @Override
   public double fill(NodeName peer, Lane lane) {
     var open = links.open.get(peer);
     return open == null ? 0 : open.connection(lane).fill() / (1 + 1.0 / SMALL_RESERVE_DIVISOR);

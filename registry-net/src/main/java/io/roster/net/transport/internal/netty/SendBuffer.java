@@ -28,6 +28,9 @@ final class SendBuffer {
   /** Larger payloads are queued without a copy. */
   private static final int COPY_BYTES_MAX = 16 << 10;
 
+  /** More would fill a packet anyway. */
+  private static final int WAITING_BYTES_MAX = 1_400;
+
   private static final int CHUNK_BYTES_MIN = 256;
   private static final int CHUNK_BYTES_MAX = 64 << 10;
   private static final int HEADER_BYTES_MAX =
@@ -67,9 +70,12 @@ final class SendBuffer {
     next.run();
   }
 
-  /** Queues a data frame unless the buffer would exceed {@code bytesMax}. */
-  Sent offer(int feature, ByteString payload, long bytesMax) {
-    boolean wasIdle;
+  /**
+   * Queues a data frame unless the buffer would exceed {@code bytesMax}. One that {@code mayWait}
+   * leaves the writer asleep until the next frame or {@link #flush}.
+   */
+  Sent offer(int feature, ByteString payload, long bytesMax, boolean mayWait) {
+    boolean wakes;
     lock();
     try {
       if (closed) {
@@ -79,18 +85,27 @@ final class SendBuffer {
         return new Sent.Overloaded(bytes());
       }
       makeRoom(payload);
-      wasIdle =
-          append(
-              LinkWire.dataHeader(feature, payload.size(), tail, size + FrameDecoder.LENGTH_BYTES),
-              payload);
+      append(
+          LinkWire.dataHeader(feature, payload.size(), tail, size + FrameDecoder.LENGTH_BYTES),
+          payload);
+      wakes = (!mayWait || bytes() > WAITING_BYTES_MAX) && endIdle();
     } finally {
       unlock();
     }
-    if (wasIdle) {
+    if (wakes) {
       writer.run();
     }
     updateBacklog();
     return new Sent.Queued();
+  }
+
+  void flush() {
+    lock();
+    boolean wakes = size > 0 && endIdle();
+    unlock();
+    if (wakes) {
+      writer.run();
+    }
   }
 
   /** Queues an encoded frame regardless of the limit. */
@@ -101,7 +116,8 @@ final class SendBuffer {
         return;
       }
       makeRoom(frame);
-      var unused = append(size + FrameDecoder.LENGTH_BYTES, frame);
+      append(size + FrameDecoder.LENGTH_BYTES, frame);
+      isIdle = false;
     } finally {
       unlock();
     }
@@ -119,8 +135,8 @@ final class SendBuffer {
     }
   }
 
-  /** Completes the frame whose header ends at {@code at}. Returns whether the writer was idle. */
-  private boolean append(int at, ByteString payload) {
+  /** Completes the frame whose header ends at {@code at}. */
+  private void append(int at, ByteString payload) {
     int frameBytes = at - size + payload.size();
     LENGTH.set(tail, size, frameBytes - FrameDecoder.LENGTH_BYTES);
     if (payload.size() > COPY_BYTES_MAX) {
@@ -133,6 +149,10 @@ final class SendBuffer {
       size += frameBytes;
     }
     bufferedBytes.setRelease(bytes() + frameBytes);
+  }
+
+  /** Returns whether the caller must wake the writer. */
+  private boolean endIdle() {
     boolean wasIdle = isIdle;
     isIdle = false;
     return wasIdle;
@@ -149,6 +169,22 @@ final class SendBuffer {
       }
       isIdle = frames == null;
       return frames;
+    } finally {
+      unlock();
+    }
+  }
+
+  /** Moves all frames to {@code target}, if they fit and all earlier ones are written. */
+  boolean takeAll(ByteBuffer target) {
+    lock();
+    try {
+      if (size == 0 || size > target.remaining() || size != bytes()) {
+        return false;
+      }
+      target.put(tail, 0, size);
+      size = 0;
+      isIdle = true;
+      return true;
     } finally {
       unlock();
     }

@@ -8,7 +8,9 @@ import io.roster.core.process.ProcessSystem;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
+import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
+import io.roster.node.common.internal.SharedWrites;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.wire.NamesCodec;
 import java.util.Map;
@@ -23,6 +25,7 @@ public final class LineHost {
   public final LineTable table;
 
   private final Transport transport;
+  private final SharedWrites writes;
   private final WaitingLines machine;
   private final Host<LineInput, LineEffect> host;
 
@@ -32,7 +35,8 @@ public final class LineHost {
   private final Map<Long, Runnable> callers = new ConcurrentHashMap<>();
   private volatile LongConsumer leases = _ -> {};
 
-  public LineHost(Transport transport, LineTable table, Scheduler names) {
+  public LineHost(Transport transport, LineTable table, Scheduler names, SharedWrites writes) {
+    this.writes = writes;
     this.transport = transport;
     this.table = table;
     machine = new WaitingLines(transport.self(), table);
@@ -100,7 +104,9 @@ public final class LineHost {
       case LineEffect.Send(var peers, var news) -> {
         var frame = new Frame(Feature.NAMES, NamesCodec.encode(news));
         for (NodeId peer : peers) {
-          var _ = transport.sendOrBreak(peer.name(), Lane.control(), frame);
+          if (writes.send(peer, frame) instanceof Sent.Overloaded) {
+            var _ = transport.sendOrBreak(peer.name(), Lane.control(), frame);
+          }
         }
       }
     }
