@@ -34,11 +34,13 @@ public enum JvmKind {
     var options =
         new ArrayList<>(
             List.of("-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError", JvmLaunch.NODE_LOGGING));
+    // Huge pages, which help a peer too.
+    options.addAll(split(properties.apply("roster.node.options")));
     if (this != PLAIN) {
       options.addAll(split(read(properties.apply("roster.node.args"))));
     }
     if (this == REGISTRY) {
-      options.addAll(split(Objects.toString(properties.apply("roster.registry.options"), "")));
+      options.addAll(split(properties.apply("roster.registry.options")));
     }
     return options;
   }
@@ -59,8 +61,8 @@ public enum JvmKind {
   }
 
   /** {@link JvmLaunch} must see each option, to replace the collector with the user's. */
-  private static List<String> split(String text) {
-    return Splitter.onPattern("\\s|#.*").omitEmptyStrings().splitToList(text);
+  private static List<String> split(@Nullable String text) {
+    return Splitter.onPattern("\\s|#.*").omitEmptyStrings().splitToList(Objects.toString(text, ""));
   }
 
   private static String read(@Nullable String file) {

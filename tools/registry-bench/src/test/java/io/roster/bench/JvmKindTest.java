@@ -10,6 +10,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 class JvmKindTest {
   @Test
+  void a_peer_gets_the_same_pages_as_a_node() {
+    var properties = Map.of("roster.node.options", "-Dpages");
+
+    assertThat(JvmKind.values())
+        .allMatch(kind -> kind.options(properties::get).contains("-Dpages"));
+  }
+
+  @Test
   void only_a_registry_gets_the_extra_options_and_a_peer_gets_none(@TempDir Path folder)
       throws Exception {
     Path node = Files.writeString(folder.resolve("node"), "-Da # not -Dc\n\n   -Db\n");

@@ -48,6 +48,8 @@ public final class PekkoPeer implements Peer {
     var flags = new ArrayList<>(jvmOptions);
     flags.add("--sun-misc-unsafe-memory-access=allow");
     flags.add("-D" + WARM_UP + "=" + warmUp);
+    flags.add(
+        "-Droster.node.options=" + System.getProperty("roster.node.options", "")); // for its child
     return Program.runJava(program, flags, arguments);
   }
 }
