@@ -10,6 +10,7 @@ import io.roster.bench.store.Once;
 import io.roster.bench.zookeeper.ZooKeeperClients;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +37,10 @@ record ZooKeeperRun(NamesPlan plan) {
   }
 
   Peer weighed() {
-    return ClusterPeer.of(
-        "ZooKeeper, no caches",
-        _ -> run("-young", NamesCluster.weighed(JvmKind.PLAIN), this::weigh));
+    var options = new ArrayList<>(NamesCluster.weighed(JvmKind.PLAIN));
+    options.remove("-XX:+UseTransparentHugePages"); // they trade memory for speed
+
+    return ClusterPeer.of("ZooKeeper, no caches", _ -> run("-young", options, this::weigh));
   }
 
   private Peer timed(String title, String suffix) {
