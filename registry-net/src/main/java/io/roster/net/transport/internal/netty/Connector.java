@@ -4,6 +4,8 @@ import com.google.common.collect.Streams;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -18,6 +20,7 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import io.roster.core.identity.NodeId;
@@ -56,6 +59,15 @@ final class Connector {
   private static final Duration RELAY_CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
   private static final LaneInfo NO_LINK = new LaneInfo(0, 0, 1, Optional.empty());
+
+  /** Linux has this option since 6.15. Its lowest value is a second. */
+  static final ChannelOption<Integer> TCP_RTO_MAX_MS =
+      new IntegerUnixChannelOption("TCP_RTO_MAX_MS", 6, 44);
+
+  /**
+   * With retransmissions each second, Linux gives up after 14 s. The heartbeats must do so first.
+   */
+  private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
   private final EventLoopGroup loops;
   private final Dialler self;
@@ -187,8 +199,10 @@ final class Connector {
             .handler(initializer(false, channel -> channel.pipeline().addLast(handler)))
             .connect(address)
             .addListener(
-                connected -> {
-                  if (!connected.isSuccess()) {
+                (ChannelFuture connected) -> {
+                  if (connected.isSuccess()) {
+                    limitBackoff(connected.channel());
+                  } else {
                     onFailed.accept(RefusalCode.OTHER, Causes.text(connected.cause()));
                   }
                 });
@@ -202,6 +216,7 @@ final class Connector {
         var pipeline = channel.pipeline();
         var certificates = options.certificates();
         if (isServer) {
+          limitBackoff(channel);
           pipeline.addLast(new TlsDetector(certificates.map(own -> () -> tls(own.serverEngine()))));
         } else {
           certificates.ifPresent(own -> pipeline.addLast(tls(own.clientEngine())));
@@ -215,6 +230,21 @@ final class Connector {
         then.accept(channel);
       }
     };
+  }
+
+  /**
+   * TCP retransmits 1.5 s after a cut, and then only after 3.1 s. So a cut that is just too short
+   * for a failover would delay messages for longer than a failover does.
+   */
+  private void limitBackoff(Channel channel) {
+    var times = options.times();
+    if (times.heartbeat().compareTo(SILENCE_MAX.dividedBy(times.missedHeartbeatsMax() + 2L)) <= 0) {
+      try {
+        channel.config().setOption(TCP_RTO_MAX_MS, 1_000);
+      } catch (ChannelException unsupported) {
+        // An older kernel keeps its own times, as other systems do.
+      }
+    }
   }
 
   private SslHandler tls(SSLEngine engine) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.netty.channel.Channel;
+import io.netty.channel.epoll.Epoll;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.options.LinkOptions;
@@ -18,11 +20,18 @@ import io.roster.net.wire.LinkWire;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A peer that connects and then sends nothing, like a frozen machine. */
 @Timeout(60)
@@ -100,6 +109,33 @@ class SilentPeerIT {
         assertThat(node.next()).isEqualTo("up frozen#9");
       }
       assertThat(node.next()).isEqualTo("down frozen#9");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6, true", "30, false"})
+  void tcp_retransmits_each_second_unless_it_would_give_up_before_the_heartbeats(
+      int missedMax, boolean isLimited) throws Exception {
+    var second = Duration.ofSeconds(1);
+    var options =
+        LinkProbe.OPTIONS.withTimes(new LinkTimes(second, missedMax, second, second, second));
+    var connector =
+        new Connector(new Dialler.Node(new NodeId(new NodeName("a"), 1)), "a", options, 1);
+    try (var socket = new Socket()) {
+      var accepted = new CompletableFuture<Channel>();
+      var server =
+          connector.bind(
+              new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), accepted::complete);
+      server.config().setAutoRead(true);
+      socket.connect(server.localAddress());
+
+      assertThat(accepted.get().isOpen()).isTrue();
+      if (Epoll.isAvailable() && Files.exists(Path.of("/proc/sys/net/ipv4/tcp_rto_max_ms"))) {
+        int millis = accepted.get().config().getOption(Connector.TCP_RTO_MAX_MS);
+        assertThat(millis == 1_000).isEqualTo(isLimited);
+      }
+    } finally {
+      connector.close();
     }
   }
 }
