@@ -381,6 +381,7 @@ final class ClientConnection implements AutoCloseable {
   }
 
   private void onLeaving(Dial from) {
+    search.addresses.onSentAway();
     retire(from);
     if (from == current) {
       replace(from);

@@ -62,6 +62,14 @@ final class NodeAddresses {
     former.addAll(gone);
   }
 
+  /**
+   * A node that sends its clients away has just announced where they should go. The nodes that it
+   * has dropped may be cut off with it, so they count as left, also if they are seeds.
+   */
+  void onSentAway() {
+    former.stream().filter(address -> !members.contains(address)).forEach(this::onLeft);
+  }
+
   void onLeft(InetSocketAddress address) {
     left.put(plain(address), ++departures);
   }

@@ -186,6 +186,22 @@ class ClientConnectionTest {
   }
 
   @Test
+  void a_client_that_is_sent_away_prefers_the_announced_node_to_its_other_seeds() {
+    var all = List.of(address("127.0.0.1"), address("127.0.0.2"), address("127.0.0.3"));
+    try (var _ = connection(all)) {
+      dials.get(0).onOpen(new Line("working"));
+      dials.get(0).onClosed("restarted");
+      dials.get(1).onOpen(new Line("cut-off"));
+      respond(1, 0, new Result.Members(all));
+
+      respond(1, 0, new Result.Members(List.of(dialed.getFirst())));
+      respond(1, 0, new Result.Leaving());
+
+      assertThat(dialed.get(2)).isEqualTo(dialed.getFirst());
+    }
+  }
+
+  @Test
   void a_pending_call_through_a_leaving_node_delays_only_its_own_recipient() {
     try (var connection = connection(2)) {
       var a = new Line("a");

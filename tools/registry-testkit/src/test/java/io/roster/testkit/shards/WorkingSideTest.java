@@ -12,10 +12,12 @@ import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -195,6 +197,15 @@ class WorkingSideTest {
       heal.run();
       world.awaitCalm();
     }
+  }
+
+  @Test
+  void clients_are_sent_to_the_working_nodes_beyond_the_cut() {
+    var side = cluster(3, 1).nodes().getFirst().side();
+    var failed = Set.of(Collections.max(side.nodes()));
+
+    assertThat(side.redirect(failed)).contains(failed);
+    assertThat(side.redirect(Set.of())).contains(side.nodes());
   }
 
   private static void assertOnlySide(ShardsSim world, List<SimShardNode> side) {

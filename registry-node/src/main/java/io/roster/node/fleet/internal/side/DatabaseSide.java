@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.side;
 
+import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.internal.call.FailureCode;
@@ -107,6 +108,13 @@ public final class DatabaseSide implements WorkingSide {
   @Override
   public Set<NodeId> nodes() {
     return nodes;
+  }
+
+  /** The stored side may still have the nodes that are cut off with this one. */
+  @Override
+  public Optional<Set<NodeId>> redirect(Set<NodeId> failed) {
+    Set<NodeId> beyond = Sets.intersection(nodes, failed).immutableCopy();
+    return Optional.of(beyond.isEmpty() ? nodes : beyond);
   }
 
   @Override

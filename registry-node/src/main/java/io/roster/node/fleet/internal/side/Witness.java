@@ -93,6 +93,11 @@ final class Witness {
   private boolean isBeaten;
   private boolean countsVoters;
 
+  /**
+   * Others have stored a side without this node. That shows sooner than their rows that they work.
+   */
+  private boolean isDropped;
+
   Witness(NodeId self, Set<NodeName> voters, long nowNanos) {
     this.self = self;
     this.voters = voters;
@@ -118,6 +123,7 @@ final class Witness {
   }
 
   void onSide(Side stored) {
+    isDropped = !stored.nodes().contains(self) && (isDropped || side.nodes().contains(self));
     side = stored;
   }
 
@@ -132,7 +138,8 @@ final class Witness {
   /** Whether other nodes work without this one. Without the store, that is only likely. */
   boolean isOutside(Set<NodeId> reached, long nowNanos) {
     if (!isStoreAway(nowNanos)) {
-      return isBeaten && Sets.intersection(side.nodes(), reached).size() * 2 <= side.nodes().size();
+      return (isBeaten || isDropped)
+          && Sets.intersection(side.nodes(), reached).size() * 2 <= side.nodes().size();
     }
     int own = Sets.intersection(side.nodes(), Sets.union(reached, Set.of(self))).size();
     return side.nodes().size() > 1 && own * 2 <= side.nodes().size();
@@ -146,7 +153,7 @@ final class Witness {
    */
   Optional<Side> onRoll(Roll roll, Set<NodeId> reached, long nowNanos) {
     observe(roll, reached, nowNanos);
-    side = roll.side();
+    onSide(roll.side());
     Set<NodeId> own = select(it -> !it.isStale && reached.contains(it.row.node()));
     own.add(self);
     Set<NodeId> rivals = select(it -> it.isRival && !it.isStale);

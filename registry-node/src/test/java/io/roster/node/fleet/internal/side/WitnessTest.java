@@ -30,6 +30,31 @@ class WitnessTest {
     assertThat(witness.onRoll(roll(3, Set.of()), Set.of(), 3)).isEmpty();
   }
 
+  @Test
+  void a_node_that_was_dropped_from_the_side_is_outside_as_soon_as_it_loses_that_side() {
+    var witness = new Witness(A, Set.of(), 0);
+    var _ = witness.onRoll(roll(1, Set.of()), Set.of(B, C), 1);
+    var _ = witness.onRoll(rollWithoutA(), Set.of(B, C), 2);
+
+    assertThat(witness.isOutside(Set.of(B, C), 2)).isFalse();
+    assertThat(witness.isOutside(Set.of(), 2)).isTrue();
+
+    witness.onSide(new Side(3, Set.of(A)));
+    assertThat(witness.isOutside(Set.of(), 3)).isFalse();
+  }
+
+  @Test
+  void a_new_node_is_not_outside_of_a_side_that_may_be_dead() {
+    var witness = new Witness(A, Set.of(), 0);
+    var _ = witness.onRoll(rollWithoutA(), Set.of(), 1);
+
+    assertThat(witness.isOutside(Set.of(), 1)).isFalse();
+  }
+
+  private static Roll rollWithoutA() {
+    return new Roll(roll(2, Set.of(B, C)).nodes(), new Side(2, Set.of(B, C)));
+  }
+
   private static Roll roll(long beats, Set<NodeId> ofRivals) {
     var address = InetSocketAddress.createUnresolved("none", 1);
     return new Roll(
