@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -39,7 +40,8 @@ final class Training {
   private static final int IDS = 24;
   private static final Pattern UNUSED =
       Pattern.compile(
-          "io.roster.(sql|node.fleet).*|org.postgresql.(core|core.v3|jdbc|util)"
+          "io.roster.(sql|node.fleet|core.signal|proto.signals|proto.identity).*"
+              + "|org.postgresql.(core|core.v3|hostchooser|jdbc|util)"
               + "|com.zaxxer.hikari.pool");
 
   private static final WorkerType<Notes, Message, String> PLAIN =
@@ -168,11 +170,14 @@ final class Training {
     }
   }
 
+  /** In parallel, so that a hand-over has calls to forward. */
   private static void call(RosterNode node) {
+    var calls = new ArrayList<CompletableFuture<?>>();
     for (int i = 0; i < IDS; i++) {
       var worker = node.worker(i % 2 == 0 ? PLAIN : ONCE, "id-" + i);
-      var _ = worker.<Notes>call(reply -> new Note("node", reply), WAIT);
+      calls.add(worker.<Notes>callAsync(reply -> new Note("node", reply), WAIT));
     }
+    calls.forEach(CompletableFuture::join);
   }
 
   private void useClient(RosterNode node) {

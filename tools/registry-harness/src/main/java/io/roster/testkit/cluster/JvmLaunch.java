@@ -70,6 +70,34 @@ public record JvmLaunch(
             "-XX:ReservedCodeCacheSize=240m"));
   }
 
+  /**
+   * For a JVM whose replies are timed. It has a fixed heap, early compilation and huge pages, like
+   * a node of the launchers. Page faults, metaspace collections and the statistics file cause no
+   * pauses.
+   */
+  public JvmLaunch withLowLatency() {
+    return withJvmOptions(
+            List.of(
+                "-XX:InitialRAMPercentage=100",
+                "-XX:+AlwaysPreTouch",
+                "-XX:MetaspaceSize=128m",
+                "-XX:+PerfDisableSharedMem",
+                "-XX:Tier0InvokeNotifyFreqLog=4",
+                "-XX:Tier3InvocationThreshold=16",
+                "-XX:Tier3MinInvocationThreshold=8",
+                "-XX:Tier3CompileThreshold=200"))
+        .withJvmOptions(hasHugePages() ? List.of("-XX:+UseTransparentHugePages") : List.of());
+  }
+
+  private static boolean hasHugePages() {
+    try {
+      return !Files.readString(Path.of("/sys/kernel/mm/transparent_hugepage/enabled"))
+          .contains("[never]");
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
   public JvmLaunch withJvmOptions(List<String> more) {
     var options = new ArrayList<>(jvmOptions);
     options.addAll(more);

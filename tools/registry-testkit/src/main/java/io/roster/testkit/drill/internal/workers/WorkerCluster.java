@@ -43,14 +43,7 @@ public final class WorkerCluster implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(100);
 
   private static final List<String> JVM_OPTIONS =
-      List.of(
-          "-XX:+ExitOnOutOfMemoryError",
-          // Avoid pauses from page faults, metaspace collections and the JVM's statistics file.
-          "-Xms256m",
-          "-XX:+AlwaysPreTouch",
-          "-XX:MetaspaceSize=128m",
-          "-XX:+PerfDisableSharedMem",
-          "-D" + JournalModule.PROPERTY + "=on");
+      List.of("-XX:+ExitOnOutOfMemoryError", "-D" + JournalModule.PROPERTY + "=on");
 
   /** New for each drill, because a database keeps the workers of earlier ones. */
   private final String clusterName = "drill-" + HexFormat.of().toHexDigits(new Random().nextLong());
@@ -130,6 +123,7 @@ public final class WorkerCluster implements AutoCloseable {
     }
     var launch =
         JvmLaunch.node("n" + number, arguments)
+            .withLowLatency()
             .withJvmOptions(JVM_OPTIONS)
             .withJvmOptions(properties)
             .withPlace(place(number));
@@ -385,6 +379,8 @@ public final class WorkerCluster implements AutoCloseable {
         JvmLaunch.of(name, main.getName(), arguments)
             .withJvmOptions(List.of(JvmLaunch.NODE_LOGGING))
             .withSmallJvm(128)
+            .withLowLatency()
+            .withJvmOptions(JvmLaunch.classCache())
             .withPlace(place(host));
     var client = clients.start(launch, line -> AgentLine.parse(line).ifPresent(output));
     var _ = client.awaitReady(READY_TIMEOUT);
