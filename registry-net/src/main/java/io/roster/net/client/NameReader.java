@@ -1,6 +1,5 @@
 package io.roster.net.client;
 
-import com.google.common.collect.Collections2;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Changes;
 import io.roster.net.wire.RegistryRequest;
@@ -8,9 +7,11 @@ import io.roster.net.wire.RegistryRequest.AfterSnapshot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -18,11 +19,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the names with a prefix from the entry node. Only {@link #close} is thread-safe. */
 final class NameReader implements AutoCloseable {
+  private static final int FEW_NAMES = 32;
+
   final String prefix;
   private final RegistryCalls calls;
 
-  /** The watches that one change has reached share its entry. */
-  private final Map<String, RegistryReply.Entry> known = new LinkedHashMap<>();
+  /** The last snapshot if other readers have it too. It never changes. */
+  private Map<String, RegistryReply.@Nullable Entry> shared = Map.of();
+
+  /** The other names and changes. Null stands for a shared name that is gone. */
+  private Map<String, RegistryReply.@Nullable Entry> own = new HashMap<>();
+
+  private boolean hasRead;
 
   /** Null while the node has no watch. */
   private final AtomicReference<@Nullable WatchInbox> inbox = new AtomicReference<>();
@@ -45,15 +53,17 @@ final class NameReader implements AutoCloseable {
     return entries();
   }
 
+  /** The snapshot that this reader has just read. */
   List<NameEntry> entries() {
-    var entries = new ArrayList<>(Collections2.transform(known.values(), NameReader::entryOf));
+    var entries = new ArrayList<NameEntry>(own.size());
+    own.values().forEach(entry -> entries.add(entryOf(Objects.requireNonNull(entry))));
     entries.sort(Comparator.comparing(NameEntry::name)); // an older node sends them in any order
     return Collections.unmodifiableList(entries);
   }
 
   private RegistryReply readSnapshot() {
     close();
-    known.clear();
+    var names = new LinkedHashMap<String, RegistryReply.@Nullable Entry>();
     long id = calls.nextWatch();
     inbox.set(then == AfterSnapshot.FOLLOW ? calls.polls.open(id) : new WatchInbox(id));
     for (boolean isFirst = true; ; isFirst = false) {
@@ -62,12 +72,21 @@ final class NameReader implements AutoCloseable {
         close();
         return reply;
       }
-      apply(part, entry -> {}, name -> {});
+      part.unregistered().forEach(names::remove);
+      part.registered().forEach(entry -> names.put(entry.name(), entry));
       if (part.isSynced()) {
+        shared = Map.of();
+        own = names;
+        hasRead = true;
         onSynced(id, part.session());
         return part;
       }
     }
+  }
+
+  /** Whether the next snapshot will probably be small. */
+  boolean hadFewNames() {
+    return hasRead && shared.size() + own.size() <= FEW_NAMES;
   }
 
   private void onSynced(long id, long session) {
@@ -90,24 +109,38 @@ final class NameReader implements AutoCloseable {
    * false if it needs a snapshot of its own.
    */
   boolean continueFrom(NameReader other) {
-    Optional<WatchInbox> shared =
+    Optional<WatchInbox> copy =
         Optional.ofNullable(other.pollsAlone ? null : other.inbox.get())
             .flatMap(calls.polls::share);
-    if (shared.isPresent()) {
+    if (copy.isPresent()) {
       close();
-      inbox.set(shared.get());
+      inbox.set(copy.get());
       pollsAlone = false;
-      known.keySet().retainAll(other.known.keySet());
-      known.putAll(other.known);
+      shared = other.shareSnapshot();
+      own = new HashMap<>();
+      hasRead = true;
     }
-    return shared.isPresent();
+    return copy.isPresent();
+  }
+
+  private Map<String, RegistryReply.@Nullable Entry> shareSnapshot() {
+    if (!own.isEmpty()) {
+      shared = own;
+      own = new HashMap<>();
+    }
+    return shared;
   }
 
   /** Waits for changes and reports them. Returns false if a new snapshot is necessary. */
   boolean readChanges(Consumer<NameEntry> onRegistered, Consumer<String> onUnregistered) {
-    Optional<Changes> part =
-        Optional.ofNullable(inbox.get()).flatMap(it -> pollsAlone ? poll(it.watch) : it.take());
-    part.ifPresent(changes -> apply(changes, onRegistered, onUnregistered));
+    WatchInbox open = inbox.get();
+    if (open == null) {
+      return false;
+    }
+    Optional<Changes> part = pollsAlone ? poll(open.watch) : open.take();
+    if (part.isPresent()) {
+      apply(part.get(), onRegistered, onUnregistered);
+    }
     return part.isPresent();
   }
 
@@ -119,15 +152,21 @@ final class NameReader implements AutoCloseable {
   private void apply(
       Changes part, Consumer<NameEntry> onRegistered, Consumer<String> onUnregistered) {
     for (String name : part.unregistered()) {
-      if (known.remove(name) != null) {
+      if (known(name) != null) {
+        var unused = shared.containsKey(name) ? own.put(name, null) : own.remove(name);
         onUnregistered.accept(name);
       }
     }
     for (RegistryReply.Entry found : part.registered()) {
-      if (!found.equals(known.put(found.name(), found))) {
+      if (!found.equals(known(found.name()))) {
+        own.put(found.name(), found);
         onRegistered.accept(entryOf(found));
       }
     }
+  }
+
+  private RegistryReply.@Nullable Entry known(String name) {
+    return own.getOrDefault(name, shared.get(name));
   }
 
   private static NameEntry entryOf(RegistryReply.Entry found) {

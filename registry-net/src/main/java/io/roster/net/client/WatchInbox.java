@@ -6,8 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,10 +19,8 @@ final class WatchInbox {
   /** The id of the watch on the node. */
   final long watch;
 
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition hasNews = lock.newCondition();
-
-  // Guarded by the lock.
+  // Guarded by this.
+  private @Nullable Thread waiter;
   private @Nullable Changes first;
   private Map<String, Optional<RegistryReply.Entry>> unread = new LinkedHashMap<>();
   private boolean isOver;
@@ -32,23 +29,18 @@ final class WatchInbox {
     this.watch = watch;
   }
 
-  WatchInbox copy() {
+  synchronized WatchInbox copy() {
     var copy = new WatchInbox(watch);
-    lock.lock();
-    try {
-      copy.first = first;
-      copy.unread.putAll(unread);
-      copy.isOver = isOver;
-    } finally {
-      lock.unlock();
-    }
+    copy.first = first;
+    copy.unread.putAll(unread);
+    copy.isOver = isOver;
     return copy;
   }
 
   /** Anything but changes ends the watch. */
   void add(RegistryReply reply) {
-    lock.lock();
-    try {
+    Thread reader;
+    synchronized (this) {
       if (!(reply instanceof Changes changes) || isOver || unread.size() >= NAMES_MAX) {
         isOver = true;
       } else if (first == null && unread.isEmpty()) {
@@ -58,10 +50,10 @@ final class WatchInbox {
         first = null;
         merge(changes);
       }
-      hasNews.signal();
-    } finally {
-      lock.unlock();
+      reader = waiter;
+      waiter = null;
     }
+    LockSupport.unpark(reader);
   }
 
   private void merge(Changes changes) {
@@ -71,12 +63,21 @@ final class WatchInbox {
 
   /** Waits for changes. Returns empty when the watch has ended. */
   Optional<Changes> take() {
+    while (mustWait()) {
+      LockSupport.park(this); // cheaper than a condition, and one change can wake thousands
+      var unused = Thread.interrupted();
+    }
+    return takeNow();
+  }
+
+  private synchronized boolean mustWait() {
+    waiter = first == null && unread.isEmpty() && !isOver ? Thread.currentThread() : null;
+    return waiter != null;
+  }
+
+  private Optional<Changes> takeNow() {
     Map<String, Optional<RegistryReply.Entry>> taken;
-    lock.lock();
-    try {
-      while (first == null && unread.isEmpty() && !isOver) {
-        hasNews.awaitUninterruptibly();
-      }
+    synchronized (this) {
       if (first != null) {
         Changes only = first;
         first = null;
@@ -84,8 +85,6 @@ final class WatchInbox {
       }
       taken = unread;
       unread = new LinkedHashMap<>();
-    } finally {
-      lock.unlock();
     }
     var registered = new ArrayList<RegistryReply.Entry>();
     var unregistered = new ArrayList<String>();

@@ -1,11 +1,11 @@
 package io.roster.net.client;
 
-import com.google.common.collect.LinkedHashMultimap;
-import com.google.common.collect.SetMultimap;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryRequest;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,11 +25,10 @@ final class WatchPolls {
 
   private final Function<RegistryRequest, CompletableFuture<RegistryReply>> node;
 
-  /** Not a monitor: on Java 21, the wait for an inbox would keep its reader from a carrier. */
   private final ReentrantLock lock = new ReentrantLock();
 
   /** The readers of each watch on the node. Guarded by the lock. */
-  private final SetMultimap<Long, WatchInbox> inboxes = LinkedHashMultimap.create();
+  private final Map<Long, List<WatchInbox>> inboxes = new HashMap<>();
 
   /** The watches of each session that has a pending poll. Guarded by the lock. */
   private final Map<Long, Set<Long>> sessions = new HashMap<>();
@@ -47,13 +46,13 @@ final class WatchPolls {
   Optional<WatchInbox> share(WatchInbox inbox) {
     return locked(
         () ->
-            inboxes.containsEntry(inbox.watch, inbox)
+            readersOf(inbox.watch).contains(inbox)
                 ? Optional.of(add(inbox.copy()))
                 : Optional.empty());
   }
 
   private WatchInbox add(WatchInbox inbox) {
-    inboxes.put(inbox.watch, inbox);
+    inboxes.computeIfAbsent(inbox.watch, absent -> new ArrayList<>(1)).add(inbox);
     return inbox;
   }
 
@@ -75,8 +74,9 @@ final class WatchPolls {
     return locked(
         () -> {
           inbox.add(END);
-          inboxes.remove(inbox.watch, inbox);
-          boolean wasLast = !inboxes.containsKey(inbox.watch);
+          List<WatchInbox> readers = inboxes.getOrDefault(inbox.watch, new ArrayList<>());
+          readers.remove(inbox);
+          boolean wasLast = readers.isEmpty();
           if (wasLast) {
             end(inbox.watch);
           }
@@ -86,7 +86,8 @@ final class WatchPolls {
 
   private void end(long watch) {
     sessions.values().forEach(watches -> watches.remove(watch));
-    inboxes.removeAll(watch).forEach(inbox -> inbox.add(END));
+    deliver(watch, END);
+    inboxes.remove(watch);
   }
 
   private void poll(long session) {
@@ -121,7 +122,13 @@ final class WatchPolls {
   }
 
   private void deliver(long watch, RegistryReply reply) {
-    inboxes.get(watch).forEach(inbox -> inbox.add(reply));
+    for (WatchInbox inbox : readersOf(watch)) {
+      inbox.add(reply);
+    }
+  }
+
+  private List<WatchInbox> readersOf(long watch) {
+    return inboxes.getOrDefault(watch, List.of());
   }
 
   private <T> T locked(Supplier<T> action) {

@@ -24,8 +24,11 @@ final class WatchRestarts {
   /** How long a snapshot yields to a crowd of renewals, which can expire while a watch cannot. */
   private static final Duration YIELD = Duration.ofMillis(100);
 
+  /** A large snapshot takes so many turns, and a small one takes one. */
+  private static final int LARGE_TURNS = 8;
+
   private final BooleanSupplier shouldYield;
-  private final Semaphore turns = new Semaphore(4, true);
+  private final Semaphore turns = new Semaphore(4 * LARGE_TURNS, true);
 
   /** The groups whose first reader waits for its turn, by prefix. Guarded by this. */
   private final Map<String, Group> waiting = new HashMap<>();
@@ -44,10 +47,10 @@ final class WatchRestarts {
   List<NameEntry> snapshot(NameReader reader, Supplier<List<NameEntry>> read) {
     Group group = join(reader);
     if (group.first.equals(reader)) {
-      return inTurn(() -> readFor(group, read));
+      return inTurn(reader, () -> readFor(group, read));
     }
     List<NameEntry> names = group.shared.join().get(reader);
-    return names == null ? inTurn(read) : names;
+    return names == null ? inTurn(reader, read) : names;
   }
 
   private synchronized Group join(NameReader reader) {
@@ -79,15 +82,16 @@ final class WatchRestarts {
     }
   }
 
-  private List<NameEntry> inTurn(Supplier<List<NameEntry>> read) {
-    turns.acquireUninterruptibly();
+  private List<NameEntry> inTurn(NameReader reader, Supplier<List<NameEntry>> read) {
+    int count = reader.hadFewNames() && !shouldYield.getAsBoolean() ? 1 : LARGE_TURNS;
+    turns.acquireUninterruptibly(count);
     try {
       if (shouldYield.getAsBoolean()) {
         Uninterruptibles.sleepUninterruptibly(YIELD);
       }
       return read.get();
     } finally {
-      turns.release();
+      turns.release(count);
     }
   }
 }

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,7 +34,7 @@ class WatchRestartsTest {
   private static final int TURNS = 4;
   private static final Pid OWNER = new Pid(new NodeId(new NodeName("a"), 1), 1);
 
-  private final CompletableFuture<Long> session = new CompletableFuture<>();
+  private CompletableFuture<Long> session = new CompletableFuture<>();
   private final BlockingQueue<CompletableFuture<RegistryReply>> polls = new LinkedBlockingQueue<>();
   private final List<Long> opened = new CopyOnWriteArrayList<>();
   private final List<Long> ended = new CopyOnWriteArrayList<>();
@@ -66,6 +67,39 @@ class WatchRestartsTest {
     assertThat(ended).isEmpty();
     readers.get(3).close();
     assertThat(ended).hasSize(1);
+  }
+
+  @Test
+  void watches_that_share_a_snapshot_each_report_a_change_once() throws Exception {
+    List<NameReader> readers = restart(7, "a/", "a/");
+    var there =
+        new Changes(List.of(new RegistryReply.Entry("a/name", OWNER, Map.of())), List.of(), true);
+    var gone = new Changes(List.of(), List.of("a/name"), true);
+    var events = new ArrayList<String>();
+
+    for (Changes part : List.of(there, gone, gone, there, there)) {
+      polls
+          .take()
+          .complete(new RegistryReply.OfWatches(List.of(new RegistryReply.OfWatch(opened, part))));
+      readers.forEach(it -> it.readChanges(_ -> events.add("came"), _ -> events.add("went")));
+    }
+
+    assertThat(events).containsExactly("went", "went", "came", "came");
+  }
+
+  @Test
+  void more_watches_restart_at_a_time_if_they_had_few_names() throws Exception {
+    session.complete(7L);
+    var readers = IntStream.range(0, 33).mapToObj(i -> reader(i + "/")).toList();
+    readers.forEach(NameReader::snapshot);
+    opened.clear();
+    session = new CompletableFuture<>();
+
+    var snapshots = readers.stream().map(this::startWaiting).toList();
+
+    await().atMost(Duration.ofMinutes(1)).until(() -> opened.size() == 32);
+    session.complete(8L);
+    assertThat(snapshots.getLast().get()).hasSize(1);
   }
 
   @Test
