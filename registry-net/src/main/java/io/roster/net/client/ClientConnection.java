@@ -327,8 +327,14 @@ final class ClientConnection implements AutoCloseable {
   private void complete(Pending pending, Result result) {
     completions.add(
         () -> {
-          pending.expiry.cancel();
-          pending.future.complete(result);
+          if (pending.operation instanceof Operation.Registry) {
+            // A poll that follows sets its timer behind this one, which wakes no thread.
+            pending.future.complete(result);
+            pending.expiry.cancel();
+          } else {
+            pending.expiry.cancel();
+            pending.future.complete(result);
+          }
         });
   }
 
