@@ -46,6 +46,7 @@ final class HostedLeases {
   private final Consumer<ClientLeaseEffect> effects;
   private final Map<LeaseKey, HostedLease> byKey = new LinkedHashMap<>();
   private final Map<Pid, HostedLease> byProcess = new HashMap<>();
+  private final Map<String, LeaseKey> keysById = new HashMap<>();
   private final WorkWindow bids;
   private boolean isLeaving;
 
@@ -77,6 +78,20 @@ final class HostedLeases {
 
   boolean isRunning(LeaseKey key) {
     return find(key).filter(HostedLease::isRunning).isPresent();
+  }
+
+  /** Hashes the id of a hosted lease only once, and not for each renewal. */
+  LeaseKey keyOf(String id) {
+    LeaseKey key = keysById.get(id);
+    if (key == null) {
+      key = LeaseKey.of(id);
+      HostedLease lease = byKey.get(key);
+      if (lease != null) {
+        lease.id = id;
+        keysById.put(id, key);
+      }
+    }
+    return key;
   }
 
   boolean isEmpty() {
@@ -336,6 +351,7 @@ final class HostedLeases {
   void remove(HostedLease lease) {
     byKey.remove(lease.writer.record.key);
     byProcess.remove(lease.writer.term.process());
+    keysById.remove(lease.id);
     lease.close();
   }
 }

@@ -207,7 +207,7 @@ final class LeaseRouter {
       this.since = since;
       this.isWanted = isWanted;
       this.reply = reply;
-      key = LeaseKey.of(request.lease());
+      key = hosted.keyOf(request.lease());
     }
 
     void attempt() {
