@@ -1,8 +1,5 @@
 package io.roster.node.hazelcast;
 
-import com.hazelcast.core.HazelcastInstance;
-import org.assertj.core.util.introspection.FieldSupport;
-
 /** Faults of a node's Hazelcast member, which Hazelcast's own list of members does not show. */
 public final class MemberFaults {
 
@@ -10,7 +7,7 @@ public final class MemberFaults {
 
   /** Ends the member, if one runs, as a fatal error in Hazelcast would. */
   public static void terminate(HazelcastArbiter arbiter) {
-    var member = FieldSupport.extraction().fieldValue("instance", HazelcastInstance.class, arbiter);
+    var member = arbiter.keeper.instance;
     if (member != null) {
       member.getLifecycleService().terminate();
     }
