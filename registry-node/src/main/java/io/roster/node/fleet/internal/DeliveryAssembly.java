@@ -167,12 +167,9 @@ final class DeliveryAssembly {
             base.loop::nowNanos,
             base.loop.part().timers(),
             ShardLoop::nowMicros);
+    var codec = base.ports.messages();
+    var reports = new ActivationReports(base.names, base.running, base.links::announce, base.log);
     return new ActivationPorts(
-        base.ports.messages(),
-        base.ports.messages().warnings(),
-        clocks,
-        base.limits,
-        mailTransport,
-        new ActivationReports(base.names, base.running, base.links::announce, base.log));
+        codec, codec.warnings(), clocks, base.limits, mailTransport, reports);
   }
 }

@@ -25,16 +25,21 @@ import java.util.function.BooleanSupplier;
  */
 final class FleetAssembly {
 
+  final ShardAssembly base;
+  final DeliveryAssembly delivery;
+  final EventAssembly events;
+  final WorkerRefs refs;
+  final StoredWorkers stored;
+  final WorkerSearch search;
   final WorkerStarts requests;
-  private final FleetStorage storage;
-  private final ShardAssembly base;
-  private final DeliveryAssembly delivery;
-  private final EventAssembly events;
+  final FleetShutdown shutdown;
+  final FleetCounters counters;
+  final FleetAdmin admin;
+
   private final StoreAudit audit;
   private final NodeFleet fleet;
 
   FleetAssembly(FleetPorts ports, FleetStorage storage, FleetOptions options) {
-    this.storage = storage;
     base = new ShardAssembly(ports, storage, options, this);
     delivery = new DeliveryAssembly(base, this::fleet);
     events = new EventAssembly(base, delivery);
@@ -42,7 +47,7 @@ final class FleetAssembly {
 
     // Requests of programs
     var once = new OnceCalls(base.system, ports.messages().types(), ports.clock(), false);
-    var refs =
+    refs =
         new WorkerRefs(
             base.types,
             base.directory,
@@ -53,7 +58,7 @@ final class FleetAssembly {
             delivery.casts,
             delivery.locator);
     var reader = new StoreReader(base.self.name(), base.store, base.outage, base.standIn);
-    var stored =
+    stored =
         new StoredWorkers(
             reader,
             base.directory,
@@ -61,52 +66,21 @@ final class FleetAssembly {
             delivery.addresses,
             base.names.table,
             base.standIn);
-    var search = new WorkerSearch(reader, base.directory);
-    requests =
-        new WorkerStarts(
-            base.system,
-            base.types,
-            delivery.addresses,
-            base.placement,
-            base.names.table,
-            stored,
-            delivery.locator,
-            delivery.starts,
-            base.limits,
-            base.lanes,
-            base.standIn,
-            options.startTimeout());
+    search = new WorkerSearch(reader, base.directory);
+    requests = new WorkerStarts(base, delivery, stored);
 
     // The API
-    var shutdown =
+    shutdown =
         new FleetShutdown(
-            base.system,
+            base,
             Part.supervisor(base.system),
-            base.part,
             once,
-            base.store,
             events.drain,
-            base.standIn,
-            base.lanes,
-            base.router,
             delivery.calls,
-            base.shards,
             new AtomicBoolean());
-    var counters =
-        new FleetCounters(base.part, base.running, base.node, base.shards, shutdown::hasBegun);
-    fleet =
-        new NodeFleet(
-            ports.topics(),
-            base.types,
-            delivery.jobs,
-            refs,
-            requests,
-            stored,
-            search,
-            events.drain,
-            counters,
-            shutdown,
-            newAdmin(reader));
+    counters = new FleetCounters(base, shutdown::hasBegun);
+    admin = newAdmin(reader);
+    fleet = new NodeFleet(this);
   }
 
   private FleetAdmin newAdmin(StoreReader reader) {
@@ -169,7 +143,7 @@ final class FleetAssembly {
         delivery.jobs::tick,
         () ->
             base.heap.relieve(
-                base.system, delivery.alarms::withoutTurn, storage.partitions().localBytes()));
+                base.system, delivery.alarms::withoutTurn, base.storage.partitions().localBytes()));
   }
 
   NodeFleet start() {
@@ -185,10 +159,6 @@ final class FleetAssembly {
 
   private NodeFleet fleet() {
     return fleet;
-  }
-
-  DeliveryAssembly delivery() {
-    return delivery;
   }
 
   void onRegistered(WorkerType<?, ?, ?> type) {

@@ -14,10 +14,8 @@ import io.roster.node.fleet.WorkerStart;
 import io.roster.node.fleet.WorkerView;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.host.cluster.ShardDrain;
-import io.roster.node.fleet.internal.host.job.Jobs;
 import io.roster.node.fleet.internal.query.StoredWorkers;
 import io.roster.node.fleet.internal.query.WorkerSearch;
-import io.roster.node.groups.Topics;
 import io.roster.worker.JobType;
 import io.roster.worker.TopicSubscription;
 import io.roster.worker.WorkerRef;
@@ -35,41 +33,14 @@ import java.util.function.Consumer;
  */
 public final class NodeFleet implements Fleet {
 
-  private final Topics topics;
+  private final FleetAssembly parts;
   private final WorkerTypes types;
-  private final Jobs jobs;
-  private final WorkerRefs refs;
-  private final WorkerStarts starts;
-  private final StoredWorkers stored;
-  private final WorkerSearch search;
   private final ShardDrain drain;
-  private final FleetCounters counters;
-  private final FleetShutdown shutdown;
-  private final FleetAdmin admin;
 
-  NodeFleet(
-      Topics topics,
-      WorkerTypes types,
-      Jobs jobs,
-      WorkerRefs refs,
-      WorkerStarts starts,
-      StoredWorkers stored,
-      WorkerSearch search,
-      ShardDrain drain,
-      FleetCounters counters,
-      FleetShutdown shutdown,
-      FleetAdmin admin) {
-    this.topics = topics;
-    this.types = types;
-    this.jobs = jobs;
-    this.refs = refs;
-    this.starts = starts;
-    this.stored = stored;
-    this.search = search;
-    this.drain = drain;
-    this.counters = counters;
-    this.shutdown = shutdown;
-    this.admin = admin;
+  NodeFleet(FleetAssembly parts) {
+    this.parts = parts;
+    types = parts.base.types;
+    drain = parts.events.drain;
   }
 
   public static NodeFleet start(FleetPorts ports, FleetStorage storage, FleetOptions options) {
@@ -83,7 +54,7 @@ public final class NodeFleet implements Fleet {
 
   /** Lets this node start and run jobs of a type. */
   public void register(JobType<?, ?> type) {
-    register(jobs.add(type));
+    register(parts.delivery.jobs.add(type));
   }
 
   @Override
@@ -100,59 +71,59 @@ public final class NodeFleet implements Fleet {
 
   @Override
   public <M> WorkerRef<M> worker(WorkerType<?, M, ?> type, String id) {
-    return refs.worker(type, id);
+    return parts.refs.worker(type, id);
   }
 
   @Override
   public CompletableFuture<CallResult<Pid>> locate(
       ProcessName name, Optional<Pid> gone, Duration timeout) {
-    return refs.locate(name, gone, timeout);
+    return parts.refs.locate(name, gone, timeout);
   }
 
   @Override
   public <T> TopicSubscription subscribe(
       String topic, Class<T> type, Consumer<? super T> callback) {
-    return topics.subscribe(topic, type, callback);
+    return parts.base.ports.topics().subscribe(topic, type, callback);
   }
 
   // Starts and stops
 
   @Override
   public WorkerStart start(ProcessName name, String workerType, Object args) {
-    return starts.start(name, workerType, args);
+    return parts.requests.start(name, workerType, args);
   }
 
   @Override
   public CompletableFuture<WorkerStart> startAsync(
       ProcessName name, String workerType, Object args) {
-    return starts.startAsync(name, workerType, args);
+    return parts.requests.startAsync(name, workerType, args);
   }
 
   @Override
   public boolean stop(ProcessName name) {
-    return starts.stop(name);
+    return parts.requests.stop(name);
   }
 
   // What there is
 
   @Override
   public boolean isDesired(ProcessName name) {
-    return stored.isDesired(name);
+    return parts.stored.isDesired(name);
   }
 
   @Override
   public boolean exists(WorkerType<?, ?, ?> type, String id) {
-    return search.exists(type.alias(), types.nameOf(type, id));
+    return parts.search.exists(type.alias(), types.nameOf(type, id));
   }
 
   @Override
   public List<String> ids(WorkerType<?, ?, ?> type, String prefix, String after, int limit) {
-    return search.ids(aliasWithIds(type), prefix, after, limit);
+    return parts.search.ids(aliasWithIds(type), prefix, after, limit);
   }
 
   @Override
   public List<String> idsTagged(WorkerType<?, ?, ?> type, String tag, String after, int limit) {
-    return search.idsTagged(aliasWithIds(type), tag, after, limit);
+    return parts.search.idsTagged(aliasWithIds(type), tag, after, limit);
   }
 
   private static String aliasWithIds(WorkerType<?, ?, ?> type) {
@@ -162,37 +133,37 @@ public final class NodeFleet implements Fleet {
 
   @Override
   public List<WorkerView> workers() {
-    return stored.all();
+    return parts.stored.all();
   }
 
   @Override
   public List<WorkerView> workers(String after, int limit) {
-    return stored.page(after, limit);
+    return parts.stored.page(after, limit);
   }
 
   @Override
   public Optional<NodeName> placeOf(ProcessName name) {
-    return stored.placeOf(name);
+    return parts.stored.placeOf(name);
   }
 
   @Override
   public long retryDeadLetters(WorkerType<?, ?, ?> type) {
-    return admin.sweep(type, true);
+    return parts.admin.sweep(type, true);
   }
 
   @Override
   public long discardDeadLetters(WorkerType<?, ?, ?> type) {
-    return admin.sweep(type, false);
+    return parts.admin.sweep(type, false);
   }
 
   @Override
   public List<MoveView> moves() {
-    return counters.moves();
+    return parts.counters.moves();
   }
 
   @Override
   public FleetStats stats() {
-    return counters.stats();
+    return parts.counters.stats();
   }
 
   // Leaving
@@ -224,24 +195,24 @@ public final class NodeFleet implements Fleet {
 
   @Override
   public void close() {
-    shutdown.run();
+    parts.shutdown.run();
   }
 
   // For the other parts of the node
 
   public FleetAdmin admin() {
-    return admin;
+    return parts.admin;
   }
 
   public WorkerRefs refs() {
-    return refs;
+    return parts.refs;
   }
 
   public StoredWorkers stored() {
-    return stored;
+    return parts.stored;
   }
 
   public WorkerSearch search() {
-    return search;
+    return parts.search;
   }
 }

@@ -59,6 +59,7 @@ import java.util.function.BooleanSupplier;
 final class ShardAssembly {
 
   final FleetPorts ports;
+  final FleetStorage storage;
   final FleetOptions options;
   final ProcessRuntime system;
   final FailureLog log;
@@ -93,8 +94,6 @@ final class ShardAssembly {
 
   /** Completes if this node must stop, because it does not fit its cluster. */
   final CompletableFuture<String> refusal = new CompletableFuture<>();
-
-  private final FleetStorage storage;
 
   /** Only for callbacks, because its other parts do not exist yet. */
   private final FleetAssembly above;
@@ -135,7 +134,7 @@ final class ShardAssembly {
     lanes = new StoreLanes(rows, part, storage.threads(), loop::tickSoon, heap::isShort, meters);
     client = memory.isPresent() ? new MemoryClient(memory.get(), lanes, part, meters) : lanes;
     idLimits = new IdLimits(lanes);
-    var host = new ShardHost(this, above::delivery);
+    var host = new ShardHost(this, () -> above.delivery);
     placement = new Placement(self, rows.shardsPerType(), Ring::new);
     router = new Router(self, shards, host);
     node = new ShardNode(directory, placement, shards, router, host);
@@ -173,7 +172,7 @@ final class ShardAssembly {
             ports.names(),
             memory.orElseThrow(),
             types,
-            request -> above.delivery().starts.perform(request),
+            request -> above.delivery.starts.perform(request),
             refusal::complete);
     var created = new Upgrade(from, host);
     storage.partitions().holdWhile(created::isStoreHeld);
