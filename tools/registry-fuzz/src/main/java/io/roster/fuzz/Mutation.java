@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /** The random mutations of one input. */
-final class Mutation {
+record Mutation(SplittableRandom random, List<byte[]> samples) {
 
   /** The size limit of a repetition. */
   private static final int BYTES_MAX = 32 << 10;
@@ -21,14 +21,6 @@ final class Mutation {
   private static final long[] LONGS = {
     Long.MAX_VALUE, Long.MIN_VALUE, -1, 0, 1, Integer.MAX_VALUE, 1L << 31, 1L << 32, 1L << 62
   };
-
-  private final SplittableRandom random;
-  private final List<byte[]> samples;
-
-  Mutation(SplittableRandom random, List<byte[]> samples) {
-    this.random = random;
-    this.samples = samples;
-  }
 
   byte[] sample() {
     return samples.get(random.nextInt(samples.size()));

@@ -9,20 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Responds to the sender of a datagram: with an ack, rumors about the sender, or a view sync. */
-final class Replies {
+record Replies(Context context, LocalMember local, Sync sync) {
 
   private static final int HEAL_SYNCS = 8;
   private static final int PACKETS_PER_LOOKUP = 16;
-
-  private final Context context;
-  private final LocalMember local;
-  private final Sync sync;
-
-  Replies(Context context, LocalMember local, Sync sync) {
-    this.context = context;
-    this.local = local;
-    this.sync = sync;
-  }
 
   void ack(InetSocketAddress source, NodeId requester, long sequence, boolean accusing) {
     var ack = new Packet.Ack(sequence, context.self);

@@ -27,14 +27,10 @@ import org.slf4j.Logger;
  * Chooses a node's incarnation: the start time, or one more than the last incarnation known to its
  * disk or a seed, whichever is larger. So it grows even if the clock was set back.
  */
-public final class Incarnations {
+public record Incarnations(String cluster, Keyring keyring, Clock clock) {
 
   private static final Logger LOG = Loggers.of(Incarnations.class);
   private static final int SEEDS_MAX = 8;
-
-  private final String cluster;
-  private final Keyring keyring;
-  private final Clock clock;
 
   /**
    * The chosen ID.
@@ -48,12 +44,6 @@ public final class Incarnations {
     public boolean isRejected() {
       return answered == 0 && !refusedBy.isEmpty();
     }
-  }
-
-  public Incarnations(String cluster, Keyring keyring, Clock clock) {
-    this.cluster = cluster;
-    this.keyring = keyring;
-    this.clock = clock;
   }
 
   /** Chooses the ID and saves it in {@code memory}. Waits up to {@code timeout} for the seeds. */

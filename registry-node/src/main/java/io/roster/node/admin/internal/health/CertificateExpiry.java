@@ -11,7 +11,8 @@ import java.util.Optional;
 import org.slf4j.Logger;
 
 /** Checks whether the node's certificate expires soon. */
-public final class CertificateExpiry {
+public record CertificateExpiry(
+    NodeName node, Optional<Certificates> certificates, InstantSource clock) {
 
   private static final Logger LOG = Loggers.of(CertificateExpiry.class);
   private static final Duration WARNING_MAX = Duration.ofDays(30);
@@ -20,17 +21,6 @@ public final class CertificateExpiry {
   private static final int WARNING_PART = 4;
 
   private static final Duration INTERVAL = Duration.ofDays(1);
-
-  private final NodeName node;
-  private final Optional<Certificates> certificates;
-  private final InstantSource clock;
-
-  public CertificateExpiry(
-      NodeName node, Optional<Certificates> certificates, InstantSource clock) {
-    this.node = node;
-    this.certificates = certificates;
-    this.clock = clock;
-  }
 
   /** Fails when less than 30 days are left, and less than a quarter of the lifetime. */
   Check check() {

@@ -19,18 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** What a new node can tell about the workers of the old nodes. Thread-safe. */
-public final class OldWorkers implements StandIn.Listing {
-  private final Upgrade upgrade;
-  private final Upgrade.Host host;
-  private final DesiredList list;
-  private final RecordStore old;
-
-  OldWorkers(Upgrade upgrade, Upgrade.Host host, DesiredList list, RecordStore old) {
-    this.upgrade = upgrade;
-    this.host = host;
-    this.list = list;
-    this.old = old;
-  }
+public record OldWorkers(Upgrade upgrade, Upgrade.Host host, DesiredList list, RecordStore old)
+    implements StandIn.Listing {
 
   /** The process of a worker on an old node. */
   Optional<Pid> processOf(ProcessName name) {

@@ -22,28 +22,14 @@ import java.util.concurrent.TimeoutException;
  * <p>A cast first waits until its worker runs, so that its sender learns if the worker cannot
  * start. A worker's cast does not, because its receiver's start may be waiting for that worker.
  */
-public final class RoutedCasts {
+public record RoutedCasts(
+    ProcessRuntime system,
+    Envelopes envelopes,
+    WorkerTypes types,
+    WorkerLocator locator,
+    StartChecks checks) {
 
   private static final long POLL_MILLIS = 50;
-
-  private final ProcessRuntime system;
-  private final Envelopes envelopes;
-  private final WorkerTypes types;
-  private final WorkerLocator locator;
-  private final StartChecks checks;
-
-  public RoutedCasts(
-      ProcessRuntime system,
-      Envelopes envelopes,
-      WorkerTypes types,
-      WorkerLocator locator,
-      StartChecks checks) {
-    this.system = system;
-    this.envelopes = envelopes;
-    this.types = types;
-    this.locator = locator;
-    this.checks = checks;
-  }
 
   CallResult<SendResult.Delivered> cast(Envelopes.Address to, Object message, Duration timeout) {
     if (locator.runningProcess(to).isEmpty()) {
