@@ -8,6 +8,7 @@ import io.roster.node.cli.internal.launch.ClusterLayout.Port;
 import io.roster.node.cli.internal.launch.ClusterReport.Side;
 import io.roster.node.cli.internal.launch.ClusterRunner.Shape;
 import io.roster.node.quorum.internal.QuorumHealth;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ final class ClusterObserver {
   private static final Duration REACTION = Duration.ofMillis(1_500);
 
   /** A quorum frees a lost node's names only when its lease has run out. */
-  private static final Duration TAKEOVER = Duration.ofSeconds(6);
+  private static final Duration TAKEOVER = TenureTiming.EXPIRY.plus(REACTION);
 
   private final ClusterLayout layout;
   private final ClusterRunner runner;
