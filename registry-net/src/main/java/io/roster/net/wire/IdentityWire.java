@@ -6,9 +6,15 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.identity.Ref;
+import io.roster.net.codec.ReplyAddresses;
 
 /** Converts identifiers to and from protobuf. */
 public final class IdentityWire {
+  /** For decoding a type that has no reply handles. */
+  public static final ReplyAddresses NO_REPLIES =
+      alias -> {
+        throw new IllegalStateException("invariant: expected no reply handle, got: " + alias);
+      };
 
   private IdentityWire() {}
 

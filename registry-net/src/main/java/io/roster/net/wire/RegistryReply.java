@@ -25,11 +25,7 @@ public sealed interface RegistryReply {
    *
    * @param isLone whether only the host has this grant, although others may have the lease
    */
-  record Granted(long token, boolean isLone) implements RegistryReply {
-    public Granted(long token) {
-      this(token, false);
-    }
-  }
+  record Granted(long token, boolean isLone) implements RegistryReply {}
 
   /** The node's record of the lease lacks this name of an {@code Audit}. */
   record Lacks(RegistryRequest.Held held) implements RegistryReply {}

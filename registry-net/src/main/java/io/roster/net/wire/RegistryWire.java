@@ -47,12 +47,7 @@ public final class RegistryWire<T> {
 
   public T decode(ByteString bytes) throws WireException {
     try {
-      return type.cast(
-          codec.decode(
-              bytes,
-              alias -> {
-                throw new IllegalStateException("invariant: no reply handles");
-              }));
+      return type.cast(codec.decode(bytes, IdentityWire.NO_REPLIES));
     } catch (CodecException e) {
       throw new WireException("malformed or unknown registry message: " + e.getMessage(), e);
     }

@@ -291,7 +291,7 @@ class LeaseTest {
     assertThat(all.getLast()).isCompletedExceptionally();
 
     var release = calls.send(new Release("id", "n0", false, 0), WAIT);
-    slow.complete(reply(new Granted(1)));
+    slow.complete(reply(new Granted(1, false)));
     assertThat(release).isCompletedWithValue(new Done());
     assertThat(all.subList(0, 2_000)).allMatch(it -> it.getNow(false));
   }
@@ -307,7 +307,7 @@ class LeaseTest {
   void a_request_without_a_reply_is_repeated_in_a_new_generation() {
     replies.put(Acquire.class, completedFuture(LOST));
     var registered = open().registerAsync("x", Map.of());
-    replies.put(Acquire.class, completedFuture(reply(new Granted(1))));
+    replies.put(Acquire.class, completedFuture(reply(new Granted(1, false))));
 
     advance(1);
 
@@ -507,7 +507,7 @@ class LeaseTest {
 
   @Test
   void an_announcement_keeps_its_name_when_an_update_is_refused() throws Exception {
-    replies.put(Acquire.class, completedFuture(reply(new Granted(1))));
+    replies.put(Acquire.class, completedFuture(reply(new Granted(1, false))));
     try (var announcement = registry().announce("x", Map.of())) {
       assertThat(announcement.awaitRegistered(WAIT)).isTrue();
       replies.put(Acquire.class, completedFuture(reply(new Failed(Problem.INVALID, "too old"))));
@@ -523,7 +523,7 @@ class LeaseTest {
 
   @Test
   void an_announcement_is_not_up_to_date_while_an_undone_update_is_on_its_way() throws Exception {
-    replies.put(Acquire.class, completedFuture(reply(new Granted(1))));
+    replies.put(Acquire.class, completedFuture(reply(new Granted(1, false))));
     try (var announcement = registry().announce("x", Map.of("status", "down"))) {
       assertThat(announcement.awaitRegistered(WAIT)).isTrue();
       var late = new CompletableFuture<Result>();
@@ -534,7 +534,7 @@ class LeaseTest {
       announcement.update(Map.of("status", "down"));
 
       assertThat(announcement.awaitRegistered(Duration.ZERO)).isFalse();
-      late.complete(reply(new Granted(1)));
+      late.complete(reply(new Granted(1, false)));
       assertThat(announcement.awaitRegistered(WAIT)).isTrue();
       assertThat(((Acquire) sent.getLast()).metadata()).containsEntry("status", "down");
     }
@@ -544,7 +544,7 @@ class LeaseTest {
   void an_announcement_and_an_election_wait_for_the_cluster() throws Exception {
     ClusterRegistry registry = registry();
     replies.put(Open.class, completedFuture(LOST));
-    replies.put(Acquire.class, completedFuture(reply(new Granted(1))));
+    replies.put(Acquire.class, completedFuture(reply(new Granted(1, false))));
     try (var announcement = registry.announce("x", Map.of());
         var election = registry.elect("y", Map.of(), _ -> new CountDownLatch(1).await())) {
       await().atMost(WAIT).until(() -> count(Open.class) > 2);
@@ -584,7 +584,7 @@ class LeaseTest {
   }
 
   private Election elect(StubbornLeader leader) {
-    replies.put(Acquire.class, completedFuture(reply(new Granted(7))));
+    replies.put(Acquire.class, completedFuture(reply(new Granted(7, false))));
     Election election = registry().elect("x", Map.of(), Duration.ofSeconds(10), leader);
     assertThat(leader.started).succeedsWithin(WAIT).isEqualTo(7L);
     return election;

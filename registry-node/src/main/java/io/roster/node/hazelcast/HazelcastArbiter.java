@@ -217,14 +217,11 @@ public final class HazelcastArbiter implements AutoCloseable {
     // A node that is set aside has only outdated copies, unless it has been the side of a split.
     boolean isOutdated =
         keeper.quarantine.standsAside() && !partitions.unshared.exist(membership.members());
+    NodeId self = membership.self().id();
     return members().size() > 1 || isOutdated
         ? List.of()
         : membership.members().stream()
-            .filter(
-                it ->
-                    it.isUp()
-                        && !it.id().equals(membership.self().id())
-                        && !it.metadata().leaving())
+            .filter(it -> it.isUp() && !it.id().equals(self) && !it.metadata().leaving())
             .map(it -> it.id().name())
             .toList();
   }

@@ -134,7 +134,7 @@ final class MemberKeeper {
       thread.shutdownNow();
       var current = instance;
       if (current != null) {
-        shutDown(current);
+        var _ = Departure.shutDown(current, ticker);
       }
     } finally {
       instance = null;
@@ -242,11 +242,11 @@ final class MemberKeeper {
       }
     } catch (RuntimeException e) {
       offer.announce(false);
-      shutDown(started); // it would keep the port from the next attempt
+      var _ = Departure.shutDown(started, ticker); // it would keep the port from the next attempt
       throw e;
     }
     if (closed) {
-      shutDown(started);
+      var _ = Departure.shutDown(started, ticker);
       return;
     }
     instance = started;
@@ -348,10 +348,6 @@ final class MemberKeeper {
         .map(member -> member.metadata().arbiterAddress())
         .flatMap(Optional::stream)
         .toList();
-  }
-
-  private void shutDown(HazelcastInstance member) {
-    var _ = Departure.shutDown(member, ticker);
   }
 
   private record OnMembershipChange(Runnable action) implements MembershipListener {

@@ -21,6 +21,7 @@ import io.roster.node.leases.internal.NameDirectory;
 import io.roster.node.leases.internal.NameFeed;
 import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.quorum.internal.Tenure;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -64,7 +65,7 @@ class OutsideLookupsTest {
             () -> a.members("group"));
     questions.forEach(
         it -> assertThatExceptionOfType(CannotKnowException.class).isThrownBy(it::run));
-    assertThat(a.whereis(new ProcessName("svc"))).isCompletedExceptionally();
+    assertThat(a.whereis(new ProcessName("svc"), Duration.ofSeconds(5))).isCompletedExceptionally();
     try (NameFeed feed = a.watch("", NameDirectory.ALL)) {
       assertUnavailable(feed.next(TIMEOUT));
     }
@@ -92,7 +93,7 @@ class OutsideLookupsTest {
       await().atMost(TIMEOUT).until(() -> cluster.node("a").names().whereis("svc").isEmpty());
 
       // Node b keeps its quorum lease, so the doubt lasts until the watch ends or b is back.
-      var lookup = on("a").whereis(new ProcessName("svc"));
+      var lookup = on("a").whereis(new ProcessName("svc"), Duration.ofSeconds(5));
       while (feed.next(TIMEOUT) instanceof Changes changes && changes.registered().isEmpty()) {
         assertThat(changes.unregistered()).isEmpty();
       }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.TypeCodec;
+import io.roster.net.wire.IdentityWire;
 import java.util.List;
 import java.util.Map;
 
@@ -46,11 +47,6 @@ public sealed interface AdminFrame {
   record Reply(long id, int status, String json) implements AdminFrame {}
 
   static AdminFrame decode(ByteString bytes) throws CodecException {
-    return (AdminFrame)
-        CODEC.decode(
-            bytes,
-            _ -> {
-              throw new IllegalStateException("invariant: admin frames have no reply handles");
-            });
+    return (AdminFrame) CODEC.decode(bytes, IdentityWire.NO_REPLIES);
   }
 }

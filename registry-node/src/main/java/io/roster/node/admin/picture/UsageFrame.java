@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
 import io.roster.net.codec.TypeCodec;
+import io.roster.net.wire.IdentityWire;
 import io.roster.node.common.internal.meters.Distribution;
 import io.roster.node.common.internal.meters.TypeUsage;
 import java.util.Map;
@@ -51,11 +52,6 @@ sealed interface UsageFrame {
   record BuiltFrom(String commit) implements UsageFrame {}
 
   static UsageFrame decode(ByteString bytes) throws CodecException {
-    return (UsageFrame)
-        CODEC.decode(
-            bytes,
-            _ -> {
-              throw new IllegalStateException("invariant: admin frames have no reply handles");
-            });
+    return (UsageFrame) CODEC.decode(bytes, IdentityWire.NO_REPLIES);
   }
 }

@@ -15,6 +15,7 @@ import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Transport;
 import io.roster.net.transport.internal.netty.NettyTransport;
+import io.roster.net.wire.IdentityWire;
 import io.roster.node.health.internal.protocol.Diagnosis;
 import io.roster.node.health.internal.protocol.HealthEffect;
 import io.roster.node.health.internal.protocol.HealthInput;
@@ -80,12 +81,7 @@ public final class HealthPart {
   }
 
   static HealthMessage decode(ByteString bytes) throws CodecException {
-    return (HealthMessage)
-        CODEC.decode(
-            bytes,
-            _ -> {
-              throw new IllegalStateException("invariant: probes have no reply handles");
-            });
+    return (HealthMessage) CODEC.decode(bytes, IdentityWire.NO_REPLIES);
   }
 
   private void perform(HealthEffect effect) {

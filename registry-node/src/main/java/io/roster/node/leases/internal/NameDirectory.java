@@ -140,10 +140,6 @@ public final class NameDirectory {
     return search(name, LOOKUP_BUDGET).join().claim();
   }
 
-  public CompletableFuture<Optional<Pid>> whereis(ProcessName name) {
-    return whereis(name, LOOKUP_BUDGET);
-  }
-
   /** The owner of any name. Does not block. */
   public CompletableFuture<Optional<Pid>> whereis(ProcessName name, Duration timeout) {
     Optional<Pid> owner = names.whereis(name);

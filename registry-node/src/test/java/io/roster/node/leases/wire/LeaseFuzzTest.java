@@ -84,7 +84,7 @@ class LeaseFuzzTest {
               new Seen(4),
               new Call(-1, new Renew("id"), 6, Optional.empty()),
               new Offer(1, KEY, TERM, 2),
-              new Answer(1, new Granted(9)))
+              new Answer(1, new Granted(9, false)))
           .map(message -> new LeaseBatch(7, 1, 2, 3, 4, -1, true, List.of(message)))
           .toList();
 

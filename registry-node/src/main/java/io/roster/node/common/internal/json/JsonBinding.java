@@ -15,6 +15,7 @@ import com.google.gson.annotations.SerializedName;
 import com.google.protobuf.Message;
 import com.google.protobuf.Value;
 import io.roster.core.server.ReplyTo;
+import io.roster.net.codec.internal.collection.ClassValues;
 import io.roster.net.internal.codec.Conversion;
 import io.roster.net.internal.codec.LocalCodec;
 import java.lang.reflect.Array;
@@ -57,12 +58,7 @@ record JsonBinding(
 
   /** Reflection creates them anew each time, with their generic types and annotations. */
   private static final ClassValue<List<RecordComponent>> COMPONENTS =
-      new ClassValue<>() {
-        @Override
-        protected List<RecordComponent> computeValue(Class<?> type) {
-          return List.of(type.getRecordComponents());
-        }
-      };
+      ClassValues.cached(type -> List.of(type.getRecordComponents()));
 
   Object read(Type declared, JsonField field) {
     TypeToken<?> type = TypeToken.of(bound(declared));

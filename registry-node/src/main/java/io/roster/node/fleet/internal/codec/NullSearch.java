@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.codec;
 
 import io.roster.core.server.ReplyTo;
+import io.roster.net.codec.internal.collection.ClassValues;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
@@ -17,15 +18,13 @@ public final class NullSearch {
   private static final int FOUND = -1;
 
   private static final ClassValue<List<Field>> REFERENCES =
-      new ClassValue<>() {
-        @Override
-        protected List<Field> computeValue(Class<?> type) {
-          return Arrays.stream(type.getDeclaredFields())
-              .filter(it -> !Modifier.isStatic(it.getModifiers()) && !it.getType().isPrimitive())
-              .filter(Field::trySetAccessible)
-              .toList();
-        }
-      };
+      ClassValues.cached(
+          type ->
+              Arrays.stream(type.getDeclaredFields())
+                  .filter(
+                      it -> !Modifier.isStatic(it.getModifiers()) && !it.getType().isPrimitive())
+                  .filter(Field::trySetAccessible)
+                  .toList());
 
   private NullSearch() {}
 
