@@ -1,5 +1,7 @@
 package io.roster.worker;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.time.Duration;
 
 /**
@@ -26,9 +28,7 @@ public sealed interface Durability {
    */
   record Interval(Duration interval) implements Durability {
     public Interval {
-      if (!interval.isPositive()) {
-        throw new IllegalArgumentException("expected a positive interval, got: " + interval);
-      }
+      checkArgument(interval.isPositive(), "expected a positive interval, got: %s", interval);
     }
   }
 

@@ -570,9 +570,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
       if (modules.isEmpty()) {
         return types.orElseGet(MessageTypes::standard);
       }
-      if (types.isPresent()) {
-        throw new IllegalArgumentException("expected modules or message types, got: both");
-      }
+      checkArgument(types.isEmpty(), "expected modules or message types, got: both");
       return installed.messageTypes();
     }
 
@@ -617,9 +615,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
 
     /** Opens the client, which connects in the background. */
     public RosterClient open() {
-      if (addresses.isEmpty()) {
-        throw new IllegalArgumentException("expected an address of a node, got: none");
-      }
+      checkArgument(!addresses.isEmpty(), "expected an address of a node, got: none");
       return new RosterClient(this, this::realPlatform);
     }
 

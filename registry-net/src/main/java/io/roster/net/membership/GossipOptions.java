@@ -1,5 +1,7 @@
 package io.roster.net.membership;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -220,9 +222,7 @@ public final class GossipOptions implements Cloneable {
 
   public GossipOptions withConfirmations(int value) {
     // Receivers reject an accusation with too many accusers.
-    if (value < 1 || value > 8) {
-      throw new IllegalArgumentException("expected 1 to 8 confirmations, got: " + value);
-    }
+    checkArgument(value >= 1 && value <= 8, "expected 1 to 8 confirmations, got: %s", value);
     return with(copy -> copy.confirmations = value);
   }
 

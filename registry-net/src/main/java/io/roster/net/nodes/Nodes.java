@@ -1,5 +1,7 @@
 package io.roster.net.nodes;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.roster.core.identity.Named;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -109,9 +111,7 @@ public final class Nodes {
 
   /** Joins the node at a gossip address and pings it. Cluster name and secret must match. */
   public PingResult connect(InetSocketAddress address, Duration timeout) {
-    if (address.isUnresolved()) {
-      throw new IllegalArgumentException("expected a resolved address, got: " + address);
-    }
+    checkArgument(!address.isUnresolved(), "expected a resolved address, got: %s", address);
     long start = System.nanoTime();
     while (true) {
       Duration left = timeout.minusNanos(System.nanoTime() - start);

@@ -1,5 +1,7 @@
 package io.roster.net.options;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -22,9 +24,7 @@ public final class Cookie {
 
   /** Creates a cookie from text, which must not be blank. */
   public static Cookie of(String secret) {
-    if (secret.isBlank()) {
-      throw new IllegalArgumentException("expected a cookie, got: a blank one");
-    }
+    checkArgument(!secret.isBlank(), "expected a cookie, got: a blank one");
     return new Cookie(secret.getBytes(StandardCharsets.UTF_8));
   }
 

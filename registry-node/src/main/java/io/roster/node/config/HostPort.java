@@ -1,5 +1,7 @@
 package io.roster.node.config;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.net.InetAddresses;
 import io.roster.net.internal.input.UserAddresses;
 import io.roster.node.config.internal.IpAddresses;
@@ -16,9 +18,7 @@ public record HostPort(String host, int port) {
     if (host.isEmpty() || host.chars().anyMatch(character -> character <= ' ')) {
       throw new IllegalArgumentException("expected a host before the colon, got: \"" + host + "\"");
     }
-    if (port < 1 || port > 65_535) {
-      throw new IllegalArgumentException("expected a port from 1 to 65535, got: " + port);
-    }
+    checkArgument(port >= 1 && port <= 65_535, "expected a port from 1 to 65535, got: %s", port);
   }
 
   /** Parses {@code host:port}, or throws {@link IllegalArgumentException}. */

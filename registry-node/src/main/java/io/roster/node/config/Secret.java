@@ -1,5 +1,7 @@
 package io.roster.node.config;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.hash.Hashing;
 import io.roster.net.options.Cookie;
 import java.nio.charset.StandardCharsets;
@@ -15,9 +17,7 @@ public record Secret(String text) {
   public static final Secret DEVELOPMENT = new Secret(Cookie.DEVELOPMENT);
 
   public Secret {
-    if (text.isEmpty()) {
-      throw new IllegalArgumentException("expected a secret, got: nothing");
-    }
+    checkArgument(!text.isEmpty(), "expected a secret, got: nothing");
   }
 
   public boolean isDevelopment() {

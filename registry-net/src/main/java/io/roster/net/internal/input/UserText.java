@@ -1,5 +1,6 @@
 package io.roster.net.internal.input;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_16BE;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -41,9 +42,7 @@ public final class UserText {
 
   /** The bytes of a file or a pipe. */
   public static byte[] bytes(Path file, int bytesMax) throws IOException {
-    if (Files.isDirectory(file)) {
-      throw new IllegalArgumentException("expected a file, got: the folder " + file);
-    }
+    checkArgument(!Files.isDirectory(file), "expected a file, got: the folder %s", file);
     try (var in = Files.newInputStream(file)) {
       return bytes(in, file.toString(), bytesMax);
     }

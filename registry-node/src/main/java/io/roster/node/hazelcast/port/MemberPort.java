@@ -1,5 +1,7 @@
 package io.roster.node.hazelcast.port;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.hazelcast.cluster.Address;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.SocketInterceptorConfig;
@@ -129,9 +131,7 @@ public final class MemberPort {
   /** Throws {@link IllegalStateException} if the socket is not authenticated. */
   Optional<TlsSession> encryption(Socket socket) {
     var tls = authenticated.remove(socket);
-    if (tls == null) {
-      throw new IllegalStateException("expected an authenticated connection, got: " + socket);
-    }
+    checkState(tls != null, "expected an authenticated connection, got: %s", socket);
     return tls;
   }
 }

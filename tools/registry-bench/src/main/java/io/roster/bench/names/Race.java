@@ -1,5 +1,7 @@
 package io.roster.bench.names;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.roster.bench.Rounds;
 import io.roster.bench.load.NameRounds;
 import java.time.Duration;
@@ -46,9 +48,7 @@ record Race(double owners, Rounds rate) {
         IntStream.range(0, names)
             .mapToDouble(name -> nodes.stream().mapToDouble(node -> node[name]).sum())
             .summaryStatistics();
-    if (owners.getMin() == 0) {
-      throw new IllegalStateException("expected a winner for every name, got: a name without one");
-    }
+    checkState(owners.getMin() != 0, "expected a winner for every name, got: a name without one");
     return new Race(owners.getMax(), Rounds.of(names / Figures.worst(nodes)[names]));
   }
 }

@@ -1,5 +1,7 @@
 package io.roster.bench.store;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Rig;
 import java.sql.SQLException;
@@ -40,10 +42,7 @@ record CallRound(double perSecond, double nodesCpu, double serverCpu, double all
     } finally {
       delayed = cluster.sum("delay " + Duration.ZERO);
     }
-    if (delayed == 0) {
-      throw new IllegalStateException(
-          "no round trip was delayed: expected a URL without socketFactory");
-    }
+    checkState(delayed != 0, "no round trip was delayed: expected a URL without socketFactory");
     return rate;
   }
 

@@ -1,5 +1,7 @@
 package io.roster.bench.store;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -15,9 +17,7 @@ public final class Once<T> {
   }
 
   public T get() throws Exception {
-    if (task.state() == Future.State.FAILED) {
-      throw new IllegalStateException("it needs a step that has failed above");
-    }
+    checkState(task.state() != Future.State.FAILED, "it needs a step that has failed above");
     task.run();
     try {
       return task.get();

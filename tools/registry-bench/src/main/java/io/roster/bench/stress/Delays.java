@@ -1,5 +1,7 @@
 package io.roster.bench.stress;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.roster.bench.BenchServer;
 import io.roster.bench.Effort;
 import io.roster.bench.Harness;
@@ -39,9 +41,7 @@ final class Delays {
     long baseline = baseline(sample, samples).getValueAtPercentile(PERCENTILE);
     try (var running = load.call()) {
       long loaded = times(sample, samples).getValueAtPercentile(PERCENTILE);
-      if (!running.isRunning()) {
-        throw new IllegalStateException("the load ended before the measurement");
-      }
+      checkState(running.isRunning(), "the load ended before the measurement");
       return Math.max(0, loaded - baseline) / NANOS_PER_MILLI;
     }
   }

@@ -1,5 +1,7 @@
 package io.roster.testkit.agent;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import io.roster.net.client.RosterClient;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,9 +27,8 @@ public final class ClientAgent {
 
   /** Waits for a connection, reports it, and passes on every command until the input ends. */
   public static void serve(RosterClient client, Consumer<AgentLine> commands) {
-    if (!client.awaitConnected(CONNECT_TIMEOUT)) {
-      throw new IllegalStateException("expected a connection to a node, got: none");
-    }
+    checkState(
+        client.awaitConnected(CONNECT_TIMEOUT), "expected a connection to a node, got: none");
     System.out.println(READY);
     AgentInput.readAll(commands);
   }

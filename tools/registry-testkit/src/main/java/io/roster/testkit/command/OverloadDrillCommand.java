@@ -1,5 +1,7 @@
 package io.roster.testkit.command;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.roster.node.cli.RosterCommand;
 import io.roster.testkit.drill.workers.Overload;
 import io.roster.testkit.drill.workers.OverloadDrill;
@@ -51,9 +53,7 @@ public final class OverloadDrillCommand implements RosterCommand {
           "the load outage needs --store postgres, or a PostgreSQL URL with one host and without"
               + " sslmode=verify-full");
     }
-    if (chosen.isEmpty()) {
-      throw new IllegalArgumentException("expected a load, got: none");
-    }
+    checkArgument(!chosen.isEmpty(), "expected a load, got: none");
     return runner.run(
         (logs, out) -> {
           var verdict = OverloadDrill.run(choice, chosen, logs, runner::progress);

@@ -1,5 +1,7 @@
 package io.roster.net.membership.internal.crypto;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -57,9 +59,7 @@ public final class GossipKey {
 
   /** Derives a key with PBKDF2. Deliberately slow, and no stronger than the passphrase. */
   public static GossipKey fromPassphrase(String passphrase, String cluster) {
-    if (passphrase.isEmpty()) {
-      throw new IllegalArgumentException("expected a passphrase, got an empty one");
-    }
+    checkArgument(!passphrase.isEmpty(), "expected a passphrase, got an empty one");
     try {
       var spec =
           new PBEKeySpec(

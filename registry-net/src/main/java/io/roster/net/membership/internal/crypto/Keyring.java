@@ -1,5 +1,7 @@
 package io.roster.net.membership.internal.crypto;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -29,9 +31,7 @@ public record Keyring(List<GossipKey> keys) {
   /** Parses one Base64 key per line. Skips blank lines. */
   public static Keyring parse(List<String> lines) {
     var keys = lines.stream().filter(line -> !line.isBlank()).map(GossipKey::parse).toList();
-    if (keys.isEmpty()) {
-      throw new IllegalArgumentException("expected one gossip key or more, got: none");
-    }
+    checkArgument(!keys.isEmpty(), "expected one gossip key or more, got: none");
     return new Keyring(keys);
   }
 
@@ -58,10 +58,7 @@ public record Keyring(List<GossipKey> keys) {
 
   /** Appends {@code key} unless it is present. */
   public Keyring with(GossipKey key) {
-    if (isInsecure()) {
-      throw new IllegalArgumentException(
-          "expected a cluster that has keys, got one without encryption");
-    }
+    checkArgument(!isInsecure(), "expected a cluster that has keys, got one without encryption");
     return new Keyring(Stream.concat(keys.stream(), Stream.of(key)).distinct().toList());
   }
 

@@ -1,5 +1,7 @@
 package io.roster.net.transport.internal.netty;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.protobuf.ByteString;
 import io.netty.util.NetUtil;
 import io.roster.core.identity.NodeId;
@@ -82,9 +84,7 @@ final class ClientSessions {
   }
 
   void listen(ClientListener listener) {
-    if (!registered.compareAndSet(null, listener)) {
-      throw new IllegalStateException("a client listener is already registered");
-    }
+    checkState(registered.compareAndSet(null, listener), "a client listener is already registered");
   }
 
   void close() {

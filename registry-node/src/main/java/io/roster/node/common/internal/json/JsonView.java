@@ -53,9 +53,7 @@ public final class JsonView {
 
   /** Throws an unchecked exception if the value exceeds a limit. */
   public String write(@Nullable Object view) {
-    if (view == null) {
-      throw new IllegalArgumentException("expected a record, got: null");
-    }
+    checkArgument(view != null, "expected a record, got: null");
     var text = new LimitedText();
     gson.toJson(view, view.getClass(), new SqlWriter(text));
     return text.toString();

@@ -1,5 +1,7 @@
 package io.roster.node.fleet.internal.export;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.common.collect.Sets;
 import io.roster.node.fleet.internal.export.wire.ExportInfo;
 import io.roster.node.fleet.internal.export.wire.ExportWriter;
@@ -49,20 +51,16 @@ public final class Exporter {
 
   private ExportAccess.Agreement awaitFreeze() throws InterruptedException {
     ExportAccess.Agreement agreement = access.isFrozen() ? access.awaitAgreement() : null;
-    if (agreement == null || !agreement.isFrozen()) {
-      throw new IllegalStateException("expected a frozen cluster, got: one that takes writes");
-    }
+    checkState(
+        agreement != null && agreement.isFrozen(),
+        "expected a frozen cluster, got: one that takes writes");
     return agreement;
   }
 
   /** A new node may have run workers alone before it met the others. */
   private static void requireSame(ExportAccess.Agreement before, ExportAccess.Agreement after) {
-    if (before.stamp() != after.stamp()) {
-      throw new IllegalStateException("the freeze was interrupted");
-    }
+    checkState(before.stamp() == after.stamp(), "the freeze was interrupted");
     var joined = Sets.difference(after.nodes(), before.nodes());
-    if (!joined.isEmpty()) {
-      throw new IllegalStateException("nodes have joined meanwhile: " + joined);
-    }
+    checkState(joined.isEmpty(), "nodes have joined meanwhile: %s", joined);
   }
 }

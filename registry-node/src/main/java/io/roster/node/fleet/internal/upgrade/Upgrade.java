@@ -1,5 +1,6 @@
 package io.roster.node.fleet.internal.upgrade;
 
+import static com.google.common.base.Preconditions.checkState;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
@@ -345,13 +346,8 @@ public final class Upgrade implements StandIn {
       StandIn.super.finish();
     }
     List<NodeName> up = oldNodes(Member::isUp);
-    if (!up.isEmpty()) {
-      throw new IllegalStateException("expected no old node to be up, got: " + up);
-    }
-    if (!old.isUsable()) {
-      throw new IllegalStateException(
-          "expected Hazelcast to see most nodes, got: fewer; try again");
-    }
+    checkState(up.isEmpty(), "expected no old node to be up, got: %s", up);
+    checkState(old.isUsable(), "expected Hazelcast to see most nodes, got: fewer; try again");
     var _ =
         old.advance(Progress.WAITING, Progress.FORCED)
             || old.advance(Progress.CONVERTING, Progress.FORCED);

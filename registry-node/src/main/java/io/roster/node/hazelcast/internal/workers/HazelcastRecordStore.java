@@ -1,5 +1,7 @@
 package io.roster.node.hazelcast.internal.workers;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import com.hazelcast.map.IMap;
@@ -217,9 +219,7 @@ public final class HazelcastRecordStore implements RecordStore {
 
   private HazelcastInstance member() {
     var current = instance;
-    if (current == null) {
-      throw new IllegalStateException("Hazelcast has not joined yet");
-    }
+    checkState(current != null, "Hazelcast has not joined yet");
     return current;
   }
 
