@@ -67,10 +67,7 @@ final class HazelcastConfigs {
           Map.entry("hazelcast.graceful.shutdown.max.wait", "3600"),
           Map.entry("hazelcast.slow.operation.detector.enabled", "false"),
           Map.entry("hazelcast.health.monitoring.level", "OFF"),
-          // On two cores, a second thread only adds wake-ups.
-          Map.entry(
-              "hazelcast.operation.thread.count",
-              Runtime.getRuntime().availableProcessors() > 2 ? "2" : "1"),
+          Map.entry("hazelcast.operation.thread.count", "2"),
           Map.entry("hazelcast.operation.generic.thread.count", "2"),
           // The thread that reads a response handles it, which saves two wake-ups for each write.
           Map.entry("hazelcast.operation.response.thread.count", "0"),
