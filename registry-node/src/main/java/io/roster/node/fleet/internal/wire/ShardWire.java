@@ -80,10 +80,14 @@ public final class ShardWire {
       case ShardMessage.Offer(Ownership ownership, var workers) ->
           frame
               .getOfferBuilder()
-              .setLease(write(ownership))
+              .setOwnership(write(ownership))
               .addAllWorkers(Lists.transform(workers, ProcessName::value));
       case ShardMessage.Taken(Ownership ownership, long term, var serials) ->
-          frame.getTakenBuilder().setLease(write(ownership)).setEpoch(term).addAllSerials(serials);
+          frame
+              .getTakenBuilder()
+              .setOwnership(write(ownership))
+              .setEpoch(term)
+              .addAllSerials(serials);
       case ShardMessage.Declined(Ownership ownership) -> frame.setDeclined(write(ownership));
       case ShardMessage.Forwarded(Ownership ownership) -> frame.setForwarded(write(ownership));
       case ShardMessage.Settled(Ownership ownership) -> frame.setSettled(write(ownership));
@@ -143,12 +147,12 @@ public final class ShardWire {
         for (String worker : frame.getOffer().getWorkersList()) {
           workers.add(processName(worker));
         }
-        yield new ShardMessage.Offer(ownership(frame.getOffer().getLease()), workers);
+        yield new ShardMessage.Offer(ownership(frame.getOffer().getOwnership()), workers);
       }
       case TAKEN -> {
         var taken = frame.getTaken();
         yield new ShardMessage.Taken(
-            ownership(taken.getLease()), taken.getEpoch(), List.copyOf(taken.getSerialsList()));
+            ownership(taken.getOwnership()), taken.getEpoch(), List.copyOf(taken.getSerialsList()));
       }
       case DECLINED -> new ShardMessage.Declined(ownership(frame.getDeclined()));
       case FORWARDED -> new ShardMessage.Forwarded(ownership(frame.getForwarded()));
