@@ -209,9 +209,9 @@ class LeaseRecoveryTest {
   private Duration slowestRenewalUntil(BooleanSupplier isDone) {
     Duration slowest = Duration.ZERO;
     for (int i = 0; !isDone.getAsBoolean(); i++) {
-      assertThat(i).as("renewals before the recovery").isLessThan(200);
+      assertThat(i).as("renewals before the recovery").isLessThan(2_000);
       slowest = Comparators.max(slowest, script.renew(2, "small"));
-      script.run(200);
+      script.run(20);
     }
     return slowest;
   }

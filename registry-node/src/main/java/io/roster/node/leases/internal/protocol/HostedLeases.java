@@ -32,10 +32,10 @@ final class HostedLeases {
    * The adoptions at a time, which is all of them that a renewal can wait behind. Fewer would take
    * too many rounds, each of which waits for the renewals of all other leases.
    */
-  private static final int BIDS_MAX = 1_536;
+  private static final int BIDS_MAX = 768;
 
   /** So many overdue bids count as one, because they have less time left than those they delay. */
-  private static final int BID_WEIGHT = 4;
+  private static final int BID_WEIGHT = 8;
 
   private final LeasePeers peers;
   private final Agenda agenda;
