@@ -85,7 +85,8 @@ public record JvmLaunch(
                 "-XX:Tier0InvokeNotifyFreqLog=4",
                 "-XX:Tier3InvocationThreshold=16",
                 "-XX:Tier3MinInvocationThreshold=8",
-                "-XX:Tier3CompileThreshold=200"))
+                "-XX:Tier3CompileThreshold=200",
+                "-XX:Tier3LoadFeedback=100000"))
         .withJvmOptions(hasHugePages() ? List.of("-XX:+UseTransparentHugePages") : List.of());
   }
 
