@@ -73,7 +73,8 @@ public record JvmLaunch(
   /**
    * For a JVM whose replies are timed. It has a fixed heap, early compilation and huge pages, like
    * a node of the launchers. Page faults, metaspace collections and the statistics file cause no
-   * pauses.
+   * pauses. Unlike such a node, it compiles less while its compiler is behind, because the JVMs of
+   * a drill share their processors.
    */
   public JvmLaunch withLowLatency() {
     return withJvmOptions(
@@ -85,8 +86,7 @@ public record JvmLaunch(
                 "-XX:Tier0InvokeNotifyFreqLog=4",
                 "-XX:Tier3InvocationThreshold=16",
                 "-XX:Tier3MinInvocationThreshold=8",
-                "-XX:Tier3CompileThreshold=200",
-                "-XX:Tier3LoadFeedback=100000"))
+                "-XX:Tier3CompileThreshold=200"))
         .withJvmOptions(hasHugePages() ? List.of("-XX:+UseTransparentHugePages") : List.of());
   }
 

@@ -50,7 +50,9 @@ public final class WorkerDrill {
   public static WorkerVerdict run(
       WorkerDrillOptions options, boolean isIpv6, Path logs, Consumer<String> progress)
       throws InterruptedException {
-    var contents = new WorkerCluster.Contents(JournalModule.names(JOURNALS), List.of());
+    // Copying the objects of its start a second time would pause a new node for up to 0.3 s.
+    List<String> jvmOptions = List.of("-XX:MaxTenuringThreshold=0");
+    var contents = new WorkerCluster.Contents(JournalModule.names(JOURNALS), jvmOptions);
     return WorkerChecker.check(
         DrillStage.run(
             options,

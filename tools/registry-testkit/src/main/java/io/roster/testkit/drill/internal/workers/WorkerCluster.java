@@ -73,7 +73,7 @@ public final class WorkerCluster implements AutoCloseable {
    * The workers of the nodes.
    *
    * @param journals the declared ones
-   * @param properties the JVM options that install further types
+   * @param properties further JVM options, such as those that install types
    */
   public record Contents(List<String> journals, List<String> properties) {}
 
