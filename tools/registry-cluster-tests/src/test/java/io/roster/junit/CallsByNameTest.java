@@ -121,7 +121,7 @@ class CallsByNameTest {
   }
 
   @Test
-  void a_cut_off_node_confirms_no_miss_even_while_it_has_its_quorum_lease() {
+  void a_cut_off_node_confirms_no_miss_even_while_it_holds_the_quorum() {
     assertMisses(CallFailure.NoSuchName.class);
 
     // Neither gossip nor the name store notices this.

@@ -54,6 +54,25 @@ class LeaseFailoverTest {
     assertThat(cluster.nodes).noneMatch(LeaseFailoverTest::showsName);
   }
 
+  @ParameterizedTest(name = "a registration continues {0} ms after the deadline")
+  @ValueSource(ints = {0, 50, 100, 150, 1_000})
+  void a_late_renewal_fails_even_if_the_host_was_cut_off_as_it_ended_the_lease(int millis) {
+    start(3);
+    openWithName(0, "late");
+    List.of(1, 2).forEach(peer -> cluster.delay(0, peer, 100));
+    var _ = submit(0, new Renew("late"));
+    simulation.runFor(TTL.minusMillis(10));
+    SimQuorumNode host = cluster.nodes.getFirst();
+    cluster.after(10 + millis, host.stallNames());
+    var _ = submit(0, new Acquire("late", "other", false, Map.of(), 0, 0));
+    simulation.runUntil("the expiry", TTL, host.clients.processes::isEmpty);
+    var _ = cluster.isolate(0);
+
+    assertThat(ask(1, new Renew("late")))
+        .isInstanceOfSatisfying(
+            Failed.class, failed -> assertThat(failed.problem()).isEqualTo(Problem.ENDED));
+  }
+
   @Test
   void a_renewal_between_two_failovers_counts() {
     start(3);

@@ -188,11 +188,21 @@ final class HostedLease {
       if (writer.pauses() > 0) {
         names.withdraw(); // the others may have ended the lease, and given its names away
       }
-      ifStillHost(
-          LeaseRounds.Outcome.CONFIRMED,
-          () ->
-              writer.end(
-                  EndCause.EXPIRED, ReleasedTexts.NOT_RENEWED, peers.mode() == LeaseMode.QUORUM));
+      ifStillHost(LeaseRounds.Outcome.CONFIRMED, () -> expire(false));
+    }
+  }
+
+  /**
+   * Rule NO_TIME_LEFT: a majority knows of a final expiry beforehand. Otherwise an adopter that
+   * misses the end would confirm a late renewal. A pending change undoes the announcement.
+   */
+  private void expire(boolean isAnnounced) {
+    boolean isFinal = peers.mode() == LeaseMode.QUORUM;
+    if (isFinal && !isAnnounced) {
+      writer.announceExpiry(agenda.now());
+      ifStillHost(LeaseRounds.Outcome.CONFIRMED, () -> expire(record.isIdle()));
+    } else {
+      writer.end(EndCause.EXPIRED, ReleasedTexts.NOT_RENEWED, isFinal);
     }
   }
 

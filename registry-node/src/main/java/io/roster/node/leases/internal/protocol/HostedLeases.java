@@ -245,9 +245,10 @@ final class HostedLeases {
   }
 
   /**
-   * Rule COLLECT: the first round brings every confirmed change, because majorities overlap. Rule
-   * STORE: the second spreads the result under the new term, so no later adopter prefers another
-   * record.
+   * Rule COLLECT: the first round brings every confirmed change, because majorities overlap.
+   *
+   * <p>Rule STORE: the second spreads the result under the new term, so no later adopter prefers
+   * another record.
    */
   private void confirmBid(
       HostedLease lease, LongSupplier remainingNanos, Consumer<RegistryReply> reply) {

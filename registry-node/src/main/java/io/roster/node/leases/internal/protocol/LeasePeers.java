@@ -6,7 +6,6 @@ import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
-import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -182,7 +181,7 @@ final class LeasePeers {
                 .filter(this::isVoter)
                 .count();
     long nanos = agenda.now() - startNanos;
-    boolean hasWaited = holdsQuorum() || nanos >= TenureTiming.EXPIRY.toNanos();
+    boolean hasWaited = holdsQuorum() || nanos >= LeaseTimes.QUORUM_WAIT;
     // Another node may need this voter for a majority that this one does not reach.
     boolean hasSources = isMajority(votes) || (votes > 1 && nanos >= LeaseTimes.JOIN_WAIT);
     return hasWaited && hasSources && channels().stream().allMatch(it -> it.isSynced);

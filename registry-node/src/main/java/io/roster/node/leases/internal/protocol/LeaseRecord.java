@@ -49,7 +49,7 @@ final class LeaseRecord {
   /** Whether this node has ignored the expiry of a term that it did not know. */
   boolean hasDoubtedEnd;
 
-  /** With a quorum, the start of the first term that the holder has not been heard in since. */
+  /** With a quorum, a moment since which no renewal has been confirmed. */
   private long idleSinceNanos = NOT_IDLE;
 
   private LeaseHistory history;
@@ -124,8 +124,8 @@ final class LeaseRecord {
   }
 
   /** Call it when a majority has deposed the earlier hosts. */
-  void beginIdle(long nowNanos) {
-    idleSinceNanos = Math.min(idleSinceNanos, nowNanos);
+  void beginIdle(long sinceNanos) {
+    idleSinceNanos = Math.min(idleSinceNanos, sinceNanos);
   }
 
   /** For how long no renewal can have been confirmed, or -1 if that is unknown. */

@@ -167,7 +167,7 @@ final class LeaseReplication {
   }
 
   /**
-   * Rule OBJECT: the former host hears of the higher term before this node's next {@code Seen}, so
+   * Rule OBJECT: the former host receives the higher term before this node's next {@code Seen}, so
    * it confirms nothing more with this node's help.
    */
   private void raise(LeaseRecord record, LeaseTerm term, NodeId source) {

@@ -4,6 +4,8 @@ import static com.google.common.base.Verify.verify;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.node.names.internal.turns.WaitingLines;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 
 /** The times of the lease protocol in nanoseconds, and the relations between them. */
 public final class LeaseTimes {
@@ -26,7 +28,7 @@ public final class LeaseTimes {
   /** How long after a confirmed round a node may bid. */
   static final long IN_TOUCH = MILLISECONDS.toNanos(500);
 
-  /** How long rounds wait for the link of a member, if they need no majority and hear none. */
+  /** How long a round that needs no majority waits for a member's link, unless most answer. */
   static final long LINK_WAIT = MILLISECONDS.toNanos(3_000);
 
   /** When a channel asks whether its last frame has arrived. */
@@ -51,7 +53,7 @@ public final class LeaseTimes {
 
   // Failover
 
-  /** How long a renewal waits for a linked host before a bid. It doubles with each failed bid. */
+  /** How long a renewal waits for a linked host before a bid. Competing bids double it. */
   static final long PATIENCE = MILLISECONDS.toNanos(1_500);
 
   static final long PATIENCE_MAX = MILLISECONDS.toNanos(6_000);
@@ -64,6 +66,9 @@ public final class LeaseTimes {
 
   /** How long after its start a node expects to meet further nodes. */
   static final long JOIN_WAIT = MILLISECONDS.toNanos(10_000);
+
+  /** How long a starting voter waits for the quorum before it goes on without. */
+  static final long QUORUM_WAIT = TenureTiming.EXPIRY.toNanos();
 
   /** How often a node looks at the orphans. */
   static final long ORPHAN_SCAN = MILLISECONDS.toNanos(250);
@@ -99,6 +104,9 @@ public final class LeaseTimes {
 
   /** How often a wait for a name asks the host out of its turn. */
   static final long WAIT_CHECK = MILLISECONDS.toNanos(1_000);
+
+  /** A wait whose host is silent for this long leaves its line until the reply. */
+  static final long SILENCE = WaitingLines.SILENCE_NANOS;
 
   /** How long a line waits for the next request of a series. Later, it can be overtaken. */
   static final long SERIES_GAP = MILLISECONDS.toNanos(200);

@@ -150,6 +150,13 @@ final class LeaseWriter {
         });
   }
 
+  /** Sends a record that leaves an adopter no time to live. */
+  void announceExpiry(long nowNanos) {
+    record.advance(record.nextVersion());
+    record.beginIdle(nowNanos - record.ttlNanos);
+    records.send(record, false, peers.channels());
+  }
+
   void end(EndCause cause, String reason, boolean isFinal) {
     records.end(record.key, cause, reason, isFinal);
   }

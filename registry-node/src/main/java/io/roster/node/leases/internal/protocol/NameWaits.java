@@ -14,7 +14,6 @@ import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
-import io.roster.node.names.internal.turns.WaitingLines;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -155,7 +154,7 @@ final class NameWaits {
 
     /** The leases of a silent host step out until it replies, or each would cost a second. */
     void takeTurn() {
-      if (timer == null && agenda.now() - attemptNanos >= WaitingLines.SILENCE_NANOS) {
+      if (timer == null && agenda.now() - attemptNanos >= LeaseTimes.SILENCE) {
         isInLine = false;
         toLines(new LineInput.Quit(ticket, true));
       } else {

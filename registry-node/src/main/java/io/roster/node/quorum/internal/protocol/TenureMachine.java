@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.SortedSet;
 
 /**
- * The lease protocol of one node. It uses neither gossip nor the name store.
+ * The quorum protocol of one node. It uses neither gossip nor the name store.
  *
  * <p>The node asks all voters for a lease every {@link TenureTiming#RENEW}. It holds the quorum for
  * {@link TenureTiming#HOLD} from the moment when it sent a request that a majority granted. If that

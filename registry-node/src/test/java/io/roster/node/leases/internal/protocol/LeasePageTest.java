@@ -59,7 +59,7 @@ class LeasePageTest {
         var client =
             Files.walk(Path.of("../registry-net/src/main/java/io/roster/net/internal/lease"))) {
       for (Path file : Stream.concat(node, client).filter(Files::isRegularFile).toList()) {
-        marked.addAll(find("Rule[\\s*/]+([A-Z_]{2,})", Files.readString(file)));
+        marked.addAll(find("Rule ([A-Z_]{2,})", Files.readString(file)));
       }
     }
     assertThat(definedIn("Rules")).isNotEmpty().hasSameElementsAs(marked);
