@@ -56,7 +56,7 @@ scan_options() {
 #   collector   the user's choice, such as G1, or nothing
 #   quick       the options of short commands, which exit before the optimizing compiler or a parallel collector would help
 #   without_g1  the option that cancels the collector of node.args, or nothing
-find_collector() {
+read_user_options() {
   collector='' without_g1='' processors='' chooses_compiler='' chooses_code_cache='' chooses_pages=''
   scan_options "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $1 ${_JAVA_OPTIONS:-}" 0
   quick=(-XX:TieredStopAtLevel=1)
@@ -94,7 +94,7 @@ has_few_processors() {
     [ "${processors:-$(OMP_NUM_THREADS='' OMP_THREAD_LIMIT='' nproc || getconf _NPROCESSORS_ONLN)}" -le 4 ]
 }
 
-# tune_node CLASS_PATH ARGUMENT...: after find_collector, sets the options of a node that node.args cannot hold:
+# tune_node CLASS_PATH ARGUMENT...: after read_user_options, sets the options of a node that node.args cannot hold:
 #
 #   pages      huge pages, if Linux offers them. Elsewhere, the option is an error or prints a warning
 #   compiler   only the quick compiler, for a node without modules on few processors. Its code then counts no branches
