@@ -83,6 +83,35 @@ class LeaseRecoveryTest {
     assertThat(script.cluster.sentBytes()).isLessThan(BYTES * 3 / 2);
   }
 
+  @ParameterizedTest(name = "beside link protocol {0}")
+  @ValueSource(ints = {SimCluster.WITHOUT_SKIPPING, SimCluster.CURRENT})
+  void an_expiry_sends_no_metadata(int protocol) {
+    script = new LeaseScript(3, protocol);
+    script.open(0, "large");
+    fill(0, NAMES);
+    script.run(90_000);
+    script.cluster.setBandwidth(BITS_PER_SECOND);
+
+    runUntil(() -> reservationsOn(2) == 0);
+
+    assertThat(script.cluster.sentBytes()).isLessThan(BYTES / 4);
+  }
+
+  @Test
+  void an_adopter_that_has_no_time_left_claims_no_names() {
+    start(3);
+    fill(0, 10);
+    List.of(1, 2).forEach(peer -> script.cluster.delay(0, peer, 100));
+    var processes = script.cluster.nodes.getFirst().clients.processes;
+    script.simulation.runUntil("the expiry", Duration.ofSeconds(200), processes::isEmpty);
+    crashHost();
+    script.simulation.invariant(
+        "no claim",
+        () -> assertThat(script.cluster.nodes).noneMatch(it -> it.clients.isRegistering()));
+
+    runUntil(() -> reservationsOn(1) + reservationsOn(2) == 0);
+  }
+
   @Test
   void a_transfer_goes_on_where_a_broken_link_has_stopped_it() {
     startWithMissingRecord(3);

@@ -67,6 +67,10 @@ final class SimClientLeases implements LeaseResources {
     return pending.size();
   }
 
+  boolean isRegistering() {
+    return !registrations.isEmpty();
+  }
+
   void leave(Runnable then) {
     onLeft = then;
     send(new ClientLeaseInput.Leave(Set.of()));

@@ -74,7 +74,9 @@ final class HostedLease {
 
   void activate() {
     phase = Phase.ACTIVE;
-    names.reconcile();
+    if (isRunning()) {
+      names.reconcile();
+    }
     takeEarlyRenewals().forEach(this::renew);
   }
 
@@ -198,7 +200,8 @@ final class HostedLease {
    */
   private void expire(boolean isAnnounced) {
     boolean isFinal = peers.mode() == LeaseMode.QUORUM;
-    if (isFinal && !isAnnounced) {
+    // An older peer would get all names with it, and renewals would queue behind them.
+    if (isFinal && !isAnnounced && peers.channels().stream().allMatch(it -> it.readsHeads)) {
       writer.announceExpiry(agenda.now());
       ifStillHost(LeaseRounds.Outcome.CONFIRMED, () -> expire(record.isIdle()));
     } else {
