@@ -71,7 +71,7 @@ class RegistryPageIT {
             registry.submit(new Acquire(opened.lease(), "leader", true, Map.of(), 0, 0)).join();
 
     assertThat(page.locator("#locks td"))
-        .hasText(new String[] {"leader", MARKUP, "a", Long.toString(lock.token())});
+        .hasText(new String[] {"leader", MARKUP, "a", Long.toString(lock.token()), "–"});
     assertThat(page.locator("#names td")).containsText(new String[] {MARKUP, MARKUP, MARKUP});
     assertThat(page.locator("#leases td"))
         .containsText(new String[] {MARKUP, "192.0.2.7", "60 min", "lock leader"});
