@@ -122,7 +122,7 @@
     <roster.slow.jit>-XX:TieredStopAtLevel=1</roster.slow.jit>
     <!-- The seconds after which Surefire kills a JVM. -->
     <surefire.timeout>1200</surefire.timeout>
-    <!-- The heap limit leaves room for the nodes that some tests start. For roster.patient, see the class TestTimeouts. -->
+    <!-- The heap limit leaves room for the nodes that some tests start. For roster.patient, see the class PatientTests. -->
     <roster.test.flags>-Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml -Xmx1536m -XX:+EnableDynamicAgentLoading -Xshare:auto -Droster.patient=true ${roster.test.jit} ${roster.test.amount}</roster.test.flags>
     <!-- Each skipped test writes a line here: see Requires in registry-harness. -->
     <roster.leftOut>${maven.multiModuleProjectDirectory}/target/left-out</roster.leftOut>

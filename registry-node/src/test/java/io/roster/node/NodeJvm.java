@@ -4,8 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.roster.core.internal.patience.PatientTests;
 import io.roster.node.cli.Main;
-import io.roster.node.config.internal.TestTimeouts;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,7 +62,7 @@ final class NodeJvm implements AutoCloseable {
         .filter(argument -> argument.startsWith("--"))
         .forEach(command::add);
     command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-    command.add(TestTimeouts.jvmOption());
+    command.add(PatientTests.jvmOption());
     // A test can put service files into the folder.
     String classPath = System.getProperty("java.class.path") + File.pathSeparator + folder;
     // From .ci/class-cache. The class path must begin with the jars of the cache.

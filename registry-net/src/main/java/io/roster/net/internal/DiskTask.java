@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * virtual thread would block its carrier. At most one run waits behind the current. Thread-safe.
  */
 public final class DiskTask {
-  private static final Duration WAIT = Duration.ofMillis(PatientTests.IS_ON ? 60_000 : 500);
+  private static final Duration WAIT = PatientTests.diskWait(Duration.ofMillis(500));
 
   private final String name;
   private final Runnable work;

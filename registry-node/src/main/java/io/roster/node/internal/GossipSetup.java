@@ -2,6 +2,7 @@ package io.roster.node.internal;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.log.Loggers;
+import io.roster.core.internal.patience.PatientTests;
 import io.roster.core.machine.Part;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.NodeMetadata;
@@ -17,7 +18,6 @@ import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.config.GossipKeyFile;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.config.internal.TestTimeouts;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreException;
 import io.roster.node.health.internal.protocol.HealthSettings;
@@ -153,14 +153,17 @@ public final class GossipSetup implements AutoCloseable {
 
   /** The search for sick nodes takes its times from gossip. */
   public HealthSettings health() {
-    Duration unit = TestTimeouts.health(timing(options).probeInterval());
+    Duration unit = PatientTests.healthUnit(timing(options).probeInterval());
     return new HealthSettings(options.quorumVoters(), unit, options.setsAside());
   }
 
   static GossipOptions timing(NodeOptions options) {
     var preset =
         switch (options.preset()) {
-          case LOOPBACK -> TestTimeouts.gossip(GossipOptions.loopback());
+          case LOOPBACK ->
+              PatientTests.suspicionMultiplier()
+                  .map(GossipOptions.loopback()::withSuspicionMultiplier)
+                  .orElseGet(GossipOptions::loopback);
           case LAN -> GossipOptions.lan();
           case WAN -> GossipOptions.wan();
         };

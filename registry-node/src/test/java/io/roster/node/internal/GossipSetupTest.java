@@ -2,11 +2,11 @@ package io.roster.node.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.internal.patience.PatientTests;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.internal.crypto.Keyring;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.OptionsReader;
-import io.roster.node.config.internal.TestTimeouts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -44,7 +44,10 @@ class GossipSetupTest {
 
   private static GossipOptions preset(String preset) {
     return switch (preset) {
-      case "loopback" -> TestTimeouts.gossip(GossipOptions.loopback());
+      case "loopback" ->
+          PatientTests.suspicionMultiplier()
+              .map(GossipOptions.loopback()::withSuspicionMultiplier)
+              .orElseGet(GossipOptions::loopback);
       case "lan" -> GossipOptions.lan();
       default -> GossipOptions.wan();
     };

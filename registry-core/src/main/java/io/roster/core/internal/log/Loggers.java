@@ -11,8 +11,7 @@ public final class Loggers {
 
   private static final LogQueue QUEUE = new LogQueue(BYTES_MAX, Loggers::reportDropped);
 
-  /** Roster's own tests bypass the queue: they read a line at once, even on a stalled machine. */
-  static final AtomicBoolean IS_DIRECT = new AtomicBoolean(PatientTests.IS_ON);
+  static final AtomicBoolean IS_DIRECT = new AtomicBoolean(PatientTests.logsDirectly());
 
   private Loggers() {}
 

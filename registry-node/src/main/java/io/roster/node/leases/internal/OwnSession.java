@@ -1,6 +1,7 @@
 package io.roster.node.leases.internal;
 
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.patience.PatientTests;
 import io.roster.core.server.CallFailure;
 import io.roster.core.time.Ticker;
 import io.roster.core.time.Timers;
@@ -10,7 +11,6 @@ import io.roster.net.internal.call.InNodeLink;
 import io.roster.net.internal.entry.RegistrySession;
 import io.roster.net.wire.ClientMessage.Operation;
 import io.roster.net.wire.ClientMessage.Result;
-import io.roster.node.config.internal.TestTimeouts;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +18,8 @@ import java.util.function.Supplier;
 
 /** Serves the code in a node as a client that may own any name. Thread-safe. */
 public final class OwnSession implements InNodeLink, AutoCloseable {
-  private static final Duration RELEASE_TIMEOUT = TestTimeouts.release(Duration.ofSeconds(2));
+  private static final Duration RELEASE_TIMEOUT =
+      PatientTests.releaseTimeout(Duration.ofSeconds(2));
   private static final Duration RENEWAL_GAP_MAX = Duration.ofSeconds(2);
   private static final Result STOPPED =
       new Result.Failure(new CallFailure.NotSent("the node has stopped"));

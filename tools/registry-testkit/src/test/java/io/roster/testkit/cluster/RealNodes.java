@@ -1,6 +1,6 @@
 package io.roster.testkit.cluster;
 
-import io.roster.node.config.internal.TestTimeouts;
+import io.roster.core.internal.patience.PatientTests;
 import io.roster.testkit.internal.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -44,7 +44,7 @@ final class RealNodes implements AutoCloseable {
     arguments.add("--admin-port=" + (port + 200));
     var node =
         cluster.start(
-            JvmLaunch.node(name, arguments).withJvmOptions(List.of(TestTimeouts.jvmOption())));
+            JvmLaunch.node(name, arguments).withJvmOptions(List.of(PatientTests.jvmOption())));
     addresses.put(name, ReadyLine.parse(node.awaitReady(TIMEOUT)));
     running.put(name, node);
   }

@@ -1,5 +1,6 @@
 package io.roster.testkit.drill.intruder;
 
+import io.roster.core.internal.patience.PatientTests;
 import io.roster.net.client.RosterClient;
 import io.roster.net.options.Cookie;
 import io.roster.net.options.LinkOptions;
@@ -7,7 +8,6 @@ import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.CertificateAuthority.Role;
 import io.roster.net.tls.Certificates;
 import io.roster.node.config.HostPort;
-import io.roster.node.config.internal.TestTimeouts;
 import io.roster.testkit.agent.AgentEchoServer;
 import io.roster.testkit.agent.DrillModule;
 import io.roster.testkit.cluster.JvmCluster;
@@ -93,7 +93,7 @@ final class IntruderCluster implements AutoCloseable {
         jvms.start(
             JvmLaunch.node(name, arguments)
                 .withJvmOptions(JVM_OPTIONS)
-                .withJvmOptions(List.of(TestTimeouts.jvmOption())),
+                .withJvmOptions(List.of(PatientTests.jvmOption())),
             replies::onOutput);
     nodes.put(name, node);
     String ready = node.awaitReady(READY_WITHIN);

@@ -1,9 +1,9 @@
 package io.roster.testkit.drill.workers;
 
+import io.roster.core.internal.patience.PatientTests;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.ReplyTo;
 import io.roster.net.client.RosterClient;
-import io.roster.node.config.internal.TestTimeouts;
 import io.roster.testkit.drill.Poll;
 import io.roster.testkit.drill.internal.workers.WorkerCluster;
 import io.roster.testkit.overload.LoadWorker;
@@ -47,7 +47,7 @@ final class OverloadStage implements AutoCloseable {
     this.store = store;
     this.verdict = verdict;
     brake = logs.resolve("brake").toAbsolutePath();
-    var options = List.of(TestTimeouts.jvmOption(), "-D" + OverloadModule.PROPERTY + "=" + brake);
+    var options = List.of(PatientTests.jvmOption(), "-D" + OverloadModule.PROPERTY + "=" + brake);
     cluster =
         new WorkerCluster(
             logs, new WorkerCluster.Contents(List.of(), options), Optional.empty(), store.url());
