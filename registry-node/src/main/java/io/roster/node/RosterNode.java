@@ -6,6 +6,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.carrier.ContextLoader;
 import io.roster.core.internal.log.Loggers;
+import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
@@ -604,6 +605,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
     if (!stopping.compareAndSet(false, true)) {
       return false;
     }
+    NodeCondition.of(system()).beginLeave();
     long started = System.nanoTime();
     try {
       steps.run();

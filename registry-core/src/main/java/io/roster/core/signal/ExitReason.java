@@ -108,7 +108,8 @@ public sealed interface ExitReason {
 
   /**
    * Whether the cluster stopped the process deliberately. Supervisors neither restart it nor count
-   * the exit against their restart limit.
+   * the exit against their restart limit. They do restart a child that only got the reason from
+   * another process, through a link or a monitor.
    */
   default boolean isRelinquished() {
     return switch (this) {

@@ -44,6 +44,18 @@ final class Child {
   /** Whether the current start is a restart, which is retried on failure. */
   private boolean restarted;
 
+  /** Whether the current start is neither a first one, nor requested, nor a standby's. */
+  private boolean isReplacement;
+
+  /** Whether the current process has exited for the reason of another. */
+  private boolean hasForeignExit;
+
+  /** The restarts after such exits. */
+  private RestartRule.@Nullable History foreignRestarts;
+
+  /** The time at which the current restart was counted towards the supervisor's limit. */
+  @Nullable Long countedAtNanos;
+
   /** Whether a request has already waited for the current start. */
   private boolean awaited;
 
@@ -111,7 +123,9 @@ final class Child {
     return failures;
   }
 
-  void starting(PendingStart<?> pending, ExitWatch end) {
+  void starting(PendingStart<?> pending, ExitWatch end, boolean replaces) {
+    isReplacement = replaces;
+    hasForeignExit = false;
     earlyExit = null;
     awaited = false;
     start = pending;
@@ -162,6 +176,7 @@ final class Child {
   void running(Pid started) {
     become(ChildInfo.Status.RUNNING, started);
     former = started;
+    countedAtNanos = null;
     isNew = false;
     holder = Optional.empty();
     failures = 0;
@@ -223,6 +238,28 @@ final class Child {
 
   boolean wasRestarted() {
     return restarted;
+  }
+
+  boolean isReplacement() {
+    return isReplacement;
+  }
+
+  void markForeignExit() {
+    hasForeignExit = true;
+  }
+
+  boolean hasForeignExit() {
+    return hasForeignExit;
+  }
+
+  /**
+   * Records a restart after a foreign exit. Returns false if this child alone exceeds the limit.
+   */
+  boolean addForeignRestart(long now, RestartLimit limit) {
+    if (foreignRestarts == null) {
+      foreignRestarts = new RestartRule.History();
+    }
+    return foreignRestarts.add(now, limit);
   }
 
   void failedToRestart() {

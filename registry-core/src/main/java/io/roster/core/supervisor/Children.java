@@ -236,7 +236,17 @@ final class Children {
   }
 
   /** Records a restart. Returns false if it exceeds the limit. */
-  boolean mayRestart(long now, RestartLimit limit) {
+  boolean mayRestart(Child child, long now, RestartLimit limit) {
+    child.countedAtNanos = now;
     return history.add(now, limit);
+  }
+
+  /** Ends the child's restart, which then does not count towards the limit. */
+  void cancelRestart(Child child) {
+    removeRestarting(child);
+    if (child.countedAtNanos != null) {
+      history.remove(child.countedAtNanos);
+      child.countedAtNanos = null;
+    }
   }
 }

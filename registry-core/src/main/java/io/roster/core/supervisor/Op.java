@@ -35,4 +35,7 @@ sealed interface Op {
   record TakeoverEnded() implements Op {}
 
   record ShutdownTimeout(Child child, long turn) implements Op {}
+
+  /** A significant child has lost its name in a restart. */
+  record CheckShutdown(Child child) implements Op {}
 }

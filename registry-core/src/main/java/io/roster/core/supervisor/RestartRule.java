@@ -92,5 +92,9 @@ final class RestartRule {
       nanos.addLast(now);
       return nanos.size() <= limit.restarts();
     }
+
+    void remove(long atNanos) {
+      nanos.removeLastOccurrence(atNanos);
+    }
   }
 }

@@ -4,17 +4,20 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.StartPromise;
 import io.roster.core.internal.supervisor.DownChildren;
+import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.process.ExitWatch;
 import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.StartName.NameNotTaken;
 import io.roster.core.process.StartOptions;
 import io.roster.core.process.StartResult;
+import io.roster.core.process.Startable;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Starts, restarts and terminates the children of one supervisor. Confined to its process. A method
@@ -22,7 +25,8 @@ import java.util.Optional;
  *
  * <p>Independent children start and stop asynchronously, so a slow child delays only its own
  * requests. Groups restart synchronously, as in OTP. Unlike OTP, failed restarts back off, and a
- * relinquished child stays down without counting as a restart.
+ * child that the cluster has stopped, or whose global name is taken, stays down without counting as
+ * a restart.
  */
 record Supervision(
     SupervisorConfig config, ProcessContext self, Children children, Stopper stopper) {
@@ -128,7 +132,7 @@ record Supervision(
     }
     if (children.takeovers.beginOrQueue(child)) {
       child.restarted();
-      startAsync(child, () -> self.send(self.pid(), new Op.TakeoverEnded()));
+      startAsync(child, false, () -> self.send(self.pid(), new Op.TakeoverEnded()));
     }
     return Optional.empty();
   }
@@ -139,15 +143,15 @@ record Supervision(
 
   private Optional<ExitReason> start(Child child) {
     if (config.independent()) {
-      startAsync(child);
+      startAsync(child, false, () -> {});
       return Optional.empty();
     }
-    StartResult<?> result = startNow(child);
+    StartResult<?> result = startNow(child, false);
     return startCompleted(child, child.turn(), result);
   }
 
   Optional<ExitReason> startCompleted(Child child, long turn, StartResult<?> result) {
-    if (child.is(ChildInfo.Status.STARTING) && child.turn() == turn) {
+    if (child.is(ChildInfo.Status.STARTING) && child.turn() == turn && !yieldName(child, result)) {
       Optional<ExitReason> failure = failureOf(child, result);
       boolean again = child.failures() > 0 || child.wasRestarted();
       if (failure.isPresent() && again) {
@@ -173,20 +177,26 @@ record Supervision(
     return reason.isPresent() ? exited(child.pid().orElseThrow(), reason.get()) : Optional.empty();
   }
 
-  StartResult<?> startNow(Child child) {
-    return begin(child, child.spec().options().awaited()).await();
+  /** Starts a child whose later siblings wait for it. Returns its failure. */
+  Optional<ExitReason> startInOrder(Child child, boolean replaces) {
+    StartResult<?> result = startNow(child, replaces);
+    if (yieldName(child, result)) {
+      return Optional.empty();
+    }
+    recordStart(child, result);
+    return failureOf(child, result);
+  }
+
+  private StartResult<?> startNow(Child child, boolean replaces) {
+    return begin(child, child.spec().options().awaited(), replaces).await();
   }
 
   /**
    * Starts a child without waiting. On success the child's thread replies to the callers; otherwise
    * the supervisor gets a message.
    */
-  void startAsync(Child child) {
-    startAsync(child, () -> {});
-  }
-
-  private void startAsync(Child child, Runnable afterwards) {
-    PendingStart<?> pending = begin(child, child.spec().options());
+  private void startAsync(Child child, boolean replaces, Runnable afterwards) {
+    PendingStart<?> pending = begin(child, child.spec().options(), replaces);
     long turn = child.turn();
     List<ReplyTo<ChildResult>> waiting = child.waiting();
     pending.whenDone(
@@ -214,10 +224,12 @@ record Supervision(
     self.send(self.pid(), new Op.StartEnded(child, turn, result));
   }
 
-  private PendingStart<?> begin(Child child, StartOptions options) {
+  private PendingStart<?> begin(Child child, StartOptions options, boolean replaces) {
     PendingStart<?> pending;
     try {
-      pending = child.spec().start().get().begin(self.system(), options.withLink());
+      Startable<?> startable = child.spec().start().get();
+      Supplier<PendingStart<?>> start = () -> startable.begin(self.system(), options.withLink());
+      pending = replaces ? RestartScope.run(start) : start.get();
     } catch (Throwable thrown) { // user code may throw an Error too
       pending = StartPromise.failed(self.system(), self.pid(), thrown);
       child.startFailed(pending);
@@ -225,12 +237,12 @@ record Supervision(
     }
     ExitWatch watch = self.system().watchExit(pending.pid());
     watch.notifyOnExit(self.pid());
-    child.starting(pending, watch);
+    child.starting(pending, watch, replaces);
     children.indexByPid(child, pending.pid());
     return pending;
   }
 
-  void recordStart(Child child, StartResult<?> result) {
+  private void recordStart(Child child, StartResult<?> result) {
     child
         .pid()
         .filter(pid -> !(result instanceof StartResult.Started))
@@ -275,7 +287,7 @@ record Supervision(
         : Optional.empty();
   }
 
-  static Optional<ExitReason> failureOf(Child child, StartResult<?> result) {
+  private static Optional<ExitReason> failureOf(Child child, StartResult<?> result) {
     if (waitsForName(child, result)) {
       return Optional.empty();
     }
@@ -393,18 +405,42 @@ record Supervision(
 
   private Optional<ExitReason> exitedByItself(Child child, Pid pid, ExitReason reason) {
     child.down();
+    boolean isForeign =
+        child.hasForeignExit()
+            || (reason instanceof ExitReason.NodeLeaving(var node) && !node.equals(pid.nodeName()));
+    if (!isForeign || child.policy().restart() == Restart.TEMPORARY) {
+      return applyRule(child, pid, reason, reason);
+    }
+    Optional<ExitReason> obstacle = NodeCondition.of(self.system()).obstacle();
+    if (obstacle.isPresent()) {
+      return applyRule(child, pid, reason, obstacle.get());
+    }
+    reportEnd(child, pid, reason, true);
+    // One leave can end any number of children. Only a child that keeps exiting counts.
+    return restart(
+        child, !child.addForeignRestart(self.system().ticker().nowNanos(), config.limit()));
+  }
+
+  private void reportEnd(Child child, Pid pid, ExitReason reason, boolean restarted) {
+    self.system()
+        .report(new SupervisorReport.ChildEnded(self.pid(), child.id(), pid, reason, restarted));
+  }
+
+  /** Treats a child that has exited with {@code actual} as if it had exited with {@code reason}. */
+  private Optional<ExitReason> applyRule(
+      Child child, Pid pid, ExitReason actual, ExitReason reason) {
     boolean left = child.policy().significant() && children.isSignificantLeft();
     RestartRule.Decision decision = RestartRule.decision(config, child.policy(), reason, left);
     boolean restarted = decision.verdict() == RestartRule.Verdict.RESTART;
     if (restarted || !reason.isExpected()) {
-      var report = new SupervisorReport.ChildEnded(self.pid(), child.id(), pid, reason, restarted);
-      self.system().report(report);
+      reportEnd(child, pid, actual, restarted);
     }
     if (RestartRule.needsStandby(child.policy(), reason)) {
       downChildren().add(keyOf(child), pid, reason);
     }
     return switch (decision.verdict()) {
-      case RESTART -> restart(child);
+      // Many such restarts could exceed the limit before the first is cancelled.
+      case RESTART -> restart(child, !new TakenNames(self).seemsTaken(child));
       case STANDS_BY -> {
         standBy(child, winner(reason));
         yield endOf(decision);
@@ -432,8 +468,8 @@ record Supervision(
   // Restarts
 
   /** Restarts a child and, depending on the strategy, its siblings. */
-  Optional<ExitReason> restart(Child child) {
-    if (!children.mayRestart(self.system().ticker().nowNanos(), config.limit())) {
+  Optional<ExitReason> restart(Child child, boolean counts) {
+    if (counts && !children.mayRestart(child, self.system().ticker().nowNanos(), config.limit())) {
       self.system().report(new SupervisorReport.GaveUp(self.pid(), child.id(), config.limit()));
       children.remove(child);
       return Optional.of(new ExitReason.Shutdown("reached the restart limit"));
@@ -441,7 +477,7 @@ record Supervision(
     child.restarted();
     children.restarts(child);
     if (config.independent()) {
-      startAsync(child);
+      startAsync(child, true, () -> {});
     } else {
       restartGroup(
           RestartRule.Plan.of(
@@ -457,14 +493,30 @@ record Supervision(
     plan.stopped().forEach(stopper::stop);
     plan.forgotten().forEach(children::remove);
     for (Child child : plan.started()) {
-      StartResult<?> result = startNow(child);
-      recordStart(child, result);
-      Optional<ExitReason> failure = failureOf(child, result);
+      Optional<ExitReason> failure = startInOrder(child, true);
       if (failure.isPresent()) {
         restartFailed(child, failure.get());
         return;
       }
     }
+  }
+
+  /** Treats a restart that has found its global name taken as a lost conflict. False for others. */
+  private boolean yieldName(Child child, StartResult<?> result) {
+    ExitReason conflict = new TakenNames(self).conflict(child, result).orElse(null);
+    if (conflict == null) {
+      return false;
+    }
+    Pid attempt = child.pid().orElseThrow();
+    children.removePid(attempt);
+    children.cancelRestart(child);
+    child.down();
+    child.giveUpRestarting();
+    if (applyRule(child, child.former().orElse(attempt), conflict, conflict).isPresent()) {
+      // Significant siblings may be about to start.
+      self.send(self.pid(), new Op.CheckShutdown(child));
+    }
+    return true;
   }
 
   /** Retries through the mailbox, so that requests are served between attempts. */

@@ -2,8 +2,8 @@ package io.roster.core.supervisor;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.process.ExitOrigin;
 import io.roster.core.process.ProcessContext;
-import io.roster.core.process.StartResult;
 import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
@@ -27,6 +27,7 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
 
   private final SupervisorConfig config;
   private final List<ChildSpec> specs;
+  private final boolean isRestart = RestartScope.isActive();
 
   SupervisorServer(SupervisorConfig config, List<ChildSpec> specs) {
     this.config = config;
@@ -36,13 +37,12 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
   @Override
   public Init<Supervision> init(ProcessContext self) {
     self.trapExits(true);
+    ExitOrigin.reportTo(self);
     Supervision state = Supervision.of(config, self);
     for (ChildSpec spec : specs) {
       var child = new Child(spec);
       state.children().add(child);
-      StartResult<?> result = state.startNow(child);
-      state.recordStart(child, result);
-      Optional<ExitReason> failure = Supervision.failureOf(child, result);
+      Optional<ExitReason> failure = state.startInOrder(child, isRestart);
       if (failure.isPresent()) {
         state.stopper().stopSequentially();
         return Init.stop(
@@ -75,12 +75,17 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
           end = state.startCompleted(child, turn, result);
       case Op.TryAgain(Child child, long turn) -> {
         if (child.turn() == turn && state.children().holds(child)) {
-          end = state.restart(child);
+          end = state.restart(child, true);
         }
       }
       case Op.CheckName(Child child, long turn) -> {
         if (child.turn() == turn) {
           end = state.checkName(child);
+        }
+      }
+      case Op.CheckShutdown(Child child) -> {
+        if (config.autoShutdown().isDue(child.policy(), state.children().isSignificantLeft())) {
+          end = Optional.of(ExitReason.shutdown());
         }
       }
       case Op.TakeoverEnded() -> state.takeoverEnded();
@@ -106,6 +111,10 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
               state);
       case ServerSignal.Down down -> Next.proceed(state);
       case ServerSignal.IdleTimeout idleTimeout -> Next.proceed(state);
+      case ServerSignal.Stray(ExitOrigin.Foreign(Pid pid)) -> {
+        state.children().byPid(pid).ifPresent(Child::markForeignExit);
+        yield Next.proceed(state);
+      }
       case ServerSignal.Stray stray -> Next.unhandled(state);
     };
   }

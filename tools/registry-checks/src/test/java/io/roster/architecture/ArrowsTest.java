@@ -299,6 +299,7 @@ class ArrowsTest {
               "supervisor",
               apiAnd(
                   "internal.hook",
+                  "internal.named",
                   "internal.pace",
                   "internal.process",
                   "internal.supervisor",

@@ -163,6 +163,7 @@ final class Exits {
     system.processes.remove(pid, cell);
     cell.stopAlarm();
     if (hasRelations) {
+      ExitOrigin.onExit(cell, relations, reason);
       relations.links().forEach((other, present) -> breakLink(pid, other, reason, pending));
       relations.watchers().forEach((key, watcher) -> notifyWatcher(cell, key, watcher, reason));
       relations.monitors().forEach((ref, target) -> stopWatching(ref, target, pid));
@@ -216,6 +217,9 @@ final class Exits {
   /** Delivers an explicit exit signal. */
   void signal(ProcessCell cell, Pid from, ExitReason reason) {
     boolean own = from.equals(cell.pid());
+    if (!own) {
+      ExitOrigin.onAddressed(cell, reason);
+    }
     if (reason instanceof ExitReason.Killed) {
       terminate(cell, reason);
     } else if (cell.trapsExits()) {
@@ -227,6 +231,7 @@ final class Exits {
 
   void stop(ProcessCell cell, Signal.Stop stop) {
     if (cell.runner() instanceof ReactorRunner) {
+      ExitOrigin.onAddressed(cell, stop.reason());
       cell.offerSystem(stop);
     } else {
       signal(cell, stop.from(), stop.reason());

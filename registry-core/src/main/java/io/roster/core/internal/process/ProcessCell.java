@@ -540,11 +540,12 @@ final class ProcessCell implements Schedulable {
   void monitorFired(Ref ref, ExitReason reason) {
     boolean queued;
     synchronized (this) {
-      MonitorTarget watched = relations == null ? null : relations.monitors().remove(ref);
-      queued =
-          watched != null
-              && mailbox.offer(new Signal.Down(ref, watched.object(), reason))
-                  == Mailbox.Offer.TAKEN;
+      if (relations == null
+          || !(relations.monitors().remove(ref) instanceof MonitorTarget watched)) {
+        return;
+      }
+      ExitOrigin.onSeen(relations, reason);
+      queued = mailbox.offer(new Signal.Down(ref, watched.object(), reason)) == Mailbox.Offer.TAKEN;
     }
     if (queued) {
       wake(false);
@@ -557,6 +558,7 @@ final class ProcessCell implements Schedulable {
       if (relations == null || relations.links().remove(other) == null) {
         return false;
       }
+      ExitOrigin.onSeen(relations, reason);
       if (!trapsExits) {
         return true;
       }

@@ -34,6 +34,8 @@ final class Relations {
   /** Stored here and not in the cell because few processes have a label. */
   private @Nullable Object label;
 
+  private @Nullable ExitOrigin origin;
+
   /** A monitor on this process. {@code watcher} is null if it is remote. */
   record Watcher(@Nullable ProcessCell watcher, Destination object, boolean isCall) {}
 
@@ -76,6 +78,17 @@ final class Relations {
 
   void setLabel(Object label) {
     this.label = label;
+  }
+
+  boolean hasOrigin() {
+    return origin != null;
+  }
+
+  ExitOrigin origin() {
+    if (origin == null) {
+      origin = new ExitOrigin();
+    }
+    return origin;
   }
 
   void addLink(Pid other) {

@@ -99,7 +99,13 @@ public final class SignalGateway {
 
   /** Ends a local process with {@code reason}, even if it traps exits. */
   public void terminate(Pid pid, ExitReason reason) {
-    system.find(pid).ifPresent(cell -> system.exits.terminate(cell, reason));
+    system
+        .find(pid)
+        .ifPresent(
+            cell -> {
+              ExitOrigin.onAddressed(cell, reason);
+              system.exits.terminate(cell, reason);
+            });
   }
 
   /** The request that waits for a reply to {@code alias}. */

@@ -6,6 +6,7 @@ import com.google.common.collect.ImmutableSortedSet;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.quorum.internal.protocol.TenureStatus;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
@@ -63,6 +64,7 @@ public final class Tenure {
   public static Tenure create(ProcessSystem system, SortedSet<NodeName> voters) {
     var tenure = system.extension(Tenure.class, () -> new Tenure(system, voters));
     checkState(tenure.voters.equals(voters), "invariant: the tenure was used before this call");
+    NodeCondition.of(system).requireQuorum(tenure::isHeld);
     return tenure;
   }
 

@@ -1,0 +1,178 @@
+package io.roster.junit;
+
+import static io.roster.core.supervisor.ChildInfo.Status.DOWN;
+import static io.roster.core.supervisor.ChildInfo.Status.RUNNING;
+import static io.roster.junit.Scripted.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.process.PlainProcess;
+import io.roster.core.process.ProcessBody;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.signal.ExitReason;
+import io.roster.core.supervisor.ChildInfo;
+import io.roster.core.supervisor.ChildSpec;
+import io.roster.core.supervisor.DynamicSupervisor;
+import io.roster.core.supervisor.Supervisor;
+import io.roster.core.supervisor.SupervisorRef;
+import io.roster.node.RosterNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Supervised children meet leaves, conflicts, lost quorums and takeovers. */
+@Timeout(180)
+class ClusterSupervisionTest {
+
+  private final Queue<String> starts = new ConcurrentLinkedQueue<>();
+
+  @Test
+  void a_leave_restarts_linked_children_only_on_other_nodes() {
+    try (var cluster = TestCluster.start(2)) {
+      RosterNode a = cluster.node("a");
+      RosterNode b = cluster.node("b");
+      var staying = supervise(a, child("staying").named(a.names().via("gateway")).standingBy());
+      var leaving = supervise(b, child("leaving"));
+      Pid server = b.system().spawn(ProcessContext::receive);
+      run(a, staying, self -> self.link(server));
+      run(b, leaving, self -> self.link(server));
+
+      cluster.leave("b");
+
+      awaitStatus(staying, RUNNING);
+      assertThat(starts).containsExactly("staying", "leaving", "staying");
+    }
+  }
+
+  @Test
+  void a_heal_keeps_the_losers_down_and_restarts_the_children_linked_to_them() {
+    try (var cluster = TestCluster.start(2)) {
+      cluster.split("b");
+      var owners = cluster.nodes().stream().map(it -> supervise(it, child("owner"))).toList();
+      var linked = cluster.nodes().stream().map(it -> supervise(it, child("linked"))).toList();
+      for (int i = 0; i < 2; i++) {
+        RosterNode node = cluster.nodes().get(i);
+        Pid owner = pidOf(owners.get(i));
+        run(node, owners.get(i), _ -> node.locks().lock("lock", TIMEOUT).orElseThrow());
+        run(node, linked.get(i), self -> self.link(owner));
+      }
+      starts.clear();
+
+      cluster.heal();
+
+      linked.forEach(it -> awaitStatus(it, RUNNING));
+      assertThat(owners)
+          .map(ClusterSupervisionTest::statusOf)
+          .containsExactlyInAnyOrder(RUNNING, DOWN);
+      assertThat(starts).containsExactly("linked");
+    }
+  }
+
+  @Test
+  void a_lost_quorum_restarts_linked_children_only_in_the_majority() {
+    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true))) {
+      RosterNode a = cluster.node("a");
+      RosterNode c = cluster.node("c");
+      var majority = supervise(a, child("majority"));
+      var minority = supervise(c, child("minority"));
+      Pid early = c.system().spawn(ProcessContext::receive);
+      Pid owner = c.system().spawn(ProcessContext::receive);
+      c.names().register("owner", owner);
+      run(a, majority, self -> self.link(early));
+      run(c, minority, self -> self.link(owner));
+      cluster.settle();
+
+      // No signal crosses a split, so this stands for a loss beside a working link.
+      c.system().exit(early, new ExitReason.QuorumLost("default"));
+      cluster.split("c");
+
+      awaitStatus(minority, DOWN);
+      awaitStatus(majority, RUNNING);
+      assertThat(starts).containsExactly("majority", "minority", "majority");
+    }
+  }
+
+  @Test
+  void sessions_that_were_taken_over_crash_without_ending_the_others() {
+    try (var cluster = TestCluster.start(2)) {
+      RosterNode a = cluster.node("a");
+      RosterNode b = cluster.node("b");
+      var sessions = a.system().start(DynamicSupervisor.create());
+      List<Pid> all =
+          IntStream.range(0, 20)
+              .mapToObj(
+                  i ->
+                      sessions
+                          .startChild(child("user").named(a.names().via("user/" + i)))
+                          .orElseThrow())
+              .toList();
+      a.names().unregister("user/0", all.getFirst());
+      assertThat(cluster.client("b").lease(Duration.ofMinutes(1)).register("user/0", Map.of()))
+          .isTrue();
+      for (int i = 1; i < 10; i++) {
+        b.names().reRegister("user/" + i, b.system().spawn(ProcessContext::receive));
+      }
+      cluster.settle();
+
+      a.system().suspend(sessions.pid().orElseThrow()); // so that the restarts overlap
+      all.subList(0, 10).forEach(it -> a.system().exit(it, ExitReason.killed()));
+      a.system().resume(sessions.pid().orElseThrow());
+
+      await().atMost(TIMEOUT).until(() -> sessions.children().size() == 10);
+      assertThat(sessions.children())
+          .map(it -> it.pid().orElseThrow())
+          .isEqualTo(all.subList(10, 20));
+      assertThat(b.names().count("user/")).isEqualTo(20);
+    }
+  }
+
+  /** Runs the code that it receives. */
+  private ChildSpec child(String id) {
+    ProcessBody body =
+        self -> {
+          while (true) {
+            self.receive(ProcessBody.class).run(self);
+          }
+        };
+    return ChildSpec.worker(
+        id,
+        () -> {
+          starts.add(id);
+          return PlainProcess.of(body);
+        });
+  }
+
+  private static SupervisorRef supervise(RosterNode node, ChildSpec child) {
+    return node.system().start(Supervisor.oneForOne(child));
+  }
+
+  private static void run(RosterNode node, SupervisorRef supervisor, ProcessBody step) {
+    var done = new CompletableFuture<Boolean>();
+    ProcessBody reporting =
+        self -> {
+          step.run(self);
+          done.complete(true);
+        };
+    node.system().send(pidOf(supervisor), reporting);
+    assertThat(done).succeedsWithin(TIMEOUT);
+  }
+
+  private static Pid pidOf(SupervisorRef supervisor) {
+    return supervisor.children().getFirst().pid().orElseThrow();
+  }
+
+  private static ChildInfo.Status statusOf(SupervisorRef supervisor) {
+    return supervisor.children().getFirst().status();
+  }
+
+  private static void awaitStatus(SupervisorRef supervisor, ChildInfo.Status expected) {
+    await().atMost(TIMEOUT).until(() -> statusOf(supervisor) == expected);
+  }
+}
