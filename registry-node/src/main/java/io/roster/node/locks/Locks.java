@@ -100,7 +100,7 @@ public final class Locks {
 
   /**
    * Takes the lock, waiting at most {@code timeout} behind those who came earlier. Zero means
-   * {@link #tryLock}.
+   * {@link #tryLock}. A caller that repeats its wait within two seconds keeps its place.
    */
   public LockResult<HeldLock> lock(String name, Duration timeout) {
     var wanted =
@@ -203,6 +203,7 @@ public final class Locks {
     long id =
         lines.join(
             wanted.name(),
+            wanted.owner(),
             describe(wanted),
             () -> {
               hasTurn.set(true);
@@ -221,6 +222,7 @@ public final class Locks {
         if (hasTurn.getAndSet(false)) {
           result = attempt(wanted, left);
           if (result instanceof LockResult.Acquired
+              || deadline - System.nanoTime() <= 0
               || (result instanceof LockResult.Unavailable && lacksRoom(wanted))) {
             return result;
           }
@@ -232,7 +234,7 @@ public final class Locks {
       }
       return result;
     } finally {
-      lines.quit(id);
+      lines.quit(id, !(result instanceof LockResult.Acquired));
       alarms.remove(alarm);
     }
   }
@@ -285,6 +287,7 @@ public final class Locks {
     }
     holder.granted(claim.get().epoch(), onRelease);
     held.add(wanted, holder);
+    lines.served(wanted.name(), wanted.owner());
     if (held.refuses(wanted)) {
       return new LockResult.Unavailable<>(STOPPING);
     }

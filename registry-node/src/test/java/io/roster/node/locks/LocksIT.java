@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.HashMultimap;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
@@ -28,6 +29,8 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LocksIT {
 
@@ -117,6 +120,45 @@ class LocksIT {
     }
     await().atMost(TIMEOUT).until(() -> order.size() == 7);
     awaitLine.accept(0);
+  }
+
+  @ParameterizedTest(name = "in a process: {0}")
+  @ValueSource(booleans = {false, true})
+  void a_caller_that_repeats_its_wait_keeps_its_place(boolean isProcess) {
+    var name = new ProcessName(Claim.LOCK_PREFIX + "l");
+    var line = LineHost.of(a.system()).table;
+    var first = onA.tryLock("l").orElseThrow();
+    var done = new CompletableFuture<Boolean>();
+    Runnable repeat =
+        () -> {
+          for (int i = 0; !done.isDone(); i++) {
+            Thread.currentThread().setName("wait " + i);
+            var _ = onB.withLock("l", Duration.ofMillis(50), _ -> done.complete(true));
+          }
+        };
+    if (isProcess) {
+      b.system().spawn(_ -> repeat.run());
+    } else {
+      Thread.startVirtualThread(repeat);
+    }
+    var waitsByTicket = HashMultimap.<Long, Long>create();
+
+    try {
+      await()
+          .pollInterval(Duration.ofMillis(5))
+          .atMost(TIMEOUT)
+          .until(
+              () -> {
+                line.inOrder(name)
+                    .forEach(it -> waitsByTicket.put(it.waiter().ticket(), it.waiter().id()));
+                return waitsByTicket.size() > waitsByTicket.keySet().size();
+              });
+      first.close();
+
+      assertThat(done).succeedsWithin(TIMEOUT);
+    } finally {
+      done.complete(false);
+    }
   }
 
   @Test

@@ -148,7 +148,7 @@ final class NameWaits {
     void join() {
       if (!isInLine) {
         isInLine = true;
-        toLines(new LineInput.Join(ticket, name, key.shown(), true));
+        toLines(new LineInput.Join(ticket, name, key.shown(), true, key));
       }
     }
 

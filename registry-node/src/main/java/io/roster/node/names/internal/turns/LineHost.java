@@ -79,17 +79,24 @@ public final class LineHost {
   }
 
   /** Adds a process or thread, and returns its id. {@code onTurn} must not block. */
-  public long join(ProcessName name, String who, Runnable onTurn) {
+  public long join(ProcessName name, Object caller, String who, Runnable onTurn) {
     long id = lastId.decrementAndGet();
     callers.put(id, onTurn);
-    send(new LineInput.Join(id, name, who, false));
+    send(new LineInput.Join(id, name, who, false, caller));
     return id;
   }
 
   /** Ends what {@link #join} began. */
-  public void quit(long id) {
+  public void quit(long id, boolean mayReturn) {
     callers.remove(id);
-    send(new LineInput.Quit(id, false));
+    send(new LineInput.Quit(id, mayReturn));
+  }
+
+  /** Call it after each grant to a process or thread. */
+  public void served(ProcessName name, Object caller) {
+    if (machine.keepsPlaces()) {
+      send(new LineInput.Served(name, caller));
+    }
   }
 
   /** Sets who gets the turns of leases. It must not block. */

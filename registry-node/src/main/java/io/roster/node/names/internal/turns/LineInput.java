@@ -14,13 +14,18 @@ public sealed interface LineInput {
    *
    * @param id differs from that of every other waiter of this node
    * @param who describes a process or thread, or is the shown key of a lease
+   * @param caller is equal in all waits of one process, thread or lease
    */
-  record Join(long id, ProcessName name, String who, boolean isLease) implements LineInput {}
+  record Join(long id, ProcessName name, String who, boolean isLease, Object caller)
+      implements LineInput {}
+
+  /** A process or thread has got the name, perhaps without a wait. That uses up its place. */
+  record Served(ProcessName name, Object caller) implements LineInput {}
 
   /** The attempt in a waiter's turn has failed, and it goes on waiting. */
   record Missed(long id) implements LineInput {}
 
-  /** A wait is over. A lease that {@code mayReturn} gets its place back if it does so soon. */
+  /** A wait is over. A waiter that {@code mayReturn} gets its place back if it does so soon. */
   record Quit(long id, boolean mayReturn) implements LineInput {}
 
   /** The name has another owner, or none. */

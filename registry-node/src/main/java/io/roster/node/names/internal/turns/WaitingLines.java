@@ -56,6 +56,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
   private final NodeId self;
   private final LineTable table;
   private final LinePeers peers = new LinePeers();
+  private final KeptPlaces kept = new KeptPlaces();
   private final Map<Long, Waiter> waiters = new LinkedHashMap<>();
   private final List<LineChange> unsent = new ArrayList<>();
   private final List<LineEffect> effects = new ArrayList<>();
@@ -71,6 +72,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
 
   private static final class Waiter {
     final LineInput.Join request;
+    final KeptPlaces.Place place;
 
     /** What the peers know of it. */
     @Nullable Joined announced;
@@ -78,10 +80,12 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
     /** The start of its attempt, or {@code NEVER} between attempts. */
     long turnNanos = NEVER;
 
+    boolean hasMissed;
     boolean isSkipped;
 
-    Waiter(LineInput.Join request) {
+    Waiter(LineInput.Join request, KeptPlaces.Place place) {
       this.request = request;
+      this.place = place;
     }
   }
 
@@ -95,6 +99,11 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
     return !peers.older().isEmpty();
   }
 
+  /** Whether any process or thread may return to a place. Thread-safe. */
+  boolean keepsPlaces() {
+    return !kept.isEmpty();
+  }
+
   @Override
   public List<LineEffect> handle(LineInput input, long nowNanos) {
     this.nowNanos = nowNanos;
@@ -103,7 +112,8 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
       case LineInput.Missed(long id) ->
           Optional.ofNullable(waiters.get(id)).ifPresent(this::missed);
       case LineInput.Quit(long id, boolean mayReturn) ->
-          Optional.ofNullable(waiters.remove(id)).ifPresent(it -> withdraw(it, mayReturn));
+          Optional.ofNullable(waiters.remove(id)).ifPresent(it -> quit(it, mayReturn));
+      case LineInput.Served(ProcessName name, Object caller) -> kept.remove(name, caller);
       case LineInput.Changed(ProcessName name) -> table.line(name).ifPresent(this::ownerChanged);
       case LineInput.Received(NodeId from, Waiters news) -> receive(from, news);
       case LineInput.LinkUp(NodeId peer, int protocol) -> {
@@ -129,6 +139,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
   public List<LineEffect> tick(long nowNanos) {
     this.nowNanos = nowNanos;
     table.expire(nowNanos);
+    kept.expire(nowNanos);
     while (!timed.isEmpty() && timed.first().reviewNanos <= nowNanos) {
       touched.add(timed.removeFirst());
     }
@@ -139,24 +150,35 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
   @Override
   public long wakeNanos() {
     return Longs.min(
-        flushNanos, table.expiryNanos(), timed.isEmpty() ? NEVER : timed.first().reviewNanos);
+        flushNanos,
+        table.expiryNanos(),
+        kept.expiryNanos(),
+        timed.isEmpty() ? NEVER : timed.first().reviewNanos);
   }
 
   private void enter(LineInput.Join request) {
-    var waiter = new Waiter(request);
+    KeptPlaces.Place place =
+        kept.remove(request.name(), request.caller())
+            .orElseGet(() -> new KeptPlaces.Place(table.ticketFor(request), 0));
+    var waiter = new Waiter(request, place);
     var joined =
-        new Joined(
-            request.id(),
-            request.name(),
-            table.ticketFor(request),
-            request.who(),
-            request.isLease());
+        new Joined(request.id(), request.name(), place.ticket(), request.who(), request.isLease());
     waiters.put(request.id(), waiter);
     if (table.hasRoom()) {
       waiter.announced = joined;
       announce(joined, 0);
     }
     touched.add(table.add(new LinePlace(self, joined)));
+  }
+
+  private void quit(Waiter waiter, boolean mayReturn) {
+    LineInput.Join request = waiter.request;
+    if (mayReturn && !request.isLease() && !waiter.isSkipped) {
+      boolean hadTurn =
+          waiter.turnNanos != NEVER || (waiter.hasMissed && table.owner(request.name()).isEmpty());
+      kept.keep(request, waiter.place, hadTurn, nowNanos);
+    }
+    withdraw(waiter, mayReturn);
   }
 
   private void withdraw(Waiter waiter, boolean mayReturn) {
@@ -182,6 +204,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
       return;
     }
     waiter.turnNanos = NEVER;
+    waiter.hasMissed = true;
     WaitingLine line = table.line(waiter.request.name()).orElseThrow();
     if (line.turns >= PROMPT_TURNS) {
       line.holdNanos =

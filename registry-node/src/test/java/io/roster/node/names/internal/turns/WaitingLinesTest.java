@@ -173,6 +173,69 @@ class WaitingLinesTest {
     assertThat(sent).isEmpty();
   }
 
+  @Test
+  void a_thread_that_repeats_its_wait_within_two_seconds_keeps_its_place() {
+    long id = joinAs("hasty");
+    join(1);
+    for (int i = 0; i < 20; i++) {
+      timeOut(id);
+      now += 2 * SECOND - 1;
+      perform(lines.tick(now));
+      assertThat(isFirst(joinAs("other" + i))).isFalse();
+      id = joinAs("hasty");
+      assertThat(isFirst(id)).isTrue();
+    }
+
+    timeOut(id);
+    now += 2 * SECOND;
+    perform(lines.tick(now));
+
+    assertThat(isFirst(joinAs("hasty"))).isFalse();
+  }
+
+  @Test
+  void a_thread_that_does_not_return_delays_nobody_and_is_forgotten() {
+    timeOut(joinAs("gone"));
+
+    assertThat(round()).isZero();
+    perform(lines.tick(now));
+    assertThat(lines.wakeNanos()).isEqualTo(now + LineTable.RETURN_NANOS);
+    assertNothingIsLeft();
+  }
+
+  @Test
+  void a_grant_without_a_wait_uses_up_the_kept_place() {
+    timeOut(joinAs("hasty"));
+    assertThat(lines.keepsPlaces()).isTrue();
+    handle(new LineInput.Served(NAME, "hasty"));
+    join(1);
+
+    assertThat(isFirst(joinAs("hasty"))).isFalse();
+  }
+
+  @Test
+  void a_thread_goes_to_the_back_when_three_waits_have_ended_in_its_turn() {
+    long id = joinAs("hasty");
+    join(1);
+    setOwner(Optional.empty());
+    for (int i = 0; i < 3; i++) {
+      assertThat(turns).contains(id);
+      timeOut(id);
+      id = joinAs("hasty");
+    }
+
+    assertThat(isFirst(id)).isFalse();
+  }
+
+  @Test
+  void beyond_the_limit_the_oldest_kept_place_is_lost() {
+    IntStream.rangeClosed(0, KeptPlaces.COUNT_MAX).forEach(i -> timeOut(joinAs("t" + i)));
+    join(1);
+
+    assertThat(isFirst(joinAs("t0"))).isFalse();
+    assertThat(isFirst(joinAs("t1"))).isTrue();
+  }
+
   private void assertNothingIsLeft() {
     now += LineTable.RETURN_NANOS;
     perform(lines.tick(now));
@@ -210,7 +273,21 @@ class WaitingLinesTest {
   }
 
   private void join(long id) {
-    handle(new LineInput.Join(id, NAME, "local" + id, true));
+    handle(new LineInput.Join(id, NAME, "local" + id, true, id));
+  }
+
+  /** The description of a thread can change between its waits. */
+  private long joinAs(String thread) {
+    handle(new LineInput.Join(++lastId, NAME, "thread" + lastId, false, thread));
+    return lastId;
+  }
+
+  private void timeOut(long id) {
+    handle(new LineInput.Quit(id, true));
+  }
+
+  private boolean isFirst(long id) {
+    return table.inOrder(NAME).findFirst().orElseThrow().waiter().id() == id;
   }
 
   private void setOwner(Optional<Pid> next) {
