@@ -185,13 +185,16 @@ final class NamesPart {
   }
 
   void start() {
-    SickNodes sick = SickNodes.of(system);
-    lines.start(sick);
-    if (quorum.isPresent()) {
-      sick.onChange(
-          () ->
-              host.send(new NamesInput.ForGate(new GateInput.SetAside(sick.isAside(self.name())))));
-    }
+    lines.start();
+    SickNodes.of(system)
+        .onSilent(
+            nodes -> {
+              if (quorum.isPresent()) {
+                host.send(
+                    new NamesInput.ForGate(new GateInput.SetAside(nodes.contains(self.name()))));
+              }
+              lines.send(new LineInput.Aside(nodes));
+            });
     Consumer<NodeId> linkUp = peer -> host.send(new NamesInput.LinkUp(peer));
     transport.onFrames(
         Feature.NAMES, quorum.map(it -> it.start(this::receive)).orElse(this::receive));

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class SickNodes {
 
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private volatile Consumer<Set<NodeName>> onSilent = _ -> {};
   private volatile Set<NodeName> aside = Set.of();
   private volatile Diagnosis diagnosis = Diagnosis.NONE;
   private volatile Runnable onDiagnosis = () -> {};
@@ -65,7 +67,15 @@ public final class SickNodes {
     onDiagnosis = listener;
   }
 
+  /** Sets what gets each change of {@link Diagnosis#silent}. It must not block. */
+  public void onSilent(Consumer<Set<NodeName>> listener) {
+    onSilent = listener;
+  }
+
   public void publish(Diagnosis next) {
+    if (!next.silent().equals(diagnosis.silent())) {
+      onSilent.accept(next.silent());
+    }
     diagnosis = next;
     setAside(next.aside());
     onDiagnosis.run();

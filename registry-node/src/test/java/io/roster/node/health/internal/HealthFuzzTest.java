@@ -20,7 +20,9 @@ class HealthFuzzTest {
   void probes() throws CodecException {
     var node = new NodeName("c");
     var seen = Map.of(node, Set.copyOf(EnumSet.of(Symptom.SLOW_REPLIES, Symptom.NO_UDP)));
-    var opinion = new HealthMessage.Opinion(new TreeMap<>(seen), Set.of(node), Set.of(node), true);
+    var opinion =
+        new HealthMessage.Opinion(
+            new TreeMap<>(seen), Set.of(node), Set.of(node), true, Set.of(node));
     Fuzz.codec(
         List.of(
             encode(new HealthMessage.Ping(ProbePath.CONTROL, -7, "xx", opinion)),

@@ -63,7 +63,7 @@ final class LanHealth {
         lan.simulation.note(() -> self + ": " + next);
         diagnosis = next;
         blamed.addAll(next.sick().keySet());
-        self.node.setAside(next.aside());
+        self.node.setAside(next.aside(), next.silent());
         lan.hosts.forEach(lan.store::review);
       }
     }

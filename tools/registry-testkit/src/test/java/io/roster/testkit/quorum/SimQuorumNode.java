@@ -193,12 +193,16 @@ final class SimQuorumNode {
   }
 
   void setAside(Set<NodeName> aside) {
+    setAside(aside, aside);
+  }
+
+  void setAside(Set<NodeName> aside, Set<NodeName> silent) {
     isAside = aside.contains(id.name());
     if (!voters.isEmpty()) {
-      names.send(new NamesInput.ForGate(new GateInput.SetAside(isAside)));
+      names.send(new NamesInput.ForGate(new GateInput.SetAside(silent.contains(id.name()))));
     }
     clients.send(new ClientLeaseInput.Aside(aside));
-    lines.host.send(new LineInput.Aside(aside));
+    lines.host.send(new LineInput.Aside(silent));
   }
 
   void sendToNames(NamesInput input) {

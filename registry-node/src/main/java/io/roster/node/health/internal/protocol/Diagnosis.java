@@ -10,13 +10,18 @@ import java.util.stream.Collectors;
  * The nodes that a majority of the judges finds sick, and those of them that are set aside.
  *
  * @param dead those that are set aside and do not merely flap, but stay dead
+ * @param silent those that are set aside and do not reply promptly at present
  */
-public record Diagnosis(Map<NodeName, Set<Symptom>> sick, Set<NodeName> aside, Set<NodeName> dead) {
+public record Diagnosis(
+    Map<NodeName, Set<Symptom>> sick,
+    Set<NodeName> aside,
+    Set<NodeName> dead,
+    Set<NodeName> silent) {
 
   public static final Diagnosis NONE = new Diagnosis(Map.of(), Set.of());
 
   public Diagnosis(Map<NodeName, Set<Symptom>> sick, Set<NodeName> aside) {
-    this(sick, aside, Set.of());
+    this(sick, aside, Set.of(), aside);
   }
 
   /** One line for each sick node, for operators. */

@@ -208,7 +208,8 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
     Maps.filterValues(peers, PeerHealth::takesPart)
         .forEach((name, peer) -> seen.put(name, peer.symptoms()));
     seen.values().removeIf(Set::isEmpty);
-    opinion = new Opinion(seen, doubted(), diagnosis.aside(), allowsAside);
+    var answering = Promptness.answering(peers.values(), diagnosis.aside(), now);
+    opinion = new Opinion(seen, doubted(), diagnosis.aside(), allowsAside, answering);
     watchedClosely = chooseWatched();
   }
 
@@ -304,7 +305,14 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
       long since = asideSince.computeIfAbsent(node, _ -> now);
       peer(node).filter(it -> it.staysDead(since, now)).ifPresent(_ -> dead.add(node));
     }
-    return new Diagnosis(counted.sick(), counted.aside(), dead);
+    return new Diagnosis(counted.sick(), counted.aside(), dead, silentOf(counted.aside()));
+  }
+
+  /** Only fresh opinions count, because a node that falls silent hears no later ones. */
+  private Set<NodeName> silentOf(Set<NodeName> aside) {
+    var fresh = new TreeMap<>(Maps.filterValues(heard, it -> now - it.at <= settings.stall()));
+    fresh.put(self, new Heard(opinion, now));
+    return Promptness.silent(aside, jury, Maps.transformValues(fresh, Heard::opinion));
   }
 
   private Jury chooseJury() {

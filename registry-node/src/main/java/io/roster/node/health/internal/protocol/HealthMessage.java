@@ -26,14 +26,16 @@ public sealed interface HealthMessage {
    * @param doubted nodes with late replies, which the other judges should watch closely too
    * @param aside the result of its last count
    * @param allowsAside whether all members take part, and allow that nodes are set aside
+   * @param answering nodes that are accused or set aside, but reply promptly at present
    */
   record Opinion(
       Map<NodeName, Set<Symptom>> seen,
       Set<NodeName> doubted,
       Set<NodeName> aside,
-      boolean allowsAside) {
+      boolean allowsAside,
+      Set<NodeName> answering) {
 
-    static final Opinion NONE = new Opinion(Map.of(), Set.of(), Set.of(), true);
+    static final Opinion NONE = new Opinion(Map.of(), Set.of(), Set.of(), true, Set.of());
 
     Set<Symptom> of(NodeName node) {
       return seen.getOrDefault(node, Set.of());

@@ -28,6 +28,7 @@ final class PeerHealth {
    */
   record Norm(long limit, long lateness, long traffic, boolean isReplying) {}
 
+  final Promptness promptness;
   final RoundTrips control;
   final RoundTrips data;
   final RoundTrips store;
@@ -69,6 +70,7 @@ final class PeerHealth {
     data = new RoundTrips(times, now);
     store = new RoundTrips(times, now);
     traffic = new LinkTraffic(times.slow(), now);
+    promptness = new Promptness(times, now);
     outages = new Outages(times);
     stalls = new Outages(times);
     warmAt = now + times.memory();
@@ -79,6 +81,9 @@ final class PeerHealth {
   }
 
   void update(Member next, long now) {
+    if (!isUp()) {
+      promptness.wasDead(now);
+    }
     if (isAlive()) {
       aliveUntil = now;
     }
@@ -110,6 +115,7 @@ final class PeerHealth {
   /** A start ends soon after Hazelcast and the links work at both ends. */
   void onReply(long took, long now) {
     distance = Math.min(distance, took);
+    promptness.waited(control.waited(now), now);
     if (member.metadata().arbiterReady() && !awaitsStore) {
       warmAt = Math.min(warmAt, now + times.slow());
     }

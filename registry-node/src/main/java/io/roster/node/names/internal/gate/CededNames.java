@@ -7,8 +7,9 @@ import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 
 /**
- * The names that other nodes have had or wanted since this one was set aside. It stops asking for
- * them, because each question makes the others wait for its reply. A refusal is always safe.
+ * The names that other nodes have had or wanted since this one was set aside. Until it replies
+ * promptly again, it stops asking for them, because each question makes the others wait for its
+ * reply. A refusal is always safe.
  */
 final class CededNames {
   static final String REASON = "this node is sick and set aside, and leaves the name to the others";

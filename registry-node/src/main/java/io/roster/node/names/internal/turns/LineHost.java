@@ -11,7 +11,6 @@ import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.node.common.internal.SharedWrites;
-import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.wire.NamesCodec;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -51,13 +50,12 @@ public final class LineHost {
         });
   }
 
-  public void start(SickNodes sick) {
+  public void start() {
     Consumer<NodeId> linkUp =
         peer -> send(new LineInput.LinkUp(peer, transport.protocol(peer.name())));
     transport.onLinks(
         Transport.LinkListener.of(linkUp, peer -> send(new LineInput.LinkDown(peer))));
     transport.peers().forEach(linkUp);
-    sick.onChange(() -> send(new LineInput.Aside(sick.aside())));
   }
 
   public void send(LineInput input) {

@@ -37,6 +37,6 @@ public sealed interface LineInput {
 
   record LinkDown(NodeId peer) implements LineInput {}
 
-  /** All nodes that are set aside. */
+  /** All nodes that are set aside and do not reply promptly. */
   record Aside(Set<NodeName> nodes) implements LineInput {}
 }

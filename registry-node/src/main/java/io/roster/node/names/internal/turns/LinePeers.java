@@ -13,7 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * The linked nodes, and whose waiters this node lets go first.
  *
  * <p>A node that lets a turn pass is passed over with all its waiters until it replies. If that
- * happens again, it is also passed over for a time that doubles. Its waiters can still compete.
+ * happens again before it has taken a turn, it is also passed over for a time that doubles. Its
+ * waiters can still compete.
  */
 final class LinePeers {
 
@@ -50,6 +51,7 @@ final class LinePeers {
   }
 
   void setAside(Set<NodeName> nodes) {
+    current.keySet().stream().filter(it -> aside.contains(it.name())).forEach(this::pardon);
     aside = nodes;
   }
 
@@ -79,6 +81,11 @@ final class LinePeers {
         peer.lapses == 1
             ? nowNanos
             : nowNanos + Doubling.delay(FIRST_PENALTY_NANOS, PENALTY_NANOS_MAX, peer.lapses - 2);
+  }
+
+  /** Its next lapse counts as the first. */
+  void pardon(NodeId node) {
+    Objects.requireNonNull(current.get(node)).heededNanos = Long.MIN_VALUE;
   }
 
   void replied(NodeId node) {

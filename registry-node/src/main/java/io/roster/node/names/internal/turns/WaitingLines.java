@@ -217,12 +217,15 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
     flush();
     Optional<NodeId> owner = table.owner(line.name).map(Pid::node);
     LinePlace head = line.head;
-    // Another node's second may have ended first. Without this, ours would never end.
-    if (head != null
-        && !head.node().equals(self)
-        && line.offeredNanos < nowNanos - SILENCE_NANOS / 2
-        && !owner.equals(Optional.of(head.node()))) {
-      skip(head);
+    if (head != null && !head.node().equals(self) && line.offeredNanos != NEVER) {
+      boolean isLate = line.offeredNanos < nowNanos - SILENCE_NANOS / 2;
+      boolean hasWon = owner.equals(Optional.of(head.node()));
+      if (isLate && !hasWon) {
+        // Another node's second may have ended first. Without this, ours would never end.
+        skip(head);
+      } else if (!isLate && owner.isPresent() && (hasWon || head.waiter().isLease())) {
+        peers.pardon(head.node()); // the host of a lease can be any node
+      }
     }
     line.offeredNanos = NEVER;
     line.holdNanos = Long.MIN_VALUE;

@@ -18,7 +18,7 @@ public sealed interface GateInput {
 
   record Ended() implements GateInput {}
 
-  /** Whether this node knows that it is set aside. */
+  /** Whether this node knows that it is set aside and does not reply promptly. */
   record SetAside(boolean isAside) implements GateInput {}
 
   record Asked(NodeId by, List<QuorumMessage.Question> questions) implements GateInput {}

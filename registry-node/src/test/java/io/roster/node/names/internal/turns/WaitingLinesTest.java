@@ -66,6 +66,27 @@ class WaitingLinesTest {
   }
 
   @Test
+  void a_node_that_takes_a_turn_between_its_pauses_has_its_places_after_each() {
+    for (int pause = 0; pause < 4; pause++) {
+      peerHas(3);
+      assertThat(round()).isEqualTo(SECOND);
+      peerHas(3);
+      setOwner(Optional.empty());
+      setOwner(Optional.of(new Pid(PEER, 1)));
+    }
+  }
+
+  @Test
+  void a_node_that_the_judges_hear_again_has_its_places_at_once() {
+    for (int pause = 0; pause < 4; pause++) {
+      peerHas(3);
+      assertThat(round()).isEqualTo(SECOND);
+      handle(new LineInput.Aside(Set.of(PEER.name())));
+      handle(new LineInput.Aside(Set.of()));
+    }
+  }
+
+  @Test
   void the_waiters_of_a_node_that_is_set_aside_or_gone_cost_nothing() {
     peerHas(300);
     handle(new LineInput.Aside(Set.of(PEER.name())));
