@@ -30,6 +30,7 @@ import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.LeasedNames;
+import io.roster.node.names.internal.LockOwners;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
@@ -160,6 +161,7 @@ final class NamesPart {
     budget.watch(replica.table);
     lines = new LineHost(transport, new LineTable(replica::whereis), part, writes);
     table.followWaiters(lines.table::hasLine);
+    table.followLocks(LockOwners.of(system), options.loserGrace());
     tenure = Tenure.of(system);
     gate = StartGate.of(system);
     searchPart = Part.start(system, "lookups");

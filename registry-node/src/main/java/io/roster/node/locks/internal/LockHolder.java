@@ -11,6 +11,7 @@ import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
+import io.roster.node.names.internal.LockOwners;
 import io.roster.node.quorum.internal.Tenure;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -67,6 +68,8 @@ public final class LockHolder {
   }
 
   private void tieTo(Pid owner) {
+    var owners = LockOwners.of(system);
+    owners.add(pid, owner);
     ExitHook release = (_, _) -> release();
     if (!system.onExit(owner, release)) {
       release();
@@ -74,6 +77,7 @@ public final class LockHolder {
     system.whenExited(
         pid,
         reason -> {
+          owners.remove(pid);
           system.removeOnExit(owner, release);
           if (isReleased || token == 0) {
             return;

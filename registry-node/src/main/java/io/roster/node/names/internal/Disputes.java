@@ -1,13 +1,16 @@
 package io.roster.node.names.internal;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.common.internal.EndedShare;
 import io.roster.node.common.internal.RecentMap;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.internal.Claimants.Fate;
 import io.roster.node.names.internal.NamesMessage.Dispute;
 import io.roster.node.names.internal.NamesMessage.Verdict;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -25,12 +28,19 @@ import java.util.Set;
  * node to confirm its claim. The winner raises its epoch above the loser's and writes it to the
  * store. The loser drops its claim, then notifies its peers, then its process.
  *
- * <p>If the resolvers of the two nodes disagree, the older claim wins after a timeout.
+ * <p>A claim is confirmed only if it is the best of all sides ({@link Arrivals}). One that wins by
+ * its age also waits until its owner has survived its other conflicts ({@link Claimants}).
+ *
+ * <p>After a timeout nothing waits any longer, and the older claim wins even if the resolvers of
+ * the two nodes disagree.
  */
 final class Disputes {
 
   private static final long RETRY_NANOS = 500_000_000L;
   private static final long RETIRE_NANOS = 500_000_000L;
+
+  /** A rival that ends sooner is usually a former owner, whose release was on its way. */
+  private static final long OVERLAP_NANOS = 100_000_000L;
 
   /** More open contests would wait longer than it takes to repeat them. */
   private static final int CONTESTED_MAX = 2_000;
@@ -40,6 +50,11 @@ final class Disputes {
 
   private final TableState state;
   private final StoreSync store;
+  private final Arrivals arrivals;
+  private final CycleSearch cycles;
+
+  /** The steps that wait for the fate of a local owner: at most one for each losing claim. */
+  private final Map<Pid, Map<RegistrationId, Runnable>> deferred = new LinkedHashMap<>();
 
   /** When each losing local claim was contested, oldest first. */
   private final SequencedMap<ProcessName, Long> contested = new LinkedHashMap<>();
@@ -57,7 +72,9 @@ final class Disputes {
 
   private long progressNanos;
 
-  Disputes(TableState state, StoreSync store) {
+  Disputes(TableState state, StoreSync store, Arrivals arrivals) {
+    this.arrivals = arrivals;
+    cycles = new CycleSearch(state, arrivals);
     progressNanos = state.nowNanos - TIMEOUT_NANOS;
     this.state = state;
     this.store = store;
@@ -68,11 +85,14 @@ final class Disputes {
   }
 
   boolean isIdle() {
-    return contested.isEmpty() && waiting.isEmpty() && retiringNanos.isEmpty();
+    return contested.isEmpty()
+        && waiting.isEmpty()
+        && retiringNanos.isEmpty()
+        && deferred.isEmpty();
   }
 
   /** Checks the local claim for a conflict after the claims to {@code name} have changed. */
-  void review(ProcessName name) {
+  private void review(ProcessName name) {
     review(name, false);
   }
 
@@ -82,17 +102,24 @@ final class Disputes {
     if (mine.isPresent() && isReplaced(mine.get(), claims)) {
       // Wait, so that other nodes receive the successor before this claim is dropped.
       retiringNanos.putIfAbsent(name, state.nowNanos + RETIRE_NANOS);
+      state.claimants.settled(name);
       return;
     }
     retiringNanos.remove(name);
     if (mine.isEmpty() || claims.size() < 2) {
       contested.remove(name);
-      conflictSinceNanos.remove(name);
+      Long since = conflictSinceNanos.remove(name);
+      if (mine.isPresent() && since != null && state.nowNanos - since >= OVERLAP_NANOS) {
+        store.writeBack(name); // the rival may have ended with the store's record
+      }
+      state.claimants.settled(name);
       return;
     }
     conflictSinceNanos.putIfAbsent(name, state.nowNanos);
     var winner = winner(name, claims);
-    if (winner.isPresent() && winner.get().equals(mine.get())) {
+    boolean isAhead = winner.equals(mine);
+    state.claimants.rivalled(mine.get(), isAhead);
+    if (isAhead) {
       contested.remove(name);
       return;
     }
@@ -100,8 +127,13 @@ final class Disputes {
     if (contested.containsKey(name)) {
       return;
     }
-    if (contested.size() >= state.limits.of(CONTESTED_MAX, 1)) {
+    if (!mayContest()) {
       waiting.add(name);
+      return;
+    }
+    if (fate(mine.get()) == Fate.IN_DOUBT) {
+      // Locks decide first.
+      defer(mine.get(), mine.get().id(), () -> review(name));
       return;
     }
     contested.put(name, state.nowNanos);
@@ -111,11 +143,44 @@ final class Disputes {
     }
   }
 
-  /** Contests the claims that have waited for room. */
+  private boolean mayContest() {
+    return !arrivals.isWaiting() && contested.size() < state.limits.of(CONTESTED_MAX, 1);
+  }
+
+  /** Reviews the names that have changed, and then continues what has waited. */
   void proceed() {
-    while (!waiting.isEmpty() && contested.size() < state.limits.of(CONTESTED_MAX, 1)) {
-      review(waiting.removeFirst(), true);
+    if (arrivals.endIfDue(!waiting.isEmpty() || !deferred.isEmpty())) {
+      state.claimants.changed.addAll(deferred.keySet());
     }
+    while (true) {
+      if (!state.changed.isEmpty()) {
+        review(state.changed.removeFirst());
+      } else if (!state.claimants.changed.isEmpty()) {
+        resume(state.claimants.changed.removeFirst());
+      } else if (!waiting.isEmpty() && mayContest()) {
+        review(waiting.removeFirst(), true);
+      } else {
+        return;
+      }
+    }
+  }
+
+  private void defer(Claim mine, RegistrationId losing, Runnable step) {
+    deferred.computeIfAbsent(mine.owner(), _ -> new LinkedHashMap<>()).put(losing, step);
+  }
+
+  private void resume(Pid owner) {
+    Map<RegistrationId, Runnable> steps = deferred.remove(owner);
+    if (steps != null) {
+      steps.values().forEach(Runnable::run);
+    }
+  }
+
+  /** The fate of the claim's owner, as far as it matters for this claim. */
+  private Fate fate(Claim mine) {
+    Fate fate =
+        state.index.isByAge(mine.name()) ? state.claimants.fate(mine.owner()) : Fate.SURVIVES;
+    return fate != Fate.STOPS && hasTimedOut(mine.name()) ? Fate.SURVIVES : fate;
   }
 
   /** Repeats the requests to a peer that may have ignored them so far. */
@@ -130,6 +195,10 @@ final class Disputes {
   }
 
   void tick() {
+    if (state.isBusy() && !state.peers.areCurrent()) {
+      progressNanos = state.nowNanos;
+    }
+    breakCycles();
     for (var name : conflictSinceNanos.keySet().stream().takeWhile(this::hasTimedOut).toList()) {
       if (state.index.of(name).stream().anyMatch(this::isReachable)) {
         review(name);
@@ -146,6 +215,18 @@ final class Disputes {
         retiringNanos.remove(entry.getKey());
         state.own.claim(entry.getKey()).ifPresent(this::retire);
       }
+    }
+  }
+
+  /** A large heal first settles the conflicts that need no search. */
+  private void breakCycles() {
+    if (state.isBusy() && state.nowNanos - progressNanos < RETRY_NANOS) {
+      return;
+    }
+    for (ConflictCycles.Reversal it : cycles.step()) {
+      Claim mine = state.own.claim(it.winner().name()).orElseThrow();
+      Claim theirs = it.loser();
+      decide(theirs.owner().node(), new Dispute(theirs, mine.id()), Optional.of(win(mine, theirs)));
     }
   }
 
@@ -168,13 +249,57 @@ final class Disputes {
       decide(from, dispute, mine);
       lose(mine.get(), theirs);
     } else if (winner(theirs.name(), List.of(mine.get(), theirs)).equals(mine)) {
-      if (!hasTimedOut(theirs.name())) {
-        // The peer is about to lose, so the timeout must not make this node lose too.
-        restartTimeout(theirs.name());
-      }
-      decide(from, dispute, Optional.of(win(mine.get(), theirs)));
+      confirm(mine.get(), from, dispute);
     }
     // Otherwise the peer wins. This node sends a Contest when it receives that claim.
+  }
+
+  /** The local claim is better than the peer's. Without a reply, the peer repeats its request. */
+  private void confirm(Claim mine, NodeId peer, Dispute dispute) {
+    Claim theirs = dispute.claim();
+    Fate fate = mine.isFencing(theirs) ? Fate.SURVIVES : fate(mine);
+    if (fate == Fate.STOPS) {
+      noteProgress(mine.name());
+      state.drop(mine);
+      store.release(mine);
+      decide(peer, dispute, Optional.empty());
+    } else if (fate != Fate.SURVIVES) {
+      defer(mine, theirs.id(), () -> contestedAgain(peer, dispute));
+    } else if (hasTimedOut(mine.name())) {
+      decide(peer, dispute, Optional.of(win(mine, theirs)));
+    } else if (arrivals.isWaiting()) {
+      defer(mine, theirs.id(), () -> contestedAgain(peer, dispute));
+    } else if (!losesToThird(mine, theirs) && !mayMissConflicts(mine)) {
+      // The peer is about to lose, so the timeout must not make this node lose too.
+      restartTimeout(mine.name());
+      decide(peer, dispute, Optional.of(win(mine, theirs)));
+    }
+  }
+
+  private void contestedAgain(NodeId peer, Dispute dispute) {
+    state
+        .index
+        .of(dispute.claim().name(), peer)
+        .filter(theirs -> theirs.id().equals(dispute.claim().id()) && isReachable(theirs))
+        .ifPresent(theirs -> contested(peer, new Dispute(theirs, dispute.rival())));
+  }
+
+  /** Whether a reachable node has a claim that is better than these two. */
+  private boolean losesToThird(Claim mine, Claim theirs) {
+    var all = new ArrayList<>(state.index.of(mine.name()));
+    all.removeIf(it -> it.owner().node().equals(theirs.owner().node()) || !isReachable(it));
+    if (all.isEmpty() || hasTimedOut(mine.name())) {
+      return false;
+    }
+    List<Claim> pair = List.of(mine, theirs);
+    all.addAll(pair);
+    return state.index.winner(all).filter(best -> !pair.contains(best)).isPresent();
+  }
+
+  private boolean mayMissConflicts(Claim mine) {
+    return state.index.isByAge(mine.name())
+        && state.claimants.hasSeveralClaims(mine.owner())
+        && !state.peers.areCurrent();
   }
 
   void decided(PeerStream from, Verdict verdict) {
@@ -195,13 +320,18 @@ final class Disputes {
 
   /**
    * While metadata changes, two owners can each win the other's contest. Both raise their epochs,
-   * so if only a higher epoch counts, they cannot both lose.
+   * so if only a higher epoch counts, they cannot both lose. A better claim may also have arrived
+   * since the contest.
    */
   private boolean isOutdated(Claim winner, Claim mine) {
-    return winner.epoch() <= mine.epoch() && !state.index.bothLose(mine, winner);
+    boolean isOvertaken =
+        losesToThird(mine, winner)
+            && state.index.winner(List.of(mine, winner)).equals(Optional.of(winner));
+    return isOvertaken || (winner.epoch() <= mine.epoch() && !state.index.bothLose(mine, winner));
   }
 
   void peerLost(Claim lost, Claim winner) {
+    noteProgress(lost.name());
     state.outbox.effect(new NamesEffect.Resolved(lost, winner));
     var mine = state.own.claim(lost.name());
     if (mine.isPresent() && bothLose(mine.get(), lost)) {
@@ -226,7 +356,7 @@ final class Disputes {
 
   /** A conflict that only waits for its turn in a large heal must not time out. */
   private void noteProgress(ProcessName name) {
-    if (state.isBusy() && !hasTimedOut(name)) {
+    if ((state.isBusy() || !deferred.isEmpty()) && !hasTimedOut(name)) {
       progressNanos = state.nowNanos;
     }
   }

@@ -12,6 +12,7 @@ import io.roster.node.names.internal.NamesMessage.Registered;
 import io.roster.node.names.internal.table.ClaimTable;
 import io.roster.node.names.internal.table.NameSet;
 import io.roster.node.names.internal.table.Reservations;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   private final TableState state;
   private final StoreSync store;
   private final Registrations registrations;
+  private final Arrivals arrivals;
   private final Disputes disputes;
   private final ClaimSweep sweep;
   private final DeltaPace pace;
@@ -65,7 +67,8 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     sweep = new ClaimSweep(state, store);
     pace = new DeltaPace(nowNanos);
     registrations = new Registrations(state, store);
-    disputes = new Disputes(state, store);
+    arrivals = new Arrivals(state);
+    disputes = new Disputes(state, store, arrivals);
     lastTickNanos = nowNanos;
     lastDigestNanos = nowNanos;
   }
@@ -187,6 +190,11 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     state.awaited.hasWaiters = hasWaiters;
   }
 
+  /** An owner that still runs {@code grace} after the loss of a lock has survived that loss. */
+  public void followLocks(LockOwners owners, Duration grace) {
+    state.claimants.followLocks(owners, grace);
+  }
+
   public int localOwnerCount() {
     return state.own.ownerCount();
   }
@@ -211,9 +219,6 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   }
 
   private List<NamesEffect> effects(boolean flush) {
-    while (!state.changed.isEmpty()) {
-      disputes.review(state.changed.removeFirst());
-    }
     disputes.proceed();
     store.proceed();
     if (flush) {
@@ -240,6 +245,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       }
       case NamesInput.Exited(var pid) -> {
         registrations.exited(pid);
+        state.claimants.exited(pid);
         state.own.namesOf(pid).stream()
             .forEach(name -> state.own.claim(name).ifPresent(this::release));
       }
@@ -249,6 +255,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       case NamesInput.Flush() -> state.outbox.hurry();
       case NamesInput.LinkUp(var peer) -> {
         state.peers.linked(peer);
+        arrivals.begin();
         startSync(peer);
       }
       case NamesInput.LinkDown(var peer) -> state.peers.unlinked(peer);
@@ -257,6 +264,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         state.peers.up(node, new PeerStream(node, state, disputes::peerLost));
         state.forgetReplaced(node);
         registrations.memberUp(node);
+        arrivals.memberUp();
         startSync(node);
       }
       case NamesInput.MemberDown(var node) ->
@@ -328,6 +336,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         stream.compare(digest);
         if (digest.answer()) {
           state.outbox.send(from, state.own.digest(false));
+          arrivals.begin();
           disputes.reconnected(from);
         }
       }
@@ -367,6 +376,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   private void runTimers(long nowNanos) {
     state.forgetReplaced();
     registrations.tick();
+    state.claimants.tick();
     disputes.tick();
     state.awaited.releaseAll(store::releaseLater);
     if (nowNanos - lastDigestNanos >= DIGEST_NANOS) {

@@ -51,6 +51,9 @@ final class PeerStream {
   /** Whether the last snapshot lacks parts. A digest may still match, because it omits metadata. */
   private boolean lacksParts;
 
+  /** Whether a digest has arrived on the present link. */
+  private boolean hasDigest;
+
   /** Its parts take effect as they arrive, and so do the changes that follow it. */
   private static final class IncomingSnapshot {
     /** The peer's earlier names that neither a part nor a change has mentioned yet. */
@@ -75,9 +78,14 @@ final class PeerStream {
 
   /** Abandons the transfers of the previous link. */
   void reconnected() {
+    hasDigest = false;
     wanting = false;
     incoming = null;
     unsentParts = Collections.emptyIterator();
+  }
+
+  boolean isCurrent() {
+    return hasDigest && applied >= catchUpTo && !lacksParts;
   }
 
   boolean hasClaims() {
@@ -107,6 +115,7 @@ final class PeerStream {
     if (digest.answer()) {
       unsentParts = Collections.emptyIterator(); // the peer has discarded the earlier parts
     }
+    hasDigest = true;
     firstDigest = Math.min(firstDigest, digest.sequence());
     if (matches(digest)) {
       onComplete();

@@ -84,6 +84,16 @@ final class Peers {
     return up.containsKey(node) && linked.contains(node);
   }
 
+  boolean linksMatchMembers() {
+    return linked.equals(up.keySet());
+  }
+
+  /** Whether no claims of a reachable member are known to be missing. */
+  boolean areCurrent() {
+    return up.entrySet().stream()
+        .allMatch(it -> it.getValue().isCurrent() || !linked.contains(it.getKey()));
+  }
+
   List<NodeId> reachable() {
     return linked.stream().filter(up::containsKey).toList();
   }

@@ -13,6 +13,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -102,6 +103,10 @@ final class StoreSync {
     return state.own.holds(local.name(), local.id()) || taking.contains(local.id());
   }
 
+  void writeBack(ProcessName name) {
+    toWrite.putIfAbsent(name, Set.of());
+  }
+
   void writeBack(ProcessName name, Set<RegistrationId> over) {
     toWrite.put(name, over);
   }
@@ -159,11 +164,7 @@ final class StoreSync {
 
   private void writeBack(Iterator<ClaimRow> rows, int count, Predicate<ProcessName> filter) {
     for (int i = 0; i < count && rows.hasNext(); i++) {
-      rows.next()
-          .claimOf(state.self)
-          .map(Claim::name)
-          .filter(filter)
-          .ifPresent(name -> toWrite.putIfAbsent(name, Set.of()));
+      rows.next().claimOf(state.self).map(Claim::name).filter(filter).ifPresent(this::writeBack);
     }
   }
 
@@ -295,7 +296,9 @@ final class StoreSync {
             && Claim.isLock(claim.name())
             && !isUnbroken.test(current)) {
           // Another process has held the lock since, so this token is stale.
-          state.lose(current, stored);
+          Optional<Claim> rival =
+              state.index.winner(claim.name()).filter(it -> !it.equals(current));
+          state.lose(current, rival.orElse(stored));
           release(claim.name(), claim.id());
         } else if (stored.epoch() > current.epoch()) {
           state.hold(current.withEpoch(stored.epoch()));

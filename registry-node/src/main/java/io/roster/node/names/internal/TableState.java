@@ -30,6 +30,7 @@ final class TableState {
   final Peers peers;
   final ClaimIndex index;
   final AwaitedNames awaited;
+  final Claimants claimants = new Claimants(this);
   final Outbox outbox = new Outbox();
 
   /** Names whose local claim may have gained or lost a rival since the last check. */
@@ -118,6 +119,7 @@ final class TableState {
   void lose(Claim lost, Claim winner) {
     own.lose(lost, winner);
     index.remove(lost);
+    claimants.lost(lost);
     outbox.effect(new NamesEffect.Resolved(lost, winner));
     outbox.afterwards(new NamesEffect.StopLoser(lost, winner));
     outbox.hurry();

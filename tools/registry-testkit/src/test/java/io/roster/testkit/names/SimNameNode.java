@@ -7,8 +7,11 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Host;
 import io.roster.core.naming.Registration;
+import io.roster.node.names.NamesOptions;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
+import io.roster.node.names.internal.LockOwners;
 import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
@@ -44,6 +47,10 @@ final class SimNameNode {
   /** Messages to other peers are dropped. */
   final Set<NodeId> linked = new HashSet<>();
 
+  /** The winner that the owner of each lost claim was notified of. */
+  final Map<RegistrationId, Claim> winners = new HashMap<>();
+
+  long loserExitMillis = 1_000;
   long clockSkewMillis;
   private final NamesSim cluster;
   private final Host<NamesInput, NamesEffect> host;
@@ -55,6 +62,7 @@ final class SimNameNode {
     this.id = id;
     scheduler = new SimScheduler(cluster.simulation);
     table = new NameTable(id, resolver, scheduler.nowNanos());
+    table.followLocks(new LockOwners(), NamesOptions.DEFAULT.loserGrace());
     host = new Host<>(table, scheduler, this::perform);
   }
 
@@ -153,11 +161,11 @@ final class SimNameNode {
         }
       }
       case NamesEffect.Unregistered _, NamesEffect.Displaced _, NamesEffect.OfGate _ -> {}
-      case NamesEffect.StopLoser(var lost, _) -> {
-        assertThat(losers.contains(lost.owner())).as("notified twice").isFalse();
+      case NamesEffect.StopLoser(var lost, var winner) -> {
+        assertThat(winners.put(lost.id(), winner)).as("notified twice").isNull();
         losers.add(lost.owner());
         granted.remove(lost.owner());
-        cluster.after(1_000, () -> kill(lost.owner()));
+        cluster.after(loserExitMillis, () -> kill(lost.owner()));
       }
       case NamesEffect.Resolved conflict -> resolved.add(conflict);
     }

@@ -1,5 +1,6 @@
 package io.roster.node.names.internal.table;
 
+import com.google.common.collect.Streams;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -118,6 +120,19 @@ public final class ClaimIndex {
     return candidates(claims).stream().min(isLock ? HIGHER_TOKEN_FIRST : Claim.OLDER_FIRST);
   }
 
+  /** Whether neither a lock's token nor a user's resolver decides about the name. */
+  public boolean isByAge(ProcessName name) {
+    return !Claim.isLock(name) && resolver.equals(Resolver.KEEP_OLDER);
+  }
+
+  /** The rival claims to each name that has several. Reads the whole table. */
+  public Stream<List<Claim>> conflicts() {
+    return Streams.stream(table.rows())
+        .filter(ClaimRow::mayHaveRivals)
+        .map(row -> candidates(live(row)))
+        .filter(rivals -> rivals.size() > 1);
+  }
+
   /** Whether the claims conflict and the resolver rejects both. */
   public boolean bothLose(Claim one, Claim other) {
     var both = List.of(one, other);
@@ -132,7 +147,7 @@ public final class ClaimIndex {
     if (Claim.isLock(candidates.getFirst().name())) {
       return defaultWinner(candidates);
     }
-    if (resolver.equals(Resolver.KEEP_OLDER)) {
+    if (isByAge(candidates.getFirst().name())) {
       return Optional.of(Collections.min(candidates, Claim.OLDER_FIRST));
     }
     var claims = candidates.stream().sorted(Claim.OLDER_FIRST).toList();

@@ -1,0 +1,36 @@
+package io.roster.node.names.internal;
+
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
+import io.roster.core.identity.Pid;
+import io.roster.core.process.ProcessSystem;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The local processes for which another process, the holder, claims a lock. Thread-safe. */
+public final class LockOwners {
+  private final Map<Pid, Pid> byHolder = new ConcurrentHashMap<>();
+  private final Multiset<Pid> owners = ConcurrentHashMultiset.create();
+
+  public static LockOwners of(ProcessSystem system) {
+    return system.extension(LockOwners.class, LockOwners::new);
+  }
+
+  public void add(Pid holder, Pid owner) {
+    owners.add(owner);
+    byHolder.put(holder, owner);
+  }
+
+  public void remove(Pid holder) {
+    owners.remove(byHolder.remove(holder));
+  }
+
+  /** Any other process than a holder claims for itself. */
+  Pid ownerBehind(Pid process) {
+    return byHolder.getOrDefault(process, process);
+  }
+
+  int locksOf(Pid owner) {
+    return owners.count(owner);
+  }
+}

@@ -1,0 +1,108 @@
+package io.roster.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.process.ProcessBody;
+import io.roster.net.client.Lease;
+import io.roster.node.RosterNode;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each side of a split has an owner of a lock and a name. That on a is older. */
+class LockAndNameTest {
+  private static final String NAME = "scheduler";
+  private static final Duration LONG = Duration.ofMinutes(5);
+
+  private final TestCluster cluster = TestCluster.start(2);
+
+  @BeforeEach
+  void split() {
+    cluster.split("a");
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @ParameterizedTest(name = "traps exits: {0}")
+  @ValueSource(booleans = {false, true})
+  void the_process_that_keeps_the_lock_gets_the_name(boolean traps) {
+    Pid older = start("a", traps, self -> self.receive());
+    Pid newer = start("b", traps, self -> self.receive());
+
+    cluster.heal();
+
+    assertThat(cluster.node("a").system().isAlive(older)).isFalse();
+    assertOwner(newer);
+    assertThat(cluster.node("a").locks().list()).hasSize(1);
+  }
+
+  @Test
+  void a_process_that_outlives_the_loss_of_its_lock_keeps_its_older_name() {
+    Pid older = start("a", true, self -> self.receive(Void.class));
+    start("b", false, self -> self.receive());
+
+    cluster.heal();
+
+    assertOwner(older);
+    assertThat(cluster.node("b").locks().list()).isEmpty();
+  }
+
+  @Test
+  void the_lease_that_keeps_the_lock_gets_the_name() {
+    Lease older = lease("a");
+    Lease newer = lease("b");
+    Pid owner = cluster.node("b").names().whereis(NAME).orElseThrow();
+
+    cluster.heal();
+    cluster.advance(Duration.ofSeconds(5));
+
+    assertOwner(owner);
+    assertThat(older.ended().join()).contains("$lock/" + NAME);
+    assertThat(newer.isAlive()).isTrue();
+  }
+
+  private Pid start(String nodeName, boolean traps, ProcessBody rest) {
+    awaitNextMillisecond();
+    RosterNode node = cluster.node(nodeName);
+    var started = new CompletableFuture<Pid>();
+    node.system()
+        .spawn(
+            self -> {
+              self.trapExits(traps);
+              node.locks().lock(NAME, LONG).orElseThrow();
+              node.names().register(NAME, self.pid());
+              started.complete(self.pid());
+              rest.run(self);
+            });
+    return started.join();
+  }
+
+  private Lease lease(String nodeName) {
+    awaitNextMillisecond();
+    Lease lease = cluster.node(nodeName).lease(LONG);
+    assertThat(lease.lock(NAME, LONG)).isPresent();
+    assertThat(lease.register(NAME, Map.of())).isTrue();
+    return lease;
+  }
+
+  /** Ages and tokens come from the time of day. */
+  private static void awaitNextMillisecond() {
+    long now = System.currentTimeMillis();
+    await().pollInterval(Duration.ofMillis(1)).until(() -> System.currentTimeMillis() > now);
+  }
+
+  private void assertOwner(Pid owner) {
+    assertThat(cluster.nodes())
+        .allSatisfy(it -> assertThat(it.names().whereis(NAME)).contains(owner));
+  }
+}
