@@ -122,7 +122,8 @@ public interface ProcessContext {
 
   /**
    * Monitors the owner of {@code name} across moves. The {@code Down} contains the name and the
-   * local node.
+   * local node. Like a call, it finds a global name that has not reached this node yet, and wakes
+   * an idle worker. It does not wait for that.
    */
   Ref monitor(Via name);
 

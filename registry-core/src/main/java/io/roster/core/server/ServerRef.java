@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A reference to a local or remote server, by pid or by name. Names are resolved at each use. A
- * call also finds a global name that has not reached this node yet. Thread-safe.
+ * call, monitor or stop also finds a global name that has not reached this node yet. Thread-safe.
  *
  * @param <M> the server's messages; the factory methods do not check this type
  */
@@ -193,6 +193,9 @@ public final class ServerRef<M> {
    * @throws IllegalStateException if the server itself calls this; use {@link Next#stop}
    */
   public Optional<ExitReason> stop(ExitReason reason, Duration timeout) {
+    if (calls != null && target instanceof Target.InRegistry(Via via)) {
+      return calls.stop(via.name(), reason, timeout);
+    }
     Optional<Destination> to = destination();
     return to.isEmpty()
         ? Optional.of(ExitReason.noProcess())

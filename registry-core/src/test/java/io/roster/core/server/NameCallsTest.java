@@ -5,28 +5,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.identity.Ref;
 import io.roster.core.internal.named.NameCalls;
 import io.roster.core.naming.NameRegistry;
 import io.roster.core.naming.Registration;
 import io.roster.core.naming.Via;
+import io.roster.core.process.ProcessContext;
 import io.roster.core.signal.ExitReason;
+import io.roster.core.signal.Signal;
+import io.roster.core.support.Probe;
 import io.roster.core.support.TwoNodes;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Node a calls processes of b. The test controls its lookups, searches and timers. */
+/**
+ * Node a calls, monitors and stops processes of b. The test controls its lookups, searches and
+ * timers.
+ */
 @Timeout(60)
 class NameCallsTest {
 
   private static final ProcessName NAME = new ProcessName("room");
+  private static final ExitReason BOOM = new ExitReason.Crashed("boom");
 
   @RegisterExtension final TwoNodes nodes = new TwoNodes();
 
@@ -149,6 +160,107 @@ class NameCallsTest {
     assertThat(failureOf(room.ask(Count::new))).isInstanceOf(CallFailure.NotSent.class);
     assertThat(waiting.getLast().poll()).isEmpty();
     waiting.forEach(PendingReply::cancel);
+  }
+
+  @Test
+  void a_monitor_searches_if_the_table_has_no_owner_or_an_exited_one() throws Exception {
+    for (var shown : List.of(Optional.<Pid>empty(), Optional.of(exited()))) {
+      table.owner = shown;
+      Pid owner = counter();
+      var reason = monitor((_, _) -> {});
+      nextSearch().complete(Optional.of(owner));
+      nodes.b().exit(owner, BOOM);
+
+      assertThat(reason.next()).isEqualTo(BOOM);
+    }
+  }
+
+  @Test
+  void a_monitor_searches_only_once() throws Exception {
+    for (var found : List.of(Optional.<Pid>empty(), Optional.of(exited()))) {
+      var reason = monitor((_, _) -> {});
+      nextSearch().complete(found);
+
+      assertThat(reason.next()).isEqualTo(ExitReason.noProcess());
+    }
+  }
+
+  @Test
+  void an_exit_with_no_process_is_no_miss() {
+    table.register(NAME, counter());
+    var reason = monitor((_, _) -> {});
+    nodes.b().exit(table.owner.orElseThrow(), ExitReason.noProcess());
+
+    assertThat(searches).isEmpty();
+    assertThat(reason.next()).isEqualTo(ExitReason.noProcess());
+  }
+
+  @Test
+  void a_monitor_that_is_removed_during_its_search_watches_nothing() throws Exception {
+    Pid owner = counter();
+    var reason = monitor((self, ref) -> assertThat(self.demonitor(ref)).isTrue());
+    nextSearch().complete(Optional.of(owner));
+
+    assertThat(nodes.b().info(owner).orElseThrow().watchers()).isZero();
+    assertThat(reason.all()).isEmpty();
+  }
+
+  @Test
+  void later_signals_by_name_do_not_overtake_a_monitor_that_searches() {
+    List<Runnable> signals =
+        List.of(
+            () -> room.cast("end"), () -> room.ask(Count::new), () -> room.stop(BOOM, DEADLINE));
+    for (Runnable signal : signals) {
+      for (var system : List.of(nodes.a(), nodes.b())) {
+        table.owner = Optional.empty();
+        Pid owner =
+            system.spawn(
+                self -> {
+                  self.receive();
+                  self.exit(BOOM);
+                });
+        var reason =
+            monitor(
+                (_, _) -> {
+                  table.register(NAME, owner);
+                  signal.run();
+                });
+
+        assertThat(reason.next()).isEqualTo(BOOM);
+      }
+    }
+  }
+
+  @Test
+  void a_stop_searches_if_the_table_has_no_owner_or_an_exited_one() throws Exception {
+    for (var shown : List.of(Optional.<Pid>empty(), Optional.of(exited()))) {
+      table.owner = shown;
+      var ended = CompletableFuture.supplyAsync(() -> room.stop(BOOM, DEADLINE));
+      nextSearch().complete(Optional.of(counter()));
+
+      assertThat(ended.get()).contains(BOOM);
+    }
+  }
+
+  private CompletableFuture<Optional<Pid>> nextSearch() throws InterruptedException {
+    return Objects.requireNonNull(
+        searches.poll(DEADLINE.toSeconds(), TimeUnit.SECONDS), "a search");
+  }
+
+  /** Returns when a new process has monitored the room, and has run {@code then}. */
+  private Probe<ExitReason> monitor(BiConsumer<ProcessContext, Ref> then) {
+    var ready = new Probe<Boolean>();
+    var reason = new Probe<ExitReason>();
+    nodes
+        .a()
+        .spawn(
+            self -> {
+              then.accept(self, room.monitor(self));
+              ready.put(true);
+              reason.put(self.receive(Signal.Down.class).reason());
+            });
+    ready.next();
+    return reason;
   }
 
   /** Replies with the number of earlier messages. */

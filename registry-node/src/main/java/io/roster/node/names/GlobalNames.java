@@ -338,8 +338,8 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
 
   /**
    * A reference to whichever server owns {@code name} at each use. The message type is not checked.
-   * Its calls find every name whose registration has returned, and its casts only those that {@link
-   * #whereis} finds.
+   * Its calls, monitors and stops find every name whose registration has returned, and its casts
+   * only those that {@link #whereis} finds.
    */
   public <M> ServerRef<M> ref(String name) {
     return ServerRef.of(part.system, via(name));

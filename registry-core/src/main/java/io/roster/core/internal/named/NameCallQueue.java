@@ -147,7 +147,12 @@ final class NameCallQueue {
         unsent.remove(first.number);
         first.sentTo = switchTo(to);
         first.sentTo.unanswered++;
-        return () -> first.request.deliver(to, first.body);
+        return () -> {
+          if (!calls.monitors.isEmpty()) {
+            calls.monitors.flush(key, to);
+          }
+          first.request.deliver(to, first.body);
+        };
       }
       await(current, first.remainingNanos() / 2);
     }
@@ -204,7 +209,6 @@ final class NameCallQueue {
     private void search(Optional<Pid> exited) {
       var unused =
           calls
-              .search
               .find(key.name(), exited, Duration.ofNanos(remainingNanos()))
               .thenAccept(owner -> onSearched(owner, exited));
     }

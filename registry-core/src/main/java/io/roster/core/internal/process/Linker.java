@@ -29,7 +29,7 @@ final class Linker {
     if (wanted.linked()) {
       link(starter, child);
     }
-    wanted.monitor().ifPresent(ref -> monitor(starter, ref, child, child));
+    wanted.monitor().ifPresent(ref -> monitor(starter, ref, child, child, false));
   }
 
   void link(ProcessCell cell, Pid other) {
@@ -61,37 +61,57 @@ final class Linker {
   }
 
   Ref monitor(ProcessCell watcher, Destination target) {
-    return monitor(watcher, target, target);
+    return monitor(watcher, newRef(), target, target, false);
   }
 
   Ref monitor(ProcessCell watcher, Via via) {
     var name = new Named(via.name(), system.node().name());
-    return monitor(watcher, name, via.registry().whereis(via.name()).orElse(system.outside));
+    var finder = system.findExtension(PendingMonitor.Finder.class);
+    boolean mayLag = finder != null && finder.registry().equals(via.registry());
+    Pid owner = via.registry().whereis(via.name()).orElse(system.outside);
+    return monitor(watcher, newRef(), name, owner, mayLag);
   }
 
-  private Ref monitor(ProcessCell watcher, Destination object, Destination at) {
-    var ref = new Ref(system.node(), system.nextId());
-    monitor(watcher, ref, object, at);
-    return ref;
+  private Ref newRef() {
+    return new Ref(system.node(), system.nextId());
   }
 
-  private void monitor(ProcessCell watcher, Ref ref, Destination object, Destination at) {
+  private Ref monitor(
+      ProcessCell watcher, Ref ref, Destination object, Destination at, boolean mayLag) {
     system.onEffect();
-    var target = new MonitorTarget(object, resolve(at).orElse(null));
+    var target = new MonitorTarget(object, resolve(at).orElse(null), mayLag);
     watcher.update(it -> it.addMonitor(ref, target));
     watch(watcher, ref, target, at);
+    return ref;
   }
 
   /** Delivers a {@code Down}, unless the monitor is by name and the process has only moved. */
   void monitorFired(ProcessCell watcher, Ref ref, ExitReason reason) {
-    if (reason instanceof ExitReason.Moved(Pid to)) {
-      Optional<MonitorTarget> target = watcher.moveMonitor(ref, resolve(to).orElse(null));
-      if (target.isPresent()) {
-        watch(watcher, ref, target.get(), to);
-        return;
-      }
+    if (!(reason instanceof ExitReason.Moved(Pid to) && retarget(watcher, ref, to))) {
+      watcher.monitorFired(ref, reason);
     }
-    watcher.monitorFired(ref, reason);
+  }
+
+  /** Points a monitor by name at {@code to}. Returns false for other monitors and removed ones. */
+  boolean retarget(ProcessCell watcher, Ref ref, Pid to) {
+    Optional<MonitorTarget> target = watcher.moveMonitor(ref, resolve(to).orElse(null));
+    target.ifPresent(it -> watch(watcher, ref, it, to));
+    return target.isPresent();
+  }
+
+  /** The monitor has found no process at {@code at}. One by a global name searches, once. */
+  void monitorMissed(ProcessCell watcher, Ref ref, Destination at) {
+    var target = watcher.withRelations(it -> Optional.ofNullable(it.monitors().get(ref)));
+    var finder = system.findExtension(PendingMonitor.Finder.class);
+    if (finder != null
+        && target.orElse(null) instanceof MonitorTarget(Named named, var local, boolean mayLag)
+        && mayLag
+        && at instanceof Pid pid) {
+      Optional<Pid> gone = Optional.of(pid).filter(it -> !it.equals(system.outside));
+      finder.search().accept(new PendingMonitor(watcher, ref, named.name(), gone));
+    } else {
+      watcher.monitorFired(ref, ExitReason.noProcess());
+    }
   }
 
   private void watch(ProcessCell watcher, Ref ref, MonitorTarget target, Destination at) {
@@ -108,7 +128,11 @@ final class Linker {
               ? Optional.empty()
               : Optional.of(new ExitReason.NoConnection(at.nodeName()));
     }
-    late.ifPresent(reason -> monitorFired(watcher, ref, reason));
+    if (late.orElse(null) instanceof ExitReason.NoProcess) {
+      monitorMissed(watcher, ref, at);
+    } else {
+      late.ifPresent(reason -> monitorFired(watcher, ref, reason));
+    }
     // The monitor may have been removed before the target recorded it.
     if (!watcher.withRelations(it -> it.monitors().containsKey(ref))) {
       system.exits.stopWatching(ref, target, watcher.pid());

@@ -39,8 +39,15 @@ final class Relations {
   /** A monitor on this process. {@code watcher} is null if it is remote. */
   record Watcher(@Nullable ProcessCell watcher, Destination object, boolean isCall) {}
 
-  /** The target of a monitor that this process created. {@code local} is null if it is remote. */
-  record MonitorTarget(Destination object, @Nullable ProcessCell local) {}
+  /**
+   * The target of a monitor that this process created. {@code local} is null if it is remote.
+   * {@code mayLag} says that it comes from a lookup that can show a former owner.
+   */
+  record MonitorTarget(Destination object, @Nullable ProcessCell local, boolean mayLag) {
+    MonitorTarget(Destination object, @Nullable ProcessCell local) {
+      this(object, local, false);
+    }
+  }
 
   // Use the returned maps only to read and remove.
 

@@ -128,7 +128,12 @@ public final class SignalGateway {
   }
 
   public void deliver(Signal.Down down) {
-    down(down.ref(), down.reason());
+    down(
+        down.ref(),
+        down.reason(),
+        down.object() instanceof Pid pid
+            && pid.equals(Pid.outside(pid.node()))
+            && down.reason() instanceof ExitReason.NoProcess);
   }
 
   /**
@@ -223,7 +228,10 @@ public final class SignalGateway {
       return acceptMonitor(ref, next, true);
     }
     Pid from = to instanceof Pid pid ? pid : system.outside;
-    return system.router.route(from, ref.node().name(), new Signal.Down(ref, to, reason));
+    // A monitored process can exit with NoProcess too, so the pid of no process marks a miss.
+    // Watchers never see it: their node keeps the object of each monitor.
+    Destination object = !isCall && reason instanceof ExitReason.NoProcess ? system.outside : to;
+    return system.router.route(from, ref.node().name(), new Signal.Down(ref, object, reason));
   }
 
   private @Nullable ProcessCell demonitor(Ref ref) {
@@ -259,13 +267,15 @@ public final class SignalGateway {
     var unused = system.router.route(from, down.ref().node().name(), down);
   }
 
-  private void down(Ref ref, ExitReason reason) {
+  private void down(Ref ref, ExitReason reason, boolean isMiss) {
     Outgoing monitor = outgoing.remove(ref);
     if (monitor == null) {
       return;
     }
     if (monitor.watcher instanceof Request request) {
       request.serverEnded(monitor.to, reason);
+    } else if (isMiss) {
+      system.linker.monitorMissed((ProcessCell) monitor.watcher, ref, monitor.to);
     } else {
       system.linker.monitorFired((ProcessCell) monitor.watcher, ref, reason);
     }
@@ -312,7 +322,7 @@ public final class SignalGateway {
     outgoing.forEach(
         (ref, known) -> {
           if (leadsTo(known.to, node)) {
-            down(ref, reason);
+            down(ref, reason, false);
           }
         });
     system.remoteLinks.nodeDown(node, reason);

@@ -5,6 +5,7 @@ import io.roster.core.machine.Part;
 import io.roster.net.internal.call.OnceCalls;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.routing.WorkerFinder;
 import io.roster.node.fleet.internal.mail.Mail;
 import io.roster.node.fleet.internal.query.ExportAccess;
 import io.roster.node.fleet.internal.query.StoreAudit;
@@ -152,6 +153,7 @@ final class FleetAssembly {
     base.loop.execute(() -> Reflection.initialize(Mail.class));
 
     events.start();
+    new WorkerFinder(delivery.addresses, delivery.locator).install();
     return fleet;
   }
 

@@ -148,6 +148,8 @@ public final class Activation {
     boolean takesMessages = takesMessages();
     if (takesMessages && life == Life.UNREACHABLE && isWake(envelope)) {
       envelope.fail(unreachable(name));
+    } else if (takesMessages && life == Life.DORMANT && isFind(envelope)) {
+      envelope.fail(new CallFailure.NoSuchName(name));
     } else if (!takesMessages || (isWake(envelope) && !isUp())) {
       addWaiting(envelope);
     } else if (envelope.kind().isStop()) {
@@ -168,7 +170,11 @@ public final class Activation {
   }
 
   private static boolean isWake(ShardEnvelope envelope) {
-    return envelope.kind() == ShardEnvelope.Kind.WAKE;
+    return envelope.kind() == ShardEnvelope.Kind.WAKE || isFind(envelope);
+  }
+
+  private static boolean isFind(ShardEnvelope envelope) {
+    return envelope.kind() == ShardEnvelope.Kind.FIND;
   }
 
   private boolean isUp() {
@@ -394,7 +400,14 @@ public final class Activation {
   }
 
   void onDormant() {
-    enter(Life.DORMANT);
+    synchronized (shard) {
+      enter(Life.DORMANT);
+      if (waiting != null && takesMessages()) {
+        List<ShardEnvelope> finds = waiting.stream().filter(Activation::isFind).toList();
+        waiting.removeIf(Activation::isFind);
+        finds.forEach(this::take);
+      }
+    }
   }
 
   /** A dormant worker is about to start its server. */
@@ -426,6 +439,13 @@ public final class Activation {
   boolean hasWake() {
     synchronized (shard) {
       return waiting != null && waiting.stream().anyMatch(Activation::isWake);
+    }
+  }
+
+  /** Whether such a sender also wants an id that does not exist. */
+  boolean hasCreatingWake() {
+    synchronized (shard) {
+      return waiting != null && waiting.stream().anyMatch(it -> isWake(it) && !isFind(it));
     }
   }
 

@@ -16,6 +16,8 @@ public interface ShardEnvelope {
     MESSAGE,
     /** The worker's pid, as soon as it runs. */
     WAKE,
+    /** Like {@code WAKE}, but it fails instead of creating an id. */
+    FIND,
     /** The end of a worker with an id, and of its state. */
     STOP,
     /** Like {@code STOP}, but its messages and remembered calls go too, so that no row is left. */

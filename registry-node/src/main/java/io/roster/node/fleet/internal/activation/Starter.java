@@ -189,7 +189,7 @@ final class Starter<S> {
     }
     // The wake after a split is for the merge, which creates the id if the other side has a state.
     return (past == Past.REMAINS && !loaded.kept().isEmpty())
-        || (!activation.hasWake() && held.hasOnlyMail());
+        || (!activation.hasCreatingWake() && held.hasOnlyMail());
   }
 
   private Optional<String> refuseNewId() {

@@ -37,6 +37,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes {@link ShardTraffic}. */
 public final class ShardWire {
+  /**
+   * Makes a wake a find. No type has this alias, so an older node refuses it and creates nothing.
+   */
+  private static final String FIND_TYPE = "/";
+
   private ShardWire() {}
 
   public static ByteString encode(ShardTraffic message) {
@@ -189,11 +194,11 @@ public final class ShardWire {
         .setKind(
             switch (letter.kind()) {
               case MESSAGE -> ShardLetter.Kind.MESSAGE;
-              case WAKE -> ShardLetter.Kind.WAKE;
+              case WAKE, FIND -> ShardLetter.Kind.WAKE;
               case STOP -> ShardLetter.Kind.STOP;
               case PURGE -> ShardLetter.Kind.PURGE;
             })
-        .setExpectedType(letter.type())
+        .setExpectedType(letter.kind() == ShardEnvelope.Kind.FIND ? FIND_TYPE : letter.type())
         .setCall(letter.call())
         .setBudgetMillis(contents.budgetMillis())
         .setMessageType(contents.type())
@@ -205,6 +210,8 @@ public final class ShardWire {
 
   private static Letter read(ShardLetter letter) throws WireException {
     String worker = letter.getWorker();
+    boolean isFind =
+        letter.getKind() == ShardLetter.Kind.WAKE && letter.getExpectedType().equals(FIND_TYPE);
     int end = letter.getIndex() == ShardId.DECLARED ? worker.length() : worker.indexOf('/');
     return new Letter(
         shard(worker.substring(0, Math.max(0, end)), letter.getIndex()),
@@ -212,13 +219,13 @@ public final class ShardWire {
         processName(worker),
         switch (letter.getKind()) {
           case MESSAGE -> ShardEnvelope.Kind.MESSAGE;
-          case WAKE -> ShardEnvelope.Kind.WAKE;
+          case WAKE -> isFind ? ShardEnvelope.Kind.FIND : ShardEnvelope.Kind.WAKE;
           case STOP -> ShardEnvelope.Kind.STOP;
           case PURGE -> ShardEnvelope.Kind.PURGE;
           case UNRECOGNIZED ->
               throw new WireException("expected a kind of letter, got: " + letter.getKindValue());
         },
-        letter.getExpectedType(),
+        isFind ? "" : letter.getExpectedType(),
         letter.getCall(),
         new Contents(
             letter.getMessageType(),

@@ -42,6 +42,7 @@ class ShardFuzzTest {
       List.of(
           new Letter(SHARD, 12, CART, ShardEnvelope.Kind.MESSAGE, "", 9, ADD),
           new Letter(DECLARED.shard(), 4, JOB, ShardEnvelope.Kind.WAKE, "jobs", 9, Contents.NONE),
+          new Letter(DECLARED.shard(), 4, JOB, ShardEnvelope.Kind.FIND, "", 9, Contents.NONE),
           new ShardTraffic.Returned(
               new Letter(SHARD, 12, CART, ShardEnvelope.Kind.STOP, "", 0, Contents.NONE), true),
           new ShardTraffic.Refusal(CART, 9, new CallFailure.NotSent("no")),

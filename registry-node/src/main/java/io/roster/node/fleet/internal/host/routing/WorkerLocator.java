@@ -59,13 +59,24 @@ public record WorkerLocator(
       return CompletableFuture.completedFuture(new CallResult.Replied<>(known.get()));
     }
     var located = new CompletableFuture<CallResult<Pid>>();
-    ask(to, located, Comparators.min(timeout, RoutedCalls.TIMEOUT_MAX), System.nanoTime());
+    ask(
+        to,
+        Kind.WAKE,
+        located,
+        Comparators.min(timeout, RoutedCalls.TIMEOUT_MAX),
+        System.nanoTime());
     return located;
+  }
+
+  /** Asks the shard's owner for a worker that exists. */
+  void find(Envelopes.Address to, CompletableFuture<CallResult<Pid>> located, Duration timeout) {
+    ask(to, Kind.FIND, located, timeout, System.nanoTime());
   }
 
   /** A wake does nothing twice, so it follows an owner that has failed. */
   private void ask(
       Envelopes.Address to,
+      Kind kind,
       CompletableFuture<CallResult<Pid>> located,
       Duration timeout,
       long startNanos) {
@@ -75,7 +86,7 @@ public record WorkerLocator(
         outcome -> {
           switch (outcome) {
             case Outcome.Refused(SendResult.ConnectionLost _) ->
-                part.execute(() -> ask(to, located, timeout, startNanos));
+                part.execute(() -> ask(to, kind, located, timeout, startNanos));
             case Outcome.TimedOut _ ->
                 located.complete(
                     CallResult.failed(
@@ -85,7 +96,7 @@ public record WorkerLocator(
             default -> located.complete(CallResult.of(outcome));
           }
         });
-    envelopes.call(to, Kind.WAKE, request, Envelopes.NO_BODY);
+    envelopes.call(to, kind, request, Envelopes.NO_BODY);
   }
 
   /**
