@@ -349,7 +349,12 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         state.outbox.send(from, new NamesMessage.Verified(all, valid));
       }
       case NamesMessage.Verified(var all, var valid) -> verified(stream, all, valid);
-      case NamesMessage.Contest(var all) -> inBulk(all, one -> disputes.contested(from, one));
+      case NamesMessage.Contest(var all) -> {
+        if (!stream.hasDigest()) {
+          startSync(from); // the verdicts wait for the peer's claims
+        }
+        inBulk(all, one -> disputes.contested(from, one));
+      }
       case NamesMessage.Verdicts(var all) -> inBulk(all, one -> disputes.decided(stream, one));
       default -> throw new IllegalArgumentException("expected a table message, got: " + message);
     }

@@ -84,6 +84,10 @@ final class PeerStream {
     unsentParts = Collections.emptyIterator();
   }
 
+  boolean hasDigest() {
+    return hasDigest;
+  }
+
   boolean isCurrent() {
     return hasDigest && applied >= catchUpTo && !lacksParts;
   }
