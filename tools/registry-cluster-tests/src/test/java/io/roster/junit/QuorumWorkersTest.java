@@ -4,6 +4,7 @@ import static io.roster.junit.Baskets.add;
 import static io.roster.junit.Baskets.items;
 import static io.roster.junit.Baskets.owner;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.roster.core.identity.Pid;
@@ -15,6 +16,7 @@ import io.roster.node.quorum.internal.Tenure;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -72,6 +74,19 @@ class QuorumWorkersTest {
         .map(it -> items(c.worker(TYPE, it)))
         .allSatisfy(items -> assertThat(items).containsOnly("before", "during"));
     assertThat(cluster.nodeOf(TYPE, id)).isEqualTo("c");
+  }
+
+  @Test
+  void clients_list_the_name_of_a_worker_and_cannot_take_it(TestCluster cluster) {
+    String name = TYPE.nameOf(fill(cluster, "before")).value();
+    cluster.settle();
+    var client = cluster.client("a");
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> client.lease(TIMEOUT).register(name, Map.of()))
+        .withMessageContaining("reserved for a worker");
+    assertThat(client.names(name).getFirst().owner())
+        .isEqualTo(owner(cluster.node("c"), name).orElseThrow());
   }
 
   @Test
