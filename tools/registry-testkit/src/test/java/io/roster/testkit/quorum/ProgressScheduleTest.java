@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,16 +59,13 @@ class ProgressScheduleTest {
           run.cluster.simulation.note("---- " + faults);
           run.operateFor(Duration.ofSeconds(10));
           // Some runs outlast the first times for which a node is set aside.
-          run.timeFor(Duration.ofSeconds(seed % 49 == 0 ? 120 : 12));
-          // The share is that of 1,000 requests. Most runs save the rest.
-          while (run.users.requests < 1_000 && run.users.late.size() > run.users.requests / 100) {
-            run.timeFor(Duration.ofSeconds(10));
-          }
+          int requests = seed % 49 == 0 ? 2_500 : 1_000;
+          run.timeWhile(() -> run.users.requests < requests);
 
           run.checkUnharmed();
           assertThat(run.users.late)
               .as("late among %d requests in %s, where %s", run.users.requests, run.shape, faults)
-              .hasSizeLessThanOrEqualTo(run.users.requests / 100);
+              .hasSizeLessThanOrEqualTo(requests / 100);
         });
   }
 
@@ -146,9 +144,17 @@ class ProgressScheduleTest {
       operateFor(Duration.ofSeconds(2));
     }
 
-    void operateFor(Duration time) {
+    private BooleanSupplier lasts(Duration time) {
       long endNanos = cluster.simulation.nowNanos() + time.toNanos();
-      while (cluster.simulation.nowNanos() < endNanos) {
+      return () -> cluster.simulation.nowNanos() < endNanos;
+    }
+
+    void operateFor(Duration time) {
+      operateWhile(lasts(time));
+    }
+
+    private void operateWhile(BooleanSupplier condition) {
+      while (condition.getAsBoolean()) {
         users.operate();
         switch (cluster.random.nextInt(6)) {
           case 0 ->
@@ -165,8 +171,12 @@ class ProgressScheduleTest {
     }
 
     void timeFor(Duration time) {
+      timeWhile(lasts(time));
+    }
+
+    void timeWhile(BooleanSupplier condition) {
       users.isTiming = true;
-      operateFor(time);
+      operateWhile(condition);
       users.isTiming = false;
       cluster.simulation.runFor(Duration.ofSeconds(1));
     }
