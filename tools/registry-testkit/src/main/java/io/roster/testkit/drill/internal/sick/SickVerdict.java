@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** The result of a {@link SickDrill}. Record components are JSON keys. */
+/** The result of a {@link SickDrill}. Record components are JSON keys, except {@code failed}. */
 public record SickVerdict(List<Round> rounds) {
   private static final Gson JSON = new Gson();
   private static final String ROW = "%-12s %8s %5s %9s %7s %10s %11s %9s";
@@ -18,11 +18,13 @@ public record SickVerdict(List<Round> rounds) {
   }
 
   /** The requests of one round. A failure is late, however soon it came. */
-  public record Times(int count, long late, long medianMs, long p99Ms, long slowestMs) {
+  public record Times(
+      int count, long late, long failed, long medianMs, long p99Ms, long slowestMs) {
     static Times of(List<Sample> samples) {
       return new Times(
           samples.size(),
           samples.stream().filter(Sample::isLate).count(),
+          samples.stream().filter(Sample::hasFailed).count(),
           percentile(50, samples),
           percentile(99, samples),
           percentile(100, samples));
@@ -55,6 +57,8 @@ public record SickVerdict(List<Round> rounds) {
 
   public String toJson() {
     JsonObject json = JSON.toJsonTree(this).getAsJsonObject();
+    json.getAsJsonArray("rounds")
+        .forEach(it -> it.getAsJsonObject().getAsJsonObject("requests").remove("failed"));
     json.addProperty("verdict", isPass() ? "pass" : "fail");
     return json.toString();
   }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SickDrillIT {
   @ParameterizedTest
   @CsvSource({"LOSS,3", "FLAP,0"})
-  void a_sick_node_ends_no_healthy_lease_and_returns(
+  void requests_succeed_and_leases_last_beside_a_sick_node_and_it_returns(
       SickFault fault, int voters, @TempDir Path logs) throws InterruptedException {
     var plan = new SickDrill.Plan(fault, 3, voters, Duration.ZERO);
     try (var hosts = new NetnsHosts(plan.hosts(), logs, false)) {
@@ -30,7 +30,10 @@ class SickDrillIT {
 
       assertThat(verdict.rounds())
           .hasSize(2)
-          .allMatch(round -> round.leasesLost() == 0 && round.requests().count() >= 1000);
+          .allMatch(round -> round.leasesLost() == 0 && round.requests().count() >= 1000)
+          .allMatch(
+              round -> round.requests().failed() * 100 <= round.requests().count(),
+              "at most 1 in 100 requests fails");
     }
   }
 }

@@ -19,7 +19,9 @@ class SickVerdictTest {
     var verdict = new SickVerdict(List.of(round(0, 0, 0), round(slow, failed, leasesLost)));
 
     assertThat(verdict.isPass()).isEqualTo(isPass);
-    assertThat(verdict.toJson()).contains("\"late\":" + (slow + failed));
+    assertThat(verdict.toJson()).contains("\"late\":" + (slow + failed)).doesNotContain("failed");
+    assertThat(Times.parse(verdict.rounds().getLast().requests().toJson()).failed())
+        .isEqualTo(failed);
   }
 
   private static Round round(int slow, int failed, int leasesLost) {
