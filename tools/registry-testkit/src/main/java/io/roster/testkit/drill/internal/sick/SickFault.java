@@ -28,12 +28,15 @@ public enum SickFault {
         hosts.heal();
         Thread.sleep(Duration.ofSeconds(3));
       }
-      case SLOW -> {
-        sick.pause();
-        Thread.sleep(Duration.ofMillis(900));
-        sick.resume();
-        Thread.sleep(Duration.ofMillis(100));
-      }
+      case SLOW -> slowForASecond(sick);
     }
+  }
+
+  /** One period of {@link #SLOW}. */
+  public static void slowForASecond(JvmNode sick) throws InterruptedException {
+    sick.pause();
+    Thread.sleep(Duration.ofMillis(900));
+    sick.resume();
+    Thread.sleep(Duration.ofMillis(100));
   }
 }
