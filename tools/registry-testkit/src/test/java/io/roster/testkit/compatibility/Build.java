@@ -49,6 +49,11 @@ record Build(String label, Path root) {
     return releasesFrom(4);
   }
 
+  /** The releases from the fifth on, which also have {@code cluster kill} and {@code drill app}. */
+  static List<Build> releasesWithClusterFaults() {
+    return releasesFrom(5);
+  }
+
   private static List<Build> releasesFrom(int first) {
     return IntStream.rangeClosed(first, releasedCommits().size())
         .mapToObj(Build::release)

@@ -136,6 +136,10 @@ final class Lab implements AutoCloseable {
     return start(build, main.getSimpleName(), withPrograms(build), command);
   }
 
+  int port(String node) {
+    return ports.of(node);
+  }
+
   String gossipAddress(String node) {
     return "127.0.0.1:" + ports.of(node);
   }

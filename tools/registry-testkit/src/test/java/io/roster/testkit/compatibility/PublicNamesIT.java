@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import io.roster.testkit.compatibility.bank.StoreSurvey;
+import io.roster.testkit.compatibility.program.DrillSurvey;
 import io.roster.testkit.compatibility.program.JsonKeys;
 import io.roster.testkit.compatibility.program.NameSurvey;
 import io.roster.testkit.compatibility.service.LeaseSurvey;
@@ -49,6 +50,12 @@ class PublicNamesIT {
     for (var release : Build.releasesWithElections()) {
       released.addAll(surveyLeases(release));
     }
+    for (var release : Build.releasesWithClusterFaults()) {
+      try (var lab = new Lab("tool-names")) {
+        released.addAll(ClusterSurvey.start(lab, release).finish());
+        released.addAll(lab.run(release, DrillSurvey.class, List.of()).awaitSuccess());
+      }
+    }
     if (System.getProperty("names.update") != null) {
       Files.write(RECORDED, released);
     }
@@ -62,8 +69,15 @@ class PublicNamesIT {
     var missing = new TreeSet<>(Files.readAllLines(RECORDED));
 
     missing.removeAll(surveyWithStores(Build.current()));
-    missing.removeAll(surveyHttp(Build.current()));
-    missing.removeAll(surveyLeases(Build.current()));
+    try (var lab = new Lab("tool-names")) {
+      var cluster = ClusterSurvey.start(lab, Build.current());
+      missing.removeAll(surveyHttp(Build.current()));
+      missing.removeAll(surveyLeases(Build.current()));
+      lab.run(Build.current(), DrillSurvey.class, List.of())
+          .awaitSuccess()
+          .forEach(missing::remove);
+      missing.removeAll(cluster.finish());
+    }
 
     assertThat(missing).as("names that were removed or renamed").isEmpty();
   }

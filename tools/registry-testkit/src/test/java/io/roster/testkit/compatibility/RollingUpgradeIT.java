@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Follows {@code docs/operations/upgrading.md}. A call that fails has an unknown outcome, and is
@@ -48,6 +50,34 @@ class RollingUpgradeIT {
 
   private final Map<String, Lab.Node> nodes = new HashMap<>();
 
+  /**
+   * Nothing loads the idle states while nodes are replaced, so only the store's copies carry them.
+   */
+  @ParameterizedTest
+  @MethodSource("io.roster.testkit.compatibility.Build#releasesWithClusterFaults")
+  @Timeout(value = 15, unit = MINUTES)
+  void states_in_memory_survive_an_upgrade_and_a_rollback(Build release) throws Exception {
+    try (var lab = new Lab("memory-upgrade")) {
+      for (var name : NODES) {
+        start(lab, release, name);
+      }
+      awaitHealthy();
+      for (var worker : DECLARED) {
+        node("a").admin().declare(worker);
+      }
+      var writer = client(lab, release, "write", NODES, WORKERS);
+      awaitIdleWrites(writer);
+
+      for (var build : List.of(Build.current(), release)) {
+        for (var name : NODES) {
+          replace(lab, build, name, writer);
+        }
+        awaitWrites(writer, RARE);
+        assertStored(lab, build, WORKERS, numbers(writer.lines(), "acknowledged"));
+      }
+    }
+  }
+
   @Test
   @Timeout(value = 15, unit = MINUTES)
   void every_acknowledged_write_survives_the_replacement_of_all_nodes() throws Exception {
@@ -64,16 +94,16 @@ class RollingUpgradeIT {
       awaitIdleWorkers(writer);
       var conflicts = damageRecords();
 
-      replace(lab, "a", writer);
+      replace(lab, Build.current(), "a", writer);
       assertThat(node("a").admin().json("GET /kept-states", "")).isEqualTo(conflicts);
       useFleetThrough(node("a").admin());
       var lateWriter = client(lab, Build.firstRelease(), "write", List.of("a"), LATE);
       awaitWrites(lateWriter, LATE);
-      replace(lab, "b", writer);
+      replace(lab, Build.current(), "b", writer);
       assertThat(node("a").admin().awaitRows("/workers", _ -> true).toString())
           .doesNotContain("\"node\":\"a\"", "\"node\":\"b\"");
       int beforeSwitch = writer.lines().size();
-      replace(lab, "c", writer, "states reachable");
+      replace(lab, Build.current(), "c", writer, "states reachable");
       awaitWrites(writer, BUSY);
       var waits = numbers(writer.lines().stream().skip(beforeSwitch).toList(), "waited");
       System.out.printf(
@@ -133,10 +163,11 @@ class RollingUpgradeIT {
     return admin.json("POST /names/" + path + "/call?type=ledger.Read", "").toString();
   }
 
-  private void replace(Lab lab, String name, Jvm writer, String... failing) throws Exception {
+  private void replace(Lab lab, Build build, String name, Jvm writer, String... failing)
+      throws Exception {
     awaitWrites(writer, BUSY);
     node(name).jvm().stop();
-    start(lab, Build.current(), name);
+    start(lab, build, name);
     awaitHealthy(failing);
   }
 
@@ -174,17 +205,23 @@ class RollingUpgradeIT {
 
     var all = Stream.concat(WORKERS.stream(), LATE.stream()).toList();
     for (var build : List.of(Build.firstRelease(), Build.current())) {
-      var stored = numbers(client(lab, build, "read", NODES, all).awaitSuccess(), "stored");
-      for (var worker : all) {
-        assertThat(acknowledged.get(worker))
-            .filteredOn(number -> !stored.containsEntry(worker, number))
-            .as("lost writes of %s, read by the %s client", worker, build.label())
-            .isEmpty();
-        assertThat(stored.get(worker))
-            .as("%s, read by the %s client", worker, build.label())
-            .doesNotHaveDuplicates()
-            .containsSubsequence(acknowledged.get(worker));
-      }
+      assertStored(lab, build, all, acknowledged);
+    }
+  }
+
+  private static void assertStored(
+      Lab lab, Build build, List<String> workers, ListMultimap<String, Long> acknowledged)
+      throws Exception {
+    var stored = numbers(client(lab, build, "read", NODES, workers).awaitSuccess(), "stored");
+    for (var worker : workers) {
+      assertThat(acknowledged.get(worker))
+          .filteredOn(number -> !stored.containsEntry(worker, number))
+          .as("lost writes of %s, read by the %s client", worker, build.label())
+          .isEmpty();
+      assertThat(stored.get(worker))
+          .as("%s, read by the %s client", worker, build.label())
+          .doesNotHaveDuplicates()
+          .containsSubsequence(acknowledged.get(worker));
     }
   }
 
@@ -230,12 +267,16 @@ class RollingUpgradeIT {
     return lab.run(build, LedgerClient.class, arguments);
   }
 
-  /** Old nodes store these states, and nothing loads them until all nodes are new. */
-  private void awaitIdleWorkers(Jvm writer) {
+  private static void awaitIdleWrites(Jvm writer) {
     patiently("the writes of the idle workers")
         .until(
             () -> numbers(writer.lines(), "acknowledged"),
             now -> IDLE.stream().allMatch(it -> now.get(it).size() == LedgerClient.IDLE_WRITES));
+  }
+
+  /** Old nodes store these states, and nothing loads them until all nodes are new. */
+  private void awaitIdleWorkers(Jvm writer) {
+    awaitIdleWrites(writer);
     node("a")
         .admin()
         .awaitRows(

@@ -117,7 +117,7 @@ public final class NameSurvey {
     }
   }
 
-  private static Object invoke(Object target, String name) throws ReflectiveOperationException {
+  static Object invoke(Object target, String name) throws ReflectiveOperationException {
     var method = target.getClass().getDeclaredMethod(name);
     method.setAccessible(true);
     return method.invoke(target);
