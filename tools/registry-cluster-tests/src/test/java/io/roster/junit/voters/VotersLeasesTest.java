@@ -81,6 +81,7 @@ class VotersLeasesTest {
     assertThat(down).isNotDone();
 
     lease.close();
+    cluster.settle();
 
     assertThat(down).succeedsWithin(TIMEOUT);
     assertThat(d.names().register("web", idle(d))).isInstanceOf(Registered.class);

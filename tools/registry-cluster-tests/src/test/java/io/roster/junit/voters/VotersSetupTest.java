@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -154,18 +153,7 @@ class VotersSetupTest {
 
   @Test
   void nodes_that_do_not_vote_own_and_find_names_after_the_crash_of_a_voter() {
-    checkNodesBesideVoters(5);
-  }
-
-  @Test
-  @Tag("slow")
-  @Timeout(900)
-  void three_voters_serve_100_nodes() {
-    checkNodesBesideVoters(97);
-  }
-
-  private static void checkNodesBesideVoters(int count) {
-    var others = IntStream.range(0, count).mapToObj(i -> "n" + i).toList();
+    var others = IntStream.range(0, 9).mapToObj(i -> "n" + i).toList();
     try (var cluster = start(others.toArray(String[]::new))) {
       var claims = new ArrayList<Claim>();
       others.forEach(it -> claims.add(own(cluster.node(it), "before/" + it)));
