@@ -164,7 +164,7 @@ class DoctorTest {
         .extracting(Check::detail)
         .contains("warning: b is sick and set aside: flapping");
 
-    var crashed = new Diagnosis(diagnosis.sick(), Set.of(b), Set.of(b), Set.of(b));
+    var crashed = new Diagnosis(diagnosis.sick(), Set.of(b), Set.of(b), Set.of(b), Set.of());
     assertThat(Doctor.examineNodes(List.of(member("b", 9, "dead")), List.of(), crashed))
         .anyMatch(it -> !it.ok());
   }

@@ -10,6 +10,7 @@ import io.roster.net.wire.WireException;
 import io.roster.node.common.internal.Inline;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.host.ShardLoop;
+import io.roster.node.fleet.internal.host.cluster.AsideWatch;
 import io.roster.node.fleet.internal.host.cluster.FrameReceiver;
 import io.roster.node.fleet.internal.host.cluster.MemberWatch;
 import io.roster.node.fleet.internal.host.cluster.ShardDrain;
@@ -32,6 +33,7 @@ final class EventAssembly {
 
   final StorePeers peers;
   final StandingWatch standing;
+  final AsideWatch aside;
   final ShardDrain drain;
   final TrafficReceiver traffic;
   private final MemberWatch members;
@@ -61,6 +63,8 @@ final class EventAssembly {
             membership,
             seeds);
     standing = new StandingWatch(base.side, membership, loop);
+    aside =
+        new AsideWatch(SickNodes.of(base.system), base.placement, base.directory, loop.nowNanos());
     drain =
         new ShardDrain(
             base.shards,

@@ -139,6 +139,7 @@ final class FleetAssembly {
         base.freeze::tick,
         base.outage::tick,
         events.standing::tick,
+        ShardLoop.onlyIf(base.memory::isPresent, () -> events.aside.tick(loop.nowNanos())),
         ShardLoop.onlyIf(base.limits::canStore, () -> delivery.alarms.tick(base.types)),
         ShardLoop.onlyIf(base.limits::canStore, () -> audit.tick(loop.nowNanos())),
         delivery.jobs::tick,

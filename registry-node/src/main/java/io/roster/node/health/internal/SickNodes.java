@@ -3,6 +3,7 @@ package io.roster.node.health.internal;
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.health.internal.protocol.Diagnosis;
+import io.roster.node.health.internal.protocol.StoreNeeds;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +24,9 @@ public final class SickNodes {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile Consumer<Set<NodeName>> onSilent = _ -> {};
   private volatile Set<NodeName> aside = Set.of();
+  private volatile Set<NodeName> excluded = Set.of();
+  private volatile StoreNeeds storeNeeds = StoreNeeds.NONE;
+  private volatile Consumer<StoreNeeds> onStoreNeeds = _ -> {};
   private volatile Diagnosis diagnosis = Diagnosis.NONE;
   private volatile Runnable onDiagnosis = () -> {};
   private volatile Function<NodeName, @Nullable CompletionStage<?>> storeProbe = _ -> null;
@@ -40,7 +44,19 @@ public final class SickNodes {
     return aside.contains(node);
   }
 
-  /** Runs {@code listener} after each change of {@link #aside}. It must not block. */
+  /** Those of {@link #aside} that are to leave Hazelcast. */
+  public Set<NodeName> excluded() {
+    return excluded;
+  }
+
+  public boolean isExcluded(NodeName node) {
+    return excluded.contains(node);
+  }
+
+  /**
+   * Runs {@code listener} after each change of {@link #aside} or {@link #excluded}. It must not
+   * block.
+   */
   public void onChange(Runnable listener) {
     listeners.add(listener);
   }
@@ -55,6 +71,22 @@ public final class SickNodes {
 
   @Nullable CompletionStage<?> probeStore(NodeName peer) {
     return storeProbe.apply(peer);
+  }
+
+  public StoreNeeds storeNeeds() {
+    return storeNeeds;
+  }
+
+  /** Call it from one thread. */
+  public void setStoreNeeds(StoreNeeds needs) {
+    if (!needs.equals(storeNeeds)) {
+      storeNeeds = needs;
+      onStoreNeeds.accept(needs);
+    }
+  }
+
+  void onStoreNeeds(Consumer<StoreNeeds> listener) {
+    onStoreNeeds = listener;
   }
 
   /** What operators are told. */
@@ -77,14 +109,19 @@ public final class SickNodes {
       onSilent.accept(next.silent());
     }
     diagnosis = next;
-    setAside(next.aside());
+    update(next.aside(), next.excluded());
     onDiagnosis.run();
   }
 
-  /** Publishes a verdict. Call it from one thread. */
+  /** Publishes a verdict that spares no node. Call it from one thread. */
   public void setAside(Set<NodeName> nodes) {
-    if (!nodes.equals(aside)) {
-      aside = Set.copyOf(nodes);
+    update(nodes, nodes);
+  }
+
+  private void update(Set<NodeName> nextAside, Set<NodeName> nextExcluded) {
+    if (!nextAside.equals(aside) || !nextExcluded.equals(excluded)) {
+      aside = Set.copyOf(nextAside);
+      excluded = Set.copyOf(nextExcluded);
       listeners.forEach(Runnable::run);
     }
   }

@@ -22,7 +22,7 @@ class HealthFuzzTest {
     var seen = Map.of(node, Set.copyOf(EnumSet.of(Symptom.SLOW_REPLIES, Symptom.NO_UDP)));
     var opinion =
         new HealthMessage.Opinion(
-            new TreeMap<>(seen), Set.of(node), Set.of(node), true, Set.of(node));
+            new TreeMap<>(seen), Set.of(node), Set.of(node), true, Set.of(node), Set.of(node));
     Fuzz.codec(
         List.of(
             encode(new HealthMessage.Ping(ProbePath.CONTROL, -7, "xx", opinion)),

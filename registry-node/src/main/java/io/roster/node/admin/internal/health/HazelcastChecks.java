@@ -31,7 +31,7 @@ public record HazelcastChecks(NodeParts parts) {
   }
 
   private Check copies() {
-    if (SickNodes.of(parts.system()).isAside(parts.system().node().name())) {
+    if (SickNodes.of(parts.system()).isExcluded(parts.system().node().name())) {
       return new Check("all copies", true, Doctor.WARNING + "this node is set aside; ask another");
     }
     boolean isComplete =

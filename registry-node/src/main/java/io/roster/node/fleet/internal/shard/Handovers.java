@@ -32,8 +32,8 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>A handler may wait for a paused worker. So a shard that does not come to rest continues, and
- * is tried again later. On a leaving node, it continues without its {@link Stragglers}. If the
- * target does not take it, the source opens it again.
+ * is tried again later. On a node that leaves or is set aside, it continues without its {@link
+ * Stragglers}. If the target does not take it, the source opens it again.
  */
 final class Handovers {
 
@@ -138,7 +138,7 @@ final class Handovers {
   }
 
   private boolean isDraining() {
-    return placement.isLeaving(host.self());
+    return placement.isLeaving(host.self()) || placement.isAside(host.self());
   }
 
   /** The next targets may be new nodes. */
@@ -320,7 +320,7 @@ final class Handovers {
 
   private boolean mayTake(Ownership ownership, int workers) {
     return host.side().standing() == Standing.WORKING
-        && !isDraining()
+        && !placement.isLeaving(host.self())
         && placement.typesOf(host.self()).contains(ownership.type())
         && !lifecycle.isBusy(ownership.shard())
         && shards.find(ownership.shard()).isEmpty()

@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * <p>Shards with 100 running workers or more wait two to eight seconds longer, so that a new node,
  * whose code is still slow, gets the first of them from one node at a time. No shard moves to a
  * suspect, except from a leaving node. A node that is set aside leaves the ring of each type that
- * another can run.
+ * another can run. It keeps the running workers that cannot move.
  */
 final class ShardBalancer {
 
@@ -149,6 +149,9 @@ final class ShardBalancer {
     if (target.isEmpty() || target.get().equals(self) || !isMovable) {
       return runs;
     }
+    if (!isLeaving && placement.isAside(self) && host.runsAttemptIn(ownership.shard())) {
+      return false; // without a shard it may lose the store, which counts as a crash of the attempt
+    }
     boolean isCalm =
         isLeaving
             || (host.nowNanos() - changedNanos >= moveDelayNanos(shard, target.get())
@@ -163,6 +166,9 @@ final class ShardBalancer {
 
   /** A new node's code is still slow, so the sources of large shards begin one after another. */
   private long moveDelayNanos(Shard shard, NodeId target) {
+    if (placement.isAside(self)) {
+      return MOVE_DELAY_NANOS;
+    }
     long delay = placement.hasSuspect() ? SUSPECT_NANOS : MOVE_DELAY_NANOS;
     if (shard.size() < LARGE_WORKERS) {
       return delay;

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 /**
  * Decides what a verdict means for one Hazelcast member.
  *
- * @param aside the nodes that are set aside
+ * @param aside the nodes that are set aside, except those that the judges spare
  * @param members the node ids in this part of Hazelcast, with its master first
  */
 record AsideRule(NodeId self, Set<NodeName> aside, List<Member> gossip, List<String> members) {

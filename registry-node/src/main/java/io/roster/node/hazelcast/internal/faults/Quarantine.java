@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 
 /**
- * Keeps the nodes that are set aside out of Hazelcast, as {@link AsideRule} decides. Thread-safe.
+ * Keeps {@link SickNodes#excluded} out of Hazelcast, as {@link AsideRule} decides. Thread-safe.
  *
  * <p>It needs nothing from a sick node. The others discard its packets, so its heartbeats clear no
  * suspicion, its lists evict nobody, and it can neither join nor merge. They accept its
@@ -74,7 +74,7 @@ public final class Quarantine {
   /** Tells the others whether this node is set aside with the last copies of states. */
   public void announce(UnsharedWrites writes) {
     Member self = membership.self();
-    boolean exist = sick.isAside(self.id().name()) && writes.exist(membership.members());
+    boolean exist = sick.isExcluded(self.id().name()) && writes.exist(membership.members());
     if (exist != UnsharedWrites.areAnnouncedBy(self)) {
       membership.updateMetadata(metadata -> UnsharedWrites.announced(metadata, exist));
     }
@@ -98,18 +98,18 @@ public final class Quarantine {
   }
 
   private AsideRule rule() {
-    return new AsideRule(membership.self().id(), sick.aside(), membership.members(), members);
+    return new AsideRule(membership.self().id(), sick.excluded(), membership.members(), members);
   }
 
-  /** Whether a node that is set aside still shares this member's cluster. */
+  /** Whether an excluded node still shares this member's cluster. */
   public boolean isPending() {
-    return members.size() > 1 && members.stream().map(Views::nameOf).anyMatch(sick::isAside);
+    return members.size() > 1 && members.stream().map(Views::nameOf).anyMatch(sick::isExcluded);
   }
 
   /** Whether this node leaves grants and writes to the others. */
   public boolean standsAside() {
-    return !sick.aside().isEmpty()
-        && sick.isAside(membership.self().id().name())
+    return !sick.excluded().isEmpty()
+        && sick.isExcluded(membership.self().id().name())
         && rule().standsAside();
   }
 
@@ -125,7 +125,7 @@ public final class Quarantine {
 
   /** Ends with the verdict, even while a join blocks the arbiter thread. */
   public boolean ignores(NodeName node) {
-    return ignoredSinceNanos.containsKey(node) && sick.isAside(node);
+    return ignoredSinceNanos.containsKey(node) && sick.isExcluded(node);
   }
 
   boolean hasIgnored(NodeName node, Duration atLeast) {

@@ -1,5 +1,6 @@
 package io.roster.node.health.internal.protocol;
 
+import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeName;
 import java.util.List;
 import java.util.Map;
@@ -11,17 +12,24 @@ import java.util.stream.Collectors;
  *
  * @param dead those that are set aside and do not merely flap, but stay dead
  * @param silent those that are set aside and do not reply promptly at present
+ * @param spared those that are set aside but stay in Hazelcast, as {@link ExclusionRule} decides
  */
 public record Diagnosis(
     Map<NodeName, Set<Symptom>> sick,
     Set<NodeName> aside,
     Set<NodeName> dead,
-    Set<NodeName> silent) {
+    Set<NodeName> silent,
+    Set<NodeName> spared) {
 
   public static final Diagnosis NONE = new Diagnosis(Map.of(), Set.of());
 
   public Diagnosis(Map<NodeName, Set<Symptom>> sick, Set<NodeName> aside) {
-    this(sick, aside, Set.of(), aside);
+    this(sick, aside, Set.of(), aside, Set.of());
+  }
+
+  /** The nodes that are to leave Hazelcast. */
+  public Set<NodeName> excluded() {
+    return Sets.difference(aside, spared);
   }
 
   /** One line for each sick node, for operators. */

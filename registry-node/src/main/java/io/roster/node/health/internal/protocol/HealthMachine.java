@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.machine.Machine;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
+import io.roster.node.health.internal.protocol.ExclusionRule.Condition;
 import io.roster.node.health.internal.protocol.HealthMessage.Opinion;
 import io.roster.node.health.internal.protocol.HealthMessage.Ping;
 import io.roster.node.health.internal.protocol.HealthMessage.Pong;
@@ -49,6 +50,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
   private Opinion opinion = Opinion.NONE;
   private Diagnosis diagnosis = Diagnosis.NONE;
   private Set<NodeName> watchedClosely = Set.of();
+  private StoreNeeds needs = StoreNeeds.NONE;
   private long now;
   private long roundAt;
   private long wakeAt = NEVER;
@@ -74,6 +76,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
           peer(name).ifPresent(it -> it.traffic.update(bytes, now));
       case HealthInput.WithoutUdp(var names) ->
           peers.forEach((name, peer) -> peer.lacksUdp = names.contains(name));
+      case HealthInput.NeedsChanged(var next) -> needs = next;
       case HealthInput.StoreProbed(var name, long id, var outcome) ->
           peer(name).filter(it -> it.store.awaits(id)).ifPresent(it -> onStore(it, outcome));
     }
@@ -198,6 +201,9 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
       allowsAside &= !peer.isUp() || (peer.takesPart() && peer.allowsAside);
       if (peer.takesPart()) {
         peer.judge(norm, isDisputed(peer.name()), now);
+        boolean isAside = diagnosis.aside().contains(peer.name());
+        peer.exclusion.update(
+            peer.name(), isAside ? peer.condition(norm, now) : Condition.WELL, needs);
       }
     }
     // A node that only serves its probation must not keep a sick one from being set aside.
@@ -209,7 +215,9 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
         .forEach((name, peer) -> seen.put(name, peer.symptoms()));
     seen.values().removeIf(Set::isEmpty);
     var answering = Promptness.answering(peers.values(), diagnosis.aside(), now);
-    opinion = new Opinion(seen, doubted(), diagnosis.aside(), allowsAside, answering);
+    var spared = new TreeSet<>(seen.keySet());
+    spared.removeIf(name -> peer(name).orElseThrow().exclusion.isExcluded());
+    opinion = new Opinion(seen, doubted(), diagnosis.aside(), allowsAside, answering, spared);
     watchedClosely = chooseWatched();
   }
 
@@ -305,7 +313,8 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
       long since = asideSince.computeIfAbsent(node, _ -> now);
       peer(node).filter(it -> it.staysDead(since, now)).ifPresent(_ -> dead.add(node));
     }
-    return new Diagnosis(counted.sick(), counted.aside(), dead, silentOf(counted.aside()));
+    return new Diagnosis(
+        counted.sick(), counted.aside(), dead, silentOf(counted.aside()), counted.spared());
   }
 
   /** Only fresh opinions count, because a node that falls silent hears no later ones. */

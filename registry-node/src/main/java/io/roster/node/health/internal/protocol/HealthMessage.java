@@ -27,15 +27,17 @@ public sealed interface HealthMessage {
    * @param aside the result of its last count
    * @param allowsAside whether all members take part, and allow that nodes are set aside
    * @param answering nodes that are accused or set aside, but reply promptly at present
+   * @param spared those of the nodes in {@code seen} that it would leave in Hazelcast
    */
   record Opinion(
       Map<NodeName, Set<Symptom>> seen,
       Set<NodeName> doubted,
       Set<NodeName> aside,
       boolean allowsAside,
-      Set<NodeName> answering) {
+      Set<NodeName> answering,
+      Set<NodeName> spared) {
 
-    static final Opinion NONE = new Opinion(Map.of(), Set.of(), Set.of(), true, Set.of());
+    static final Opinion NONE = new Opinion(Map.of(), Set.of(), Set.of(), true, Set.of(), Set.of());
 
     Set<Symptom> of(NodeName node) {
       return seen.getOrDefault(node, Set.of());

@@ -78,7 +78,13 @@ record Jury(Set<NodeName> judges, Set<NodeName> voters, Set<NodeName> nodes, Set
         aside.add(node);
       }
     }
-    return new Diagnosis(sick, aside);
+    var spared = new TreeSet<>(Sets.filter(aside, node -> isSpared(node, credible)));
+    return new Diagnosis(sick, aside, Set.of(), aside, spared);
+  }
+
+  /** Needs all accusers, because one of an earlier release excludes the node in any case. */
+  private static boolean isSpared(NodeName node, List<Opinion> opinions) {
+    return opinions.stream().allMatch(it -> !it.accuses(node) || it.spared().contains(node));
   }
 
   /**

@@ -3,6 +3,7 @@ package io.roster.node.health.internal.protocol;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
+import io.roster.node.health.internal.protocol.ExclusionRule.Condition;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -33,6 +34,7 @@ final class PeerHealth {
   final RoundTrips data;
   final RoundTrips store;
   final LinkTraffic traffic;
+  final ExclusionRule exclusion = new ExclusionRule();
   boolean allowsAside = true;
   boolean isClockOff;
   boolean lacksUdp;
@@ -211,6 +213,24 @@ final class PeerHealth {
     } else if (isAccused() && now - sickAt > Math.max(probation, outages.proof())) {
       accusation.clear();
     }
+  }
+
+  /** How it is doing while it is set aside. */
+  Condition condition(Norm norm, long now) {
+    if (!isAccused() || now - sickAt > Math.max(times.probation(0), outages.proof())) {
+      return Condition.WELL;
+    }
+    if (!norm.isReplying) {
+      return Condition.UNCERTAIN;
+    }
+    if (!isUp() || control.waited(now) >= times.window()) {
+      return Condition.UNREACHABLE;
+    }
+    boolean keepsPausing =
+        now - accusedAt > times.relapse() && control.waited(now) >= times.pause();
+    return keepsPausing || lateness(now, limit(norm, now)) >= times.slow()
+        ? Condition.SLOW
+        : Condition.UNCERTAIN;
   }
 
   /** Ends its probation, unless it was sick in this round. */

@@ -14,6 +14,7 @@ import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.names.HazelcastNameStoreIT;
 import io.roster.node.hazelcast.port.Protection;
 import io.roster.node.health.internal.SickNodes;
+import io.roster.node.health.internal.protocol.Diagnosis;
 import io.roster.node.names.InMemoryCluster;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
@@ -134,6 +135,20 @@ class SickMemberIT {
 
     awaitSide(peers);
     assertThat(IDS).allSatisfy(id -> assertThat(sick.user.read(id)).containsExactly("meanwhile"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void a_node_that_the_judges_spare_is_a_member_and_uses_the_store(int index) {
+    Peer sick = peers.get(index);
+    Peer healthy = setAside(sick).getFirst();
+
+    var spared = new Diagnosis(Map.of(), Set.of(sick.name), Set.of(), Set.of(), Set.of(sick.name));
+    peers.forEach(it -> it.sick.publish(spared));
+
+    awaitSide(peers);
+    IDS.forEach(id -> sick.user.write(id, "aside"));
+    assertThat(IDS).allSatisfy(id -> assertThat(healthy.user.read(id)).containsExactly("aside"));
   }
 
   @Test

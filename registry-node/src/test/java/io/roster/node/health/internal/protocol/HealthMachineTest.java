@@ -261,7 +261,8 @@ class HealthMachineTest {
           }
           return 1;
         });
-    var doubt = new HealthMessage.Opinion(Map.of(), Set.of(name(2)), Set.of(), true, Set.of());
+    var doubt =
+        new HealthMessage.Opinion(Map.of(), Set.of(name(2)), Set.of(), true, Set.of(), Set.of());
     var ping = new HealthMessage.Ping(ProbePath.DATA, 1, "", doubt);
     for (int millis = 0; millis < 2_000; millis++) {
       cluster.input(2, millis, new HealthInput.Received(name(0), ping, 0));

@@ -1,0 +1,159 @@
+package io.roster.junit;
+
+import static io.roster.junit.RosterCluster.DATABASE;
+import static io.roster.junit.Scripted.TIMEOUT;
+import static io.roster.junit.ScriptedJob.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeName;
+import io.roster.core.server.CallResult;
+import io.roster.junit.Scripted.Gate;
+import io.roster.junit.Scripted.Message;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.health.internal.SickNodes;
+import io.roster.node.health.internal.protocol.StoreNeeds;
+import io.roster.worker.Durability;
+import io.roster.worker.WorkerType;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What the workers do about a verdict from the test, and what they tell the judges. */
+class SetAsideTest {
+
+  private static final NodeName C = new NodeName("c");
+
+  private final Scripted words = new Scripted();
+  private final Gate gate = new Gate();
+
+  static Stream<Arguments> storesAndDurabilities() {
+    return Stream.of(
+        Arguments.of("", new Durability.OnMove()),
+        Arguments.of("", new Durability.Interval(Duration.ofDays(1))),
+        Arguments.of("", new Durability.EachAnswer()),
+        Arguments.of(DATABASE, new Durability.OnMove()));
+  }
+
+  @ParameterizedTest
+  @MethodSource("storesAndDurabilities")
+  void a_busy_worker_leaves_and_returns_with_its_state_and_its_calls(
+      String store, Durability durability) throws InterruptedException {
+    var type = words.perId.withDurability(durability);
+    try (var cluster = TestCluster.start(3, store, type)) {
+      String id = idOnC(cluster, type);
+      var worker = cluster.node("c").worker(type, id);
+      words.write(worker, "before");
+      var first = cluster.node("c").names().await(type.nameOf(id), TIMEOUT).orElseThrow();
+      worker.cast(words.tell(_ -> gate.pass()));
+      gate.awaitEntered();
+      var next = new Gate();
+      worker.cast(words.tell(_ -> next.pass()));
+      var waiting =
+          worker.<List<String>>callAsync(
+              reply -> words.ask(reply, Scripted::replyWords), Duration.ofDays(1));
+
+      setAside(cluster, C);
+      cluster.skip(Duration.ofSeconds(10));
+      assertThat(needs(cluster).drained()).isEmpty();
+      gate.open();
+
+      skipUntil(cluster, () -> !cluster.node("c").system().isAlive(first));
+      next.open();
+      assertThat(waiting)
+          .succeedsWithin(TIMEOUT)
+          .isEqualTo(new CallResult.Replied<>(List.of("before")));
+      var drained = store.isEmpty() ? new StoreNeeds(true, Set.of(C), Set.of()) : StoreNeeds.NONE;
+      skipUntil(cluster, () -> needs(cluster).equals(drained));
+      words.write(worker, "meanwhile");
+
+      setAside(cluster);
+      skipUntil(cluster, () -> cluster.nodeOf(type, id).equals("c"));
+      assertThat(words.read(worker)).containsExactly("before", "meanwhile");
+    }
+  }
+
+  @Test
+  void a_node_keeps_the_workers_that_only_it_can_run() {
+    var type = words.perId.withDurability(new Durability.OnMove()).withRole("big");
+    var big = NodeOptions.loopback("c").withRoles(List.of("big"));
+    try (var cluster = TestCluster.start(List.of(NodeOptions.loopback("a"), big), type)) {
+      words.write(cluster.worker(type, "ada"), "before");
+
+      setAside(cluster, C);
+
+      skipUntil(cluster, () -> needs(cluster).equals(new StoreNeeds(true, Set.of(), Set.of(C))));
+      assertThat(words.read(cluster.worker(type, "ada"))).containsExactly("before");
+    }
+  }
+
+  @Test
+  void a_node_keeps_a_worker_that_stores_no_state() {
+    var type = words.declared.withDurability(new Durability.Never());
+    try (var cluster = TestCluster.start(List.of(NodeOptions.loopback("c")), type)) {
+      cluster.node().fleet().start("ada", type, "").orElseThrow();
+      words.write(cluster.worker(type, "ada"), "before");
+      cluster.addNode("a");
+
+      setAside(cluster, C);
+      cluster.skip(Duration.ofSeconds(10));
+
+      assertThat(needs(cluster)).isEqualTo(new StoreNeeds(true, Set.of(), Set.of()));
+      assertThat(words.read(cluster.worker(type, "ada"))).containsExactly("before");
+    }
+  }
+
+  @Test
+  void a_node_needs_the_store_until_its_attempts_have_ended() throws InterruptedException {
+    var jobs = new ScriptedJob();
+    var slow =
+        jobs.type(
+            (_, input) -> {
+              gate.pass();
+              return input;
+            });
+    try (var cluster = TestCluster.start(2, jobs.owners, slow)) {
+      jobs.start(cluster, "ada", slow, "x");
+      gate.awaitEntered();
+      var sick = new NodeName(jobs.attempts.getFirst().node());
+
+      setAside(cluster, sick);
+      cluster.advance(Duration.ofSeconds(10));
+      assertThat(needs(cluster).drained()).isEmpty();
+      gate.open();
+
+      assertThat(jobs.awaitResults(cluster, "ada", 1)).containsExactly("x");
+      skipUntil(cluster, () -> needs(cluster).drained().contains(sick));
+      assertThat(jobs.attempts).hasSize(1);
+    }
+  }
+
+  private static String idOnC(TestCluster cluster, WorkerType<?, Message, ?> type) {
+    return Stream.iterate(0, i -> i + 1)
+        .map(String::valueOf)
+        .filter(id -> cluster.node().fleet().placeOf(type.nameOf(id)).orElseThrow().equals(C))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static void setAside(TestCluster cluster, NodeName... nodes) {
+    cluster.nodes().forEach(node -> SickNodes.of(node.system()).setAside(Set.of(nodes)));
+  }
+
+  private static StoreNeeds needs(TestCluster cluster) {
+    return SickNodes.of(cluster.node("a").system()).storeNeeds();
+  }
+
+  private static void skipUntil(TestCluster cluster, Callable<Boolean> condition) {
+    until(
+        () -> {
+          cluster.skip(Duration.ofMillis(250));
+          return condition.call();
+        });
+  }
+}
