@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  * Injects faults while clients write to journals and read them, then checks the history.
  *
  * <p>Clients write to 40 declared workers and 24 with an id, and retry each write until it gets a
- * reply. Faults come in random order, each after a recovery, and no node is set aside.
+ * reply. Faults come in random order, each after a recovery.
  */
 public final class WorkerDrill {
 

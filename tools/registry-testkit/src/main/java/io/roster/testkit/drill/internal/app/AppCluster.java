@@ -12,7 +12,6 @@ import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.drill.NodeReplies;
 import io.roster.testkit.drill.Poll;
-import io.roster.testkit.drill.internal.SeparateFaults;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +44,6 @@ final class AppCluster implements AutoCloseable {
   private final AppPlan.Nodes nodes;
   private final Path tokens;
   private final String token;
-  private final String optionsFlag;
   private final RelayNetwork network;
   private final JvmCluster jvms;
   private final NodeReplies replies = new NodeReplies();
@@ -57,7 +55,6 @@ final class AppCluster implements AutoCloseable {
     tokens = Files.createDirectories(logs).resolve("http-tokens.jsonl");
     Files.deleteIfExists(tokens);
     token = HttpTokens.issue(tokens, "drill", List.of(Verb.values()), List.of("*"), List.of("*"));
-    optionsFlag = SeparateFaults.nodeFlag(logs);
     network = RelayNetwork.open(nodes.ports());
     jvms = JvmCluster.open(logs, ReadyLine::is);
   }
@@ -167,7 +164,6 @@ final class AppCluster implements AutoCloseable {
                 "--seeds=" + addresses(0),
                 "--ready-within=" + START_TIMEOUT.toSeconds(),
                 "--client-owns=*",
-                optionsFlag,
                 "--http-port=" + (port(name) + HTTP),
                 "--http-tokens-file=" + tokens));
     if (nodes.hasQuorum()) {

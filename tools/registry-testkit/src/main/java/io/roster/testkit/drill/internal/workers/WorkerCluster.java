@@ -12,7 +12,6 @@ import io.roster.testkit.cluster.Place;
 import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.SecretFile;
 import io.roster.testkit.drill.NodeReplies;
-import io.roster.testkit.drill.internal.SeparateFaults;
 import io.roster.testkit.journal.Filler;
 import io.roster.testkit.journal.Journal;
 import io.roster.testkit.journal.JournalModule;
@@ -54,7 +53,6 @@ public final class WorkerCluster implements AutoCloseable {
   private final List<String> properties;
   private final Optional<NetnsNetwork> network;
   private final Optional<String> store;
-  private final String optionsFlag;
   private final SecretFile secret;
   private final SecretFile clientSecret;
   private final NodeReplies replies = new NodeReplies();
@@ -88,7 +86,6 @@ public final class WorkerCluster implements AutoCloseable {
     this.jvms = JvmCluster.open(folder, ReadyLine::is);
     this.clients = JvmCluster.open(folder, ClientAgent::isReadyLine);
     this.network = network;
-    this.optionsFlag = SeparateFaults.nodeFlag(folder);
     this.secret = SecretFile.create(folder, "secret");
     this.clientSecret = SecretFile.create(folder, "client-secret");
   }
@@ -110,7 +107,6 @@ public final class WorkerCluster implements AutoCloseable {
                 "--cluster=" + clusterName,
                 "--bind=" + address,
                 "--port=0",
-                optionsFlag,
                 "--unencrypted",
                 "--secret-file=" + secret.path(),
                 "--client-secret-file=" + clientSecret.path()));
