@@ -59,7 +59,7 @@ class SetAsideTest {
               reply -> words.ask(reply, Scripted::replyWords), Duration.ofDays(1));
 
       setAside(cluster, C);
-      cluster.skip(Duration.ofSeconds(10));
+      cluster.skip(Duration.ofSeconds(30)); // far from the next turn that all workers get
       assertThat(needs(cluster).drained()).isEmpty();
       gate.open();
 
@@ -152,7 +152,7 @@ class SetAsideTest {
   private static void skipUntil(TestCluster cluster, Callable<Boolean> condition) {
     until(
         () -> {
-          cluster.skip(Duration.ofMillis(250));
+          cluster.skip(Duration.ofSeconds(1));
           return condition.call();
         });
   }

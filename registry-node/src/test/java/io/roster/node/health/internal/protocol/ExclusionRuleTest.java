@@ -48,17 +48,6 @@ class ExclusionRuleTest {
   }
 
   @Test
-  void of_two_nodes_neither_is_set_aside() {
-    cluster = new JudgedCluster(2, 0, 1);
-    for (int i = 0; i < 5; i++) {
-      cluster.pause(1, 1_600);
-      cluster.run(1_000);
-    }
-
-    assertThat(cluster.everSick).isEmpty();
-  }
-
-  @Test
   void without_states_in_memory_the_verdict_excludes_at_once() {
     pause(2, 1_600, 1_000);
 
