@@ -23,7 +23,9 @@ import java.util.concurrent.TimeUnit;
  */
 final class Claimants {
   enum Fate {
-    /** It has a lock in a conflict, or is expected to exit or lose soon. */
+    /**
+     * It has a lock in a conflict, is losing a fenced claim, or is expected to exit or lose soon.
+     */
     IN_DOUBT,
     /** It survives only if the older claimants of its names do not. */
     AWAITS_RIVALS,
@@ -40,7 +42,7 @@ final class Claimants {
   /** The conflicts that decide a fate, and how many of them each process has. */
   private final Map<ProcessName, Open> open = new HashMap<>();
 
-  private final Multiset<Pid> openLocks = HashMultiset.create();
+  private final Multiset<Pid> openFirst = HashMultiset.create();
   private final Multiset<Pid> openNames = HashMultiset.create();
 
   private final Map<Pid, Long> doubtedUntilNanos = new LinkedHashMap<>();
@@ -61,7 +63,7 @@ final class Claimants {
     if (stopping.contains(process)) {
       return Fate.STOPS;
     }
-    if (openLocks.contains(process) || doubtedUntilNanos.containsKey(process)) {
+    if (openFirst.contains(process) || doubtedUntilNanos.containsKey(process)) {
       return Fate.IN_DOUBT;
     }
     return openNames.contains(process) ? Fate.AWAITS_RIVALS : Fate.SURVIVES;
@@ -78,14 +80,15 @@ final class Claimants {
   /** Notes that a local claim has a rival. */
   void rivalled(Claim mine, boolean isAhead) {
     ProcessName name = mine.name();
-    var conflict = new Open(locks.ownerBehind(mine.owner()), isAhead);
+    boolean decidesFirst = Claim.isLock(name) || mine.isFenced();
+    var conflict = new Open(locks.ownerBehind(mine.owner()), isAhead, decidesFirst);
     boolean decidesFate = Claim.isLock(name) || (!isAhead && state.index.isByAge(name));
-    if (!decidesFate || mine.isFenced() || !hasSeveralClaims(conflict.process)) {
+    if (!decidesFate || !hasSeveralClaims(conflict.process)) {
       settled(name);
     } else if (!conflict.equals(open.get(name))) {
       settled(name);
       open.put(name, conflict);
-      countsOf(name).add(conflict.process);
+      countsOf(conflict).add(conflict.process);
     }
   }
 
@@ -94,17 +97,18 @@ final class Claimants {
     if (conflict == null) {
       return;
     }
-    if (Claim.isLock(name) && !conflict.isAhead) {
+    if (conflict.decidesFirst && !conflict.isAhead) {
       // Even if the rival has ended first, the name store will find the token stale.
+      // A worker that has lost its fenced claim is stopped by its shard.
       expectLoss(conflict.process, state.nowNanos + graceNanos);
     }
-    if (countsOf(name).remove(conflict.process, 1) == 1) {
+    if (countsOf(conflict).remove(conflict.process, 1) == 1) {
       changed.add(conflict.process);
     }
   }
 
-  private Multiset<Pid> countsOf(ProcessName name) {
-    return Claim.isLock(name) ? openLocks : openNames;
+  private Multiset<Pid> countsOf(Open conflict) {
+    return conflict.decidesFirst ? openFirst : openNames;
   }
 
   /** Keeps the fate of a process in doubt until then, if it owns a local claim. */
@@ -145,5 +149,5 @@ final class Claimants {
     }
   }
 
-  private record Open(Pid process, boolean isAhead) {}
+  private record Open(Pid process, boolean isAhead, boolean decidesFirst) {}
 }

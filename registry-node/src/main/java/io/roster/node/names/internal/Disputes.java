@@ -131,8 +131,8 @@ final class Disputes {
       waiting.add(name);
       return;
     }
-    if (fate(mine.get()) == Fate.IN_DOUBT) {
-      // Locks decide first.
+    if (!mine.get().isFenced() && fate(mine.get()) == Fate.IN_DOUBT) {
+      // Locks and fences decide first.
       defer(mine.get(), mine.get().id(), () -> review(name));
       return;
     }

@@ -22,7 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Three sides meet, whose owners have several names. "a1=x" registers x for a process on a. */
+/**
+ * Three sides meet, whose owners have several names. "a1=x" registers x for a process on a, and
+ * "a1=x=2" adds a fence.
+ */
 class SurvivorsTest {
   static LongStream seeds() {
     return SeedRange.seeds(100);
@@ -33,6 +36,7 @@ class SurvivorsTest {
     "a lock decides first,          a1=$lock/l a1=x b1=$lock/l b1=x,                b1",
     "locks may stop both,           a1=$lock/l b1=$lock/m b1=$lock/l a1=$lock/m a1=x c1=x, c1",
     "a stale holder does not stay,  a1=$lock/l a1=y a2=x b1=$lock/l b1=x b2=y,      a2 b2",
+    "a worker was replaced,         a1=w=1 a1=x b1=w=2 b1=x,                        b1",
     "opposite orders,               b1=x a1=y a1=x b1=y,                            b1",
     "the oldest claimant is stopped, a1=x b1=x c1=y a1=y,                           b1 c1",
     "a cycle of three,              b1=x c1=y a1=z c1=x a1=y b1=z,                  b1",
@@ -150,11 +154,14 @@ class SurvivorsTest {
       cluster.split(Set.of("b"));
       cluster.runFor(3_000);
       for (String registration : registrations) {
-        String[] parts = registration.split("=", 2);
+        String[] parts = registration.split("=", 3);
         SimNameNode node = cluster.on(parts[0].substring(0, 1));
         node.loserExitMillis = seed % 2 * 3_000;
         node.register(
-            new ProcessName(parts[1]), owners.computeIfAbsent(parts[0], _ -> node.spawn()));
+            new ProcessName(parts[1]),
+            owners.computeIfAbsent(parts[0], _ -> node.spawn()),
+            parts.length > 2 ? Map.of(Claim.FENCE, parts[2]) : Map.of(),
+            new NamesInput.Mode.Unique());
         cluster.runFor(2);
       }
       cluster.runFor(1_000);
