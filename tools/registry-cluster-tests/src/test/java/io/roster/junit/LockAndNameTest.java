@@ -71,6 +71,28 @@ class LockAndNameTest {
     assertThat(newer.isAlive()).isTrue();
   }
 
+  @ParameterizedTest(name = "the rival is on {0}")
+  @ValueSource(strings = {"b", "c"})
+  void a_lease_that_changes_sides_keeps_the_lock_with_the_higher_token(String rivalNode) {
+    cluster.heal();
+    cluster.addNode("c");
+    Lease moving = cluster.client("a").lease(LONG);
+    cluster.split("a");
+    Lease rival = lease(rivalNode);
+    awaitNextMillisecond();
+    long token = moving.lock(NAME, LONG).orElseThrow();
+    cluster.pause("a");
+    assertThat(moving.register("adopted", Map.of())).isTrue();
+    cluster.resume("a");
+
+    cluster.heal();
+    cluster.advance(Duration.ofSeconds(5));
+
+    assertThat(moving.isAlive()).isTrue();
+    assertThat(moving.lock(NAME, LONG)).hasValue(token);
+    assertThat(rival.ended().join()).contains("$lock/" + NAME);
+  }
+
   private Pid start(String nodeName, boolean traps, ProcessBody rest) {
     awaitNextMillisecond();
     RosterNode node = cluster.node(nodeName);

@@ -229,6 +229,14 @@ final class Registrations {
   private void confirmed(Attempt attempt, Claim holder) {
     if (attempt.request.mode() instanceof Mode.Transfer(Pid from) && holder.owner().equals(from)) {
       replace(attempt, holder);
+    } else if (attempt.request.mode() instanceof Mode.Restore(Claim reserved)
+        && Claim.isLock(attempt.name)
+        && reserved.epoch() > holder.epoch()) {
+      // The lease got the lock on another side of a split. A remote holder loses in its dispute.
+      if (state.own.holds(holder.name(), holder.id())) {
+        state.lose(holder, restored(attempt, reserved, Optional.empty()));
+      }
+      retryWithout(attempt, holder);
     } else {
       finish(attempt, attempt.taken(holder));
     }
