@@ -45,13 +45,11 @@ final class Disputes {
   /** More open contests would wait longer than it takes to repeat them. */
   private static final int CONTESTED_MAX = 2_000;
 
-  /** Much longer than the reply of a slow node takes. */
-  private static final long TIMEOUT_NANOS = 10_000_000_000L;
-
   private final TableState state;
   private final StoreSync store;
   private final Arrivals arrivals;
   private final CycleSearch cycles;
+  private final ConflictTimeouts timeouts;
 
   /** The steps that wait for the fate of a local owner: at most one for each losing claim. */
   private final Map<Pid, Map<RegistrationId, Runnable>> deferred = new LinkedHashMap<>();
@@ -65,17 +63,12 @@ final class Disputes {
   /** When to drop each local claim that was replaced. */
   private final Map<ProcessName, Long> retiringNanos = new HashMap<>();
 
-  /** When each local name got a rival claim, oldest first. */
-  private final Map<ProcessName, Long> conflictSinceNanos = new LinkedHashMap<>();
-
   private final RecentMap<RegistrationId, Claim> losses;
-
-  private long progressNanos;
 
   Disputes(TableState state, StoreSync store, Arrivals arrivals) {
     this.arrivals = arrivals;
     cycles = new CycleSearch(state, arrivals);
-    progressNanos = state.nowNanos - TIMEOUT_NANOS;
+    timeouts = new ConflictTimeouts(state);
     this.state = state;
     this.store = store;
     losses =
@@ -108,14 +101,14 @@ final class Disputes {
     retiringNanos.remove(name);
     if (mine.isEmpty() || claims.size() < 2) {
       contested.remove(name);
-      Long since = conflictSinceNanos.remove(name);
-      if (mine.isPresent() && since != null && state.nowNanos - since >= OVERLAP_NANOS) {
+      long overlapNanos = timeouts.stop(name);
+      if (mine.isPresent() && overlapNanos >= OVERLAP_NANOS) {
         store.writeBack(name); // the rival may have ended with the store's record
       }
       state.claimants.settled(name);
       return;
     }
-    conflictSinceNanos.putIfAbsent(name, state.nowNanos);
+    timeouts.startIfAbsent(name);
     var winner = winner(name, claims);
     boolean isAhead = winner.equals(mine);
     state.claimants.rivalled(mine.get(), isAhead);
@@ -180,15 +173,15 @@ final class Disputes {
   private Fate fate(Claim mine) {
     Fate fate =
         state.index.isByAge(mine.name()) ? state.claimants.fate(mine.owner()) : Fate.SURVIVES;
-    return fate != Fate.STOPS && hasTimedOut(mine.name()) ? Fate.SURVIVES : fate;
+    return fate != Fate.STOPS && timeouts.hasExpired(mine.name()) ? Fate.SURVIVES : fate;
   }
 
   /** Repeats the requests to a peer that may have ignored them so far. */
   void reconnected(NodeId peer) {
-    for (var name : List.copyOf(conflictSinceNanos.keySet())) {
+    for (var name : timeouts.names()) {
       if (state.index.of(name).stream().anyMatch(c -> c.owner().node().equals(peer))) {
         contested.remove(name);
-        conflictSinceNanos.remove(name);
+        timeouts.stop(name);
         review(name);
       }
     }
@@ -196,14 +189,14 @@ final class Disputes {
 
   void tick() {
     if (state.isBusy() && !state.peers.areCurrent()) {
-      progressNanos = state.nowNanos;
+      timeouts.noteProgress();
     }
     breakCycles();
-    for (var name : conflictSinceNanos.keySet().stream().takeWhile(this::hasTimedOut).toList()) {
+    for (var name : timeouts.expired()) {
       if (state.index.of(name).stream().anyMatch(this::isReachable)) {
         review(name);
       } else {
-        restartTimeout(name);
+        timeouts.restart(name);
       }
     }
     while (!contested.isEmpty()
@@ -220,7 +213,7 @@ final class Disputes {
 
   /** A large heal first settles the conflicts that need no search. */
   private void breakCycles() {
-    if (state.isBusy() && state.nowNanos - progressNanos < RETRY_NANOS) {
+    if (state.isBusy() && timeouts.nanosSinceProgress() < RETRY_NANOS) {
       return;
     }
     for (ConflictCycles.Reversal it : cycles.step()) {
@@ -265,13 +258,13 @@ final class Disputes {
       decide(peer, dispute, Optional.empty());
     } else if (fate != Fate.SURVIVES) {
       defer(mine, theirs.id(), () -> contestedAgain(peer, dispute));
-    } else if (hasTimedOut(mine.name())) {
+    } else if (timeouts.hasExpired(mine.name())) {
       decide(peer, dispute, Optional.of(win(mine, theirs)));
     } else if (arrivals.isWaiting()) {
       defer(mine, theirs.id(), () -> contestedAgain(peer, dispute));
     } else if (!losesToThird(mine, theirs) && !mayMissConflicts(mine)) {
       // The peer is about to lose, so the timeout must not make this node lose too.
-      restartTimeout(mine.name());
+      timeouts.restart(mine.name());
       decide(peer, dispute, Optional.of(win(mine, theirs)));
     }
   }
@@ -288,7 +281,7 @@ final class Disputes {
   private boolean losesToThird(Claim mine, Claim theirs) {
     var all = new ArrayList<>(state.index.of(mine.name()));
     all.removeIf(it -> it.owner().node().equals(theirs.owner().node()) || !isReachable(it));
-    if (all.isEmpty() || hasTimedOut(mine.name())) {
+    if (all.isEmpty() || timeouts.hasExpired(mine.name())) {
       return false;
     }
     List<Claim> pair = List.of(mine, theirs);
@@ -340,34 +333,24 @@ final class Disputes {
   }
 
   private Optional<Claim> winner(ProcessName name, List<Claim> claims) {
-    return hasTimedOut(name) ? state.index.defaultWinner(claims) : state.index.winner(claims);
+    return timeouts.hasExpired(name)
+        ? state.index.defaultWinner(claims)
+        : state.index.winner(claims);
   }
 
   private boolean bothLose(Claim mine, Claim theirs) {
-    return !hasTimedOut(mine.name()) && state.index.bothLose(mine, theirs);
-  }
-
-  private boolean hasTimedOut(ProcessName name) {
-    var since = conflictSinceNanos.get(name);
-    return since != null
-        && state.nowNanos - since >= TIMEOUT_NANOS
-        && state.nowNanos - progressNanos >= TIMEOUT_NANOS;
+    return !timeouts.hasExpired(mine.name()) && state.index.bothLose(mine, theirs);
   }
 
   /** A conflict that only waits for its turn in a large heal must not time out. */
   private void noteProgress(ProcessName name) {
-    if ((state.isBusy() || !deferred.isEmpty()) && !hasTimedOut(name)) {
-      progressNanos = state.nowNanos;
+    if ((state.isBusy() || !deferred.isEmpty()) && !timeouts.hasExpired(name)) {
+      timeouts.noteProgress();
     }
   }
 
   private boolean isReachable(Claim claim) {
     return state.peers.isReachable(claim.owner().node());
-  }
-
-  private void restartTimeout(ProcessName name) {
-    conflictSinceNanos.remove(name);
-    conflictSinceNanos.put(name, state.nowNanos);
   }
 
   /** Finds a lost local claim if the resolver rejects both claims: the peer must then lose too. */
