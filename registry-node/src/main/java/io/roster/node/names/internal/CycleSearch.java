@@ -19,6 +19,9 @@ final class CycleSearch {
   /** A search reads the whole table, so the pause after it grows with the names. */
   private static final long PAUSE_PER_NAME_NANOS = 5_000;
 
+  /** Several searches must fit into the timeout, which would stop all owners in a cycle. */
+  private static final long PAUSE_NANOS_MAX = ConflictTimeouts.TIMEOUT_NANOS / 5;
+
   /** How much longer than that pause a loser waits for its verdict. */
   private static final long VERDICT_NANOS = 500_000_000L;
 
@@ -43,7 +46,9 @@ final class CycleSearch {
     if (state.nowNanos - dueNanos < 0) {
       return List.of();
     }
-    dueNanos = state.nowNanos + PAUSE_PER_NAME_NANOS * state.index.table.count("");
+    dueNanos =
+        state.nowNanos
+            + Math.min(PAUSE_PER_NAME_NANOS * state.index.table.count(""), PAUSE_NANOS_MAX);
     var cycles = new ConflictCycles();
     var locks = new HashSet<Claim>();
     state
