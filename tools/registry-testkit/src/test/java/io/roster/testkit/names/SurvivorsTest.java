@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three sides meet, whose owners have several names. "a1=x" registers x for a process on a, and
@@ -64,14 +65,15 @@ class SurvivorsTest {
     assertThat(sides.survivors()).isEmpty();
   }
 
-  @Test
-  void every_second_owner_of_a_long_chain_survives() {
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {0, 1, 2, 3, 4, 5})
+  void every_second_owner_of_a_long_chain_survives(long seed) {
     var registrations = new ArrayList<String>();
     for (int i = 0; i < 100; i++) {
       registrations.addAll(List.of("a" + i + "=x" + i, "b" + i + "=x" + i));
       registrations.addAll(List.of("b" + i + "=y" + i, "a" + (i + 1) + "=y" + i));
     }
-    var sides = new Sides(1, Resolver.KEEP_OLDER, registrations);
+    var sides = new Sides(seed, Resolver.KEEP_OLDER, registrations);
 
     sides.heal();
 
