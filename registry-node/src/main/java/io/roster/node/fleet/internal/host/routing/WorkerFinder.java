@@ -70,6 +70,6 @@ public record WorkerFinder(ShardAddresses addresses, WorkerLocator locator) {
             result instanceof CallResult.Replied<Pid>(Pid pid) && !gone.equals(Optional.of(pid))
                 ? Optional.of(pid)
                 : Optional.empty(),
-        locator.part()::execute);
+        locator.part());
   }
 }
