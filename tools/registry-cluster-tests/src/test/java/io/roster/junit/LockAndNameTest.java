@@ -73,7 +73,7 @@ class LockAndNameTest {
 
   @ParameterizedTest(name = "the rival is on {0}")
   @ValueSource(strings = {"b", "c"})
-  void a_lease_that_changes_sides_keeps_the_lock_with_the_higher_token(String rivalNode) {
+  void a_lease_that_changes_sides_keeps_its_lock_and_name_with_the_higher_token(String rivalNode) {
     cluster.heal();
     cluster.addNode("c");
     Lease moving = cluster.client("a").lease(LONG);
@@ -81,6 +81,7 @@ class LockAndNameTest {
     Lease rival = lease(rivalNode);
     awaitNextMillisecond();
     long token = moving.lock(NAME, LONG).orElseThrow();
+    assertThat(moving.register(NAME, Map.of())).isTrue();
     cluster.pause("a");
     assertThat(moving.register("adopted", Map.of())).isTrue();
     cluster.resume("a");
@@ -88,6 +89,7 @@ class LockAndNameTest {
     cluster.heal();
     cluster.advance(Duration.ofSeconds(5));
 
+    assertOwner(cluster.node("b").names().whereis("adopted").orElseThrow());
     assertThat(moving.isAlive()).isTrue();
     assertThat(moving.lock(NAME, LONG)).hasValue(token);
     assertThat(rival.ended().join()).contains("$lock/" + NAME);

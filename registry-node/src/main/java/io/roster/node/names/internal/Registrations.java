@@ -33,6 +33,9 @@ final class Registrations {
   private static final int UNKNOWN_NODE_RETRIES_MAX = 20;
   private static final int WAITING_MAX = 200_000;
 
+  /** Enough for the dispute about a lock and the exit of its loser. */
+  private static final long LOSER_EXIT_NANOS = 5_000_000_000L;
+
   private final TableState state;
 
   private final StoreSync store;
@@ -43,12 +46,16 @@ final class Registrations {
   /** Names whose next attempt can start. The queue avoids deep recursion. */
   private final ArrayDeque<ProcessName> ready = new ArrayDeque<>();
 
+  /** When a lease last restored a lock that had another holder. */
+  private long lockWonNanos;
+
   Predicate<Claim> hasEnded = _ -> false;
 
   Registrations(TableState state, StoreSync store) {
     this.state = state;
 
     this.store = store;
+    lockWonNanos = state.nowNanos - LOSER_EXIT_NANOS;
   }
 
   boolean isIdle() {
@@ -236,10 +243,23 @@ final class Registrations {
       if (state.own.holds(holder.name(), holder.id())) {
         state.lose(holder, restored(attempt, reserved, Optional.empty()));
       }
+      lockWonNanos = state.nowNanos;
       retryWithout(attempt, holder);
+    } else if (mayOutlast(attempt)) {
+      pause(attempt, "the conflicts of the lease's locks");
     } else {
       finish(attempt, attempt.taken(holder));
     }
+  }
+
+  /** Whether a lease may yet restore its name, because the name's owner may lose a lock to it. */
+  private boolean mayOutlast(Attempt attempt) {
+    return attempt.request.mode() instanceof Mode.Restore
+        && state.index.isByAge(attempt.name)
+        && (state.nowNanos - lockWonNanos < LOSER_EXIT_NANOS
+            || byPid.getOrDefault(attempt.request.pid(), Set.of()).stream()
+                .anyMatch(
+                    it -> Claim.isLock(it.name) && it.request.mode() instanceof Mode.Restore));
   }
 
   /** Asks the store for the owner, because the replica may lag. */
