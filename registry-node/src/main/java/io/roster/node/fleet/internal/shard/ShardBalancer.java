@@ -14,8 +14,8 @@ import java.util.OptionalLong;
  *
  * <p>Shards with 100 running workers or more wait two to eight seconds longer, so that a new node,
  * whose code is still slow, gets the first of them from one node at a time. No shard moves to a
- * suspect, except from a leaving node. A node that is set aside leaves the ring of each type that
- * another can run. It keeps the running workers that cannot move.
+ * suspect, except from a node that leaves or is set aside. The latter leaves the ring of each type
+ * that another can run. It keeps the running workers that cannot move.
  */
 final class ShardBalancer {
 
@@ -154,6 +154,7 @@ final class ShardBalancer {
     }
     boolean isCalm =
         isLeaving
+            || placement.isAside(self)
             || (host.nowNanos() - changedNanos >= moveDelayNanos(shard, target.get())
                 && !placement.isSuspect(target.get())
                 && !host.isRebalancing());
@@ -166,9 +167,6 @@ final class ShardBalancer {
 
   /** A new node's code is still slow, so the sources of large shards begin one after another. */
   private long moveDelayNanos(Shard shard, NodeId target) {
-    if (placement.isAside(self)) {
-      return MOVE_DELAY_NANOS;
-    }
     long delay = placement.hasSuspect() ? SUSPECT_NANOS : MOVE_DELAY_NANOS;
     if (shard.size() < LARGE_WORKERS) {
       return delay;
