@@ -9,11 +9,14 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.process.ExitOrigin;
 import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.process.ProcessBody;
+import io.roster.core.process.ProcessContext;
+import io.roster.core.process.SendResult;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.core.support.Probe;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,6 +58,39 @@ class ForeignExitTest extends SupervisorCase {
         assertThat(started.next()).isNotEqualTo(first);
       }
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TRAPPED", "MONITOR"})
+  void a_child_that_stops_with_the_move_of_another_is_restarted_and_forwards_nothing(Path path) {
+    start(true).startChild(child("c").withRestart(Restart.TRANSIENT));
+    Pid first = started.next();
+
+    var end = endAfter(new ExitReason.Moved(node.forever()), path, first);
+
+    assertThat(end).containsInstanceOf(ExitReason.Shutdown.class);
+    assertThat(started.next()).isNotEqualTo(first);
+    assertThat(node.system().send(first, "late")).isNotEqualTo(SendResult.delivered());
+  }
+
+  @Test
+  void a_child_moves_itself_unless_it_has_lately_seen_the_same_move() {
+    start(true).startChild(child("c"));
+    Pid child = started.next();
+    var forgotten = new ExitReason.Moved(node.forever());
+    var other = new ExitReason.Moved(node.forever());
+    var end = node.system().watchExit(child);
+    ProcessBody move =
+        self -> {
+          for (int i = 0; i <= ExitOrigin.MOVES_MAX; i++) {
+            self.exit(self.spawnLink(ProcessContext::receive), i == 0 ? forgotten : other);
+          }
+          self.exit(forgotten);
+        };
+
+    node.system().send(child, move);
+
+    assertThat(end.await(LONG)).contains(forgotten);
   }
 
   @ParameterizedTest
@@ -137,6 +173,10 @@ class ForeignExitTest extends SupervisorCase {
 
   /** Ends another process, and returns when {@code child} has exited with the same reason. */
   private void passOn(ExitReason reason, Path path, Pid child) {
+    assertThat(endAfter(reason, path, child)).contains(reason);
+  }
+
+  private Optional<ExitReason> endAfter(ExitReason reason, Path path, Pid child) {
     Pid source = node.forever();
     Pid next = path == Path.CHAIN ? node.system().spawn(obedient()) : source;
     if (path == Path.CHAIN) {
@@ -161,7 +201,7 @@ class ForeignExitTest extends SupervisorCase {
     node.system().send(child, follow);
     var end = node.system().watchExit(child);
     node.system().exit(source, reason);
-    assertThat(end.await(LONG)).contains(reason);
+    return end.await(LONG);
   }
 
   private void run(Pid pid, ProcessBody step) {

@@ -5,9 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessContext;
 import io.roster.core.server.PendingReply;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.server.ServerRef;
+import io.roster.core.signal.ExitReason;
 import io.roster.worker.Durability;
 import java.util.List;
 import java.util.Queue;
@@ -44,6 +46,26 @@ class PlannedMoveTest {
 
       assertThat(Stream.of("words/1", "second", "child").map(cluster::nodeOf))
           .doesNotContain(source);
+    }
+  }
+
+  @Test
+  void a_worker_that_exits_with_the_move_of_another_process_has_not_moved() {
+    try (var cluster = TestCluster.start(1, words.perId)) {
+      var system = cluster.node(start(cluster)).system();
+      var moved = new ExitReason.Moved(system.spawn(ProcessContext::receive));
+      var end = system.watchExit(cluster.node().names().whereis("words/1").orElseThrow());
+      var worker = cluster.worker(words.perId, "1");
+      Pid other = system.spawn(ProcessContext::receive);
+      words.run(worker, it -> it.self().link(other));
+      cluster.settle();
+      system.exit(other, moved);
+
+      worker.cast(words.tell(turn -> turn.worker().self().exit(moved)));
+
+      assertThat(end.await(Scripted.TIMEOUT)).containsInstanceOf(ExitReason.Shutdown.class);
+      cluster.settle();
+      assertThat(words.read(worker)).containsExactly("before");
     }
   }
 

@@ -79,7 +79,7 @@ final class Exits {
     finishing.increment();
     try {
       var pending = new Cascade();
-      finish(cell, reason, pending);
+      finish(cell, ExitOrigin.corrected(cell, reason), pending);
       drain(pending);
     } finally {
       finishing.decrement();
