@@ -540,8 +540,8 @@ final class ProcessCell implements Schedulable {
   void monitorFired(Ref ref, ExitReason reason) {
     boolean queued;
     synchronized (this) {
-      if (relations == null
-          || !(relations.monitors().remove(ref) instanceof MonitorTarget watched)) {
+      MonitorTarget watched = relations == null ? null : relations.monitors().remove(ref);
+      if (relations == null || watched == null) {
         return;
       }
       ExitOrigin.onSeen(relations, reason);
