@@ -79,22 +79,6 @@ class SetAsideTest {
   }
 
   @Test
-  void a_hand_over_continues_while_the_rings_keep_changing() {
-    try (var cluster = TestCluster.start(3, words.perId)) {
-      var onC = SickNodes.of(cluster.node("c").system());
-      setAside(cluster, C);
-
-      // Each pause of a node changes its rings like this.
-      for (int i = 0; i < 5; i++) {
-        onC.setAside(i % 2 == 0 ? Set.of(C, new NodeName("b")) : Set.of(C));
-        cluster.skip(Duration.ofSeconds(1));
-      }
-
-      assertThat(needs(cluster).drained()).containsExactly(C);
-    }
-  }
-
-  @Test
   void a_node_keeps_the_workers_that_only_it_can_run() {
     var type = words.perId.withDurability(new Durability.OnMove()).withRole("big");
     var big = NodeOptions.loopback("c").withRoles(List.of("big"));

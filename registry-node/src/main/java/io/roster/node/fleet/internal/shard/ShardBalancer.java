@@ -152,17 +152,22 @@ final class ShardBalancer {
     if (!isLeaving && placement.isAside(self) && host.runsAttemptIn(ownership.shard())) {
       return false; // without a shard it may lose the store, which counts as a crash of the attempt
     }
-    boolean isCalm =
-        isLeaving
-            || placement.isAside(self)
-            || (host.nowNanos() - changedNanos >= moveDelayNanos(shard, target.get())
-                && !placement.isSuspect(target.get())
-                && !host.isRebalancing());
-    return isCalm
+    return (isLeaving || isCalm(shard, target.get()))
         && !host.side().isStoreAway()
         && handovers.hasRoom()
         && host.peers().contains(target.get())
         && handovers.begin(shard, target.get());
+  }
+
+  private boolean isCalm(Shard shard, NodeId target) {
+    long unchanged = host.nowNanos() - changedNanos;
+    if (placement.isAside(self)) {
+      // A pause changes its side. Between closer pauses, a move would hold calls for too long.
+      return unchanged >= MOVE_DELAY_NANOS;
+    }
+    return unchanged >= moveDelayNanos(shard, target)
+        && !placement.isSuspect(target)
+        && !host.isRebalancing();
   }
 
   /** A new node's code is still slow, so the sources of large shards begin one after another. */
