@@ -32,6 +32,9 @@ final class ShardBalancer {
    */
   private static final long TYPES_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /** A longer time between two ticks shows that this node was paused. */
+  private static final long PAUSED_NANOS = Duration.ofMillis(1_250).toNanos();
+
   private static final int LARGE_WORKERS = 100;
   private static final long TURN_NANOS = Duration.ofSeconds(2).toNanos();
   private static final int TURNS = 4;
@@ -45,6 +48,7 @@ final class ShardBalancer {
   private final ShardEnvironment host;
   private final NodeId self;
   private long changedNanos;
+  private long tickedNanos;
 
   /** Since when the placing has waited for the types of a node. */
   private OptionalLong incompleteNanos = OptionalLong.empty();
@@ -66,6 +70,7 @@ final class ShardBalancer {
     this.host = host;
     self = host.self();
     changedNanos = host.nowNanos();
+    tickedNanos = changedNanos;
   }
 
   void onRings(boolean haveChanged) {
@@ -87,6 +92,10 @@ final class ShardBalancer {
   }
 
   void tick(long now) {
+    if (now - tickedNanos > PAUSED_NANOS && placement.isAside(self)) {
+      changedNanos = now; // between close pauses, a move would hold calls for too long
+    }
+    tickedNanos = now;
     if (incompleteNanos.isPresent() && placement.isComplete()) {
       incompleteNanos = OptionalLong.empty();
     }
@@ -162,7 +171,6 @@ final class ShardBalancer {
   private boolean isCalm(Shard shard, NodeId target) {
     long unchanged = host.nowNanos() - changedNanos;
     if (placement.isAside(self)) {
-      // A pause changes its side. Between closer pauses, a move would hold calls for too long.
       return unchanged >= MOVE_DELAY_NANOS;
     }
     return unchanged >= moveDelayNanos(shard, target)
