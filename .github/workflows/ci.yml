@@ -14,7 +14,7 @@ permissions:
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 180
     env:
       SCRIPT: ${{ contains(fromJSON('["schedule", "workflow_dispatch"]'), github.event_name) && '.ci/long' || '.ci/run' }}
     # The script installs Debian's packages, and creates network namespaces and containers.
