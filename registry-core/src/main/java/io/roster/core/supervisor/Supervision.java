@@ -5,6 +5,8 @@ import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.StartPromise;
 import io.roster.core.internal.supervisor.DownChildren;
 import io.roster.core.internal.supervisor.NodeCondition;
+import io.roster.core.internal.supervisor.RestartScope;
+import io.roster.core.internal.supervisor.TakenNames;
 import io.roster.core.process.ExitWatch;
 import io.roster.core.process.PendingStart;
 import io.roster.core.process.ProcessContext;
@@ -440,7 +442,7 @@ record Supervision(
     }
     return switch (decision.verdict()) {
       // Many such restarts could exceed the limit before the first is cancelled.
-      case RESTART -> restart(child, !new TakenNames(self).seemsTaken(child));
+      case RESTART -> restart(child, !new TakenNames(self).seemsTaken(child.name()));
       case STANDS_BY -> {
         standBy(child, winner(reason));
         yield endOf(decision);
@@ -503,8 +505,8 @@ record Supervision(
 
   /** Treats a restart that has found its global name taken as a lost conflict. False for others. */
   private boolean yieldName(Child child, StartResult<?> result) {
-    ExitReason conflict = new TakenNames(self).conflict(child, result).orElse(null);
-    if (conflict == null) {
+    ExitReason conflict = new TakenNames(self).conflict(child.name(), result).orElse(null);
+    if (conflict == null || !child.isReplacement()) {
       return false;
     }
     Pid attempt = child.pid().orElseThrow();

@@ -3,6 +3,7 @@ package io.roster.core.supervisor;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.ExitOrigin;
+import io.roster.core.internal.supervisor.RestartScope;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;

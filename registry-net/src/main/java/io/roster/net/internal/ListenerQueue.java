@@ -2,7 +2,7 @@ package io.roster.net.internal;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.internal.log.Loggers;
-import io.roster.core.internal.process.FailureLog;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.process.ProcessSystem;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -84,7 +84,9 @@ public final class ListenerQueue implements Executor {
           try {
             call.run();
           } catch (Throwable e) {
-            FailureLog.of(system).warn(LOG, kind, system.node() + ": a " + kind + " failed", e);
+            ProcessRuntime.of(system)
+                .failures
+                .warn(LOG, kind, system.node() + ": a " + kind + " failed", e);
           }
           running.merge(Thread.currentThread(), 1L, Long::sum);
         };

@@ -8,7 +8,7 @@ import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.internal.budget.Charge;
 import io.roster.core.internal.budget.Weight;
 import io.roster.core.internal.log.Loggers;
-import io.roster.core.internal.process.FailureLog;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.process.Request;
 import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.process.ProcessBody;
@@ -170,7 +170,8 @@ record RpcServer(ProcessSystem system, ByteBudget budget, Payloads payloads, Exp
 
   private void log(RpcMessage.Cast cast, Answer answer) {
     if (answer instanceof RpcMessage.Raised || answer instanceof RpcMessage.Refused) {
-      FailureLog.of(system)
+      ProcessRuntime.of(system)
+          .failures
           .warn(
               LOG,
               answer instanceof RpcMessage.Raised ? cast.name() : "",

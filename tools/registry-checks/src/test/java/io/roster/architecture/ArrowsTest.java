@@ -279,6 +279,7 @@ class ArrowsTest {
           Map.entry("internal.carrier", Set.of("time", "internal.jdk", "internal.log")),
           Map.entry("internal.pace", Set.of("time")),
           Map.entry("internal.budget", apiAnd("internal.log", "internal.pace")),
+          Map.entry("internal.report", apiAnd("internal.log")),
           Map.entry("internal.hook", apiAnd("internal.budget")),
           Map.entry(
               "internal.scheduler",
@@ -288,18 +289,21 @@ class ArrowsTest {
               apiAnd(
                   "internal.budget",
                   "internal.collection",
+                  "internal.report",
                   "internal.log",
                   "internal.hook",
                   "internal.carrier",
                   "internal.scheduler")),
-          Map.entry("internal.supervisor", apiAnd("internal.log", "internal.process")),
-          Map.entry("internal.named", apiAnd("internal.process", "internal.scheduler")),
+          Map.entry(
+              "internal.supervisor",
+              apiAnd("internal.log", "internal.named", "internal.process", "internal.report")),
+          Map.entry(
+              "internal.named", apiAnd("internal.hook", "internal.process", "internal.scheduler")),
           Map.entry("server", apiAnd("internal.hook", "internal.named", "internal.process")),
           Map.entry(
               "supervisor",
               apiAnd(
                   "internal.hook",
-                  "internal.named",
                   "internal.pace",
                   "internal.process",
                   "internal.supervisor",

@@ -2,7 +2,7 @@ package io.roster.core.internal.named;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.process.PendingMonitor;
+import io.roster.core.internal.hook.PendingMonitor;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.process.Request;
 import io.roster.core.internal.scheduler.Deadlines;

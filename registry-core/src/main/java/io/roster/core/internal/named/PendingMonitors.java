@@ -1,7 +1,7 @@
 package io.roster.core.internal.named;
 
 import io.roster.core.identity.Pid;
-import io.roster.core.internal.process.PendingMonitor;
+import io.roster.core.internal.hook.PendingMonitor;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

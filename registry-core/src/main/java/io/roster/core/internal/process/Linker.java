@@ -5,6 +5,7 @@ import io.roster.core.identity.Destination;
 import io.roster.core.identity.Named;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
+import io.roster.core.internal.hook.PendingMonitor;
 import io.roster.core.internal.process.Relations.MonitorTarget;
 import io.roster.core.internal.process.Relations.Watcher;
 import io.roster.core.naming.Via;
@@ -12,6 +13,7 @@ import io.roster.core.process.SendResult;
 import io.roster.core.process.StartOptions.StartRelations;
 import io.roster.core.signal.ExitReason;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Creates and removes the links and monitors of local processes. Thread-safe. Each operation
@@ -93,7 +95,7 @@ final class Linker {
   }
 
   /** Points a monitor by name at {@code to}. Returns false for other monitors and removed ones. */
-  boolean retarget(ProcessCell watcher, Ref ref, Pid to) {
+  private boolean retarget(ProcessCell watcher, Ref ref, Pid to) {
     Optional<MonitorTarget> target = watcher.moveMonitor(ref, resolve(to).orElse(null));
     target.ifPresent(it -> watch(watcher, ref, it, to));
     return target.isPresent();
@@ -108,7 +110,8 @@ final class Linker {
         && mayLag
         && at instanceof Pid pid) {
       Optional<Pid> gone = Optional.of(pid).filter(it -> !it.equals(system.outside));
-      finder.search().accept(new PendingMonitor(watcher, ref, named.name(), gone));
+      Consumer<Optional<Pid>> retarget = it -> retarget(watcher, ref, it.orElse(system.outside));
+      finder.search().accept(new PendingMonitor(watcher, retarget, named.name(), gone));
     } else {
       watcher.monitorFired(ref, ExitReason.noProcess());
     }

@@ -19,6 +19,7 @@ import io.roster.core.internal.collection.ProcessTable;
 import io.roster.core.internal.hook.Boundary;
 import io.roster.core.internal.hook.Reactor;
 import io.roster.core.internal.hook.RemoteRouter;
+import io.roster.core.internal.report.FailureLog;
 import io.roster.core.internal.scheduler.Activity;
 import io.roster.core.internal.scheduler.Dispatcher;
 import io.roster.core.internal.scheduler.ThreadContext;
@@ -87,7 +88,7 @@ public final class ProcessRuntime implements ProcessSystem {
   /** Times out blocking waits. Always uses real time, even with custom {@link #timers}. */
   final SystemTimers waits;
 
-  final FailureLog failures;
+  public final FailureLog failures;
 
   volatile RemoteRouter router = RemoteRouter.NONE;
 

@@ -2,7 +2,7 @@ package io.roster.core.internal.supervisor;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.log.Loggers;
-import io.roster.core.internal.process.FailureLog;
+import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.StartName;
 import io.roster.core.signal.ExitReason;
@@ -63,7 +63,7 @@ public final class DownChildren {
     String text =
         "supervisor %s: child %s stays down after %s; %s"
             .formatted(child.supervisor, child.label(), reason, REMEDY);
-    FailureLog.of(system).warn(LOG, "child stays down", text, null);
+    ProcessRuntime.of(system).failures.warn(LOG, "child stays down", text, null);
   }
 
   /** The news of a start can come after the exit of the same process. */

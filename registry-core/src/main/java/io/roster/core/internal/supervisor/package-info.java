@@ -1,4 +1,4 @@
-/** What supervisors tell the operators of their node. */
+/** What supervisors learn from their node, and tell its operators. */
 @NullMarked
 package io.roster.core.internal.supervisor;
 

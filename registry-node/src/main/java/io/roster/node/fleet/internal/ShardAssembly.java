@@ -3,9 +3,9 @@ package io.roster.node.fleet.internal;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.process.FailureLog;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.internal.report.FailureLog;
 import io.roster.core.machine.Part;
 import io.roster.net.membership.Membership;
 import io.roster.node.common.internal.meters.NodeMeters;
@@ -104,7 +104,7 @@ final class ShardAssembly {
     this.options = options;
     this.above = above;
     system = ProcessRuntime.of(ports.processes());
-    log = FailureLog.of(system);
+    log = ProcessRuntime.of(system).failures;
 
     self = system.node();
     Membership membership = ports.membership();

@@ -11,7 +11,7 @@ import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
-import io.roster.node.names.internal.LockOwners;
+import io.roster.node.names.internal.conflict.LockOwners;
 import io.roster.node.quorum.internal.Tenure;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

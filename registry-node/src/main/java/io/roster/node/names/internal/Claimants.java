@@ -6,6 +6,7 @@ import com.google.common.collect.Multiset;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.conflict.LockOwners;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -4,7 +4,9 @@ import static com.google.common.collect.ImmutableSet.toImmutableSet;
 
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.Claimants.Fate;
-import io.roster.node.names.internal.ConflictCycles.Reversal;
+import io.roster.node.names.internal.conflict.ConflictCycles;
+import io.roster.node.names.internal.conflict.ConflictCycles.Reversal;
+import io.roster.node.names.internal.conflict.ConflictTimeouts;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;

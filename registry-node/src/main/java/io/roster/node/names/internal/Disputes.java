@@ -10,6 +10,8 @@ import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.Claimants.Fate;
 import io.roster.node.names.internal.NamesMessage.Dispute;
 import io.roster.node.names.internal.NamesMessage.Verdict;
+import io.roster.node.names.internal.conflict.ConflictCycles;
+import io.roster.node.names.internal.conflict.ConflictTimeouts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -68,7 +70,7 @@ final class Disputes {
   Disputes(TableState state, StoreSync store, Arrivals arrivals) {
     this.arrivals = arrivals;
     cycles = new CycleSearch(state, arrivals);
-    timeouts = new ConflictTimeouts(state);
+    timeouts = new ConflictTimeouts(() -> state.nowNanos);
     this.state = state;
     this.store = store;
     losses =

@@ -1,7 +1,7 @@
 package io.roster.node.fleet.internal.host.job;
 
-import io.roster.core.internal.process.FailureLog;
 import io.roster.core.internal.process.ProcessRuntime;
+import io.roster.core.internal.report.FailureLog;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.host.process.NodeWorkerContext;
 import io.roster.node.fleet.internal.host.routing.Envelopes;

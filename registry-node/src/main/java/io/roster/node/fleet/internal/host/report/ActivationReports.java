@@ -2,7 +2,7 @@ package io.roster.node.fleet.internal.host.report;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.log.Loggers;
-import io.roster.core.internal.process.FailureLog;
+import io.roster.core.internal.report.FailureLog;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ActivationPorts;

@@ -1,4 +1,4 @@
-package io.roster.node.names.internal;
+package io.roster.node.names.internal.conflict;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Iterables;
@@ -22,9 +22,9 @@ import java.util.Set;
  * registered two names in opposite orders. The owner of the oldest claim wins all its names. Nodes
  * with the same claims pick the same owner.
  */
-final class ConflictCycles {
+public final class ConflictCycles {
   /** A newer claim that is to win against an older one. */
-  record Reversal(Claim winner, Claim loser) {}
+  public record Reversal(Claim winner, Claim loser) {}
 
   /** An edge leads from an owner to an older claimant of one of its names. */
   private final MutableValueGraph<Pid, Reversal> awaits =
@@ -33,7 +33,7 @@ final class ConflictCycles {
   private final Map<Pid, Long> oldestSince = new HashMap<>();
 
   /** Adds the rival claims to one name. */
-  void add(List<Claim> rivals) {
+  public void add(List<Claim> rivals) {
     for (Claim claim : rivals) {
       for (Claim other : rivals) {
         if (Claim.OLDER_FIRST.compare(other, claim) < 0 && !claim.isFenced()) {
@@ -46,7 +46,7 @@ final class ConflictCycles {
   }
 
   /** Leaves out a cycle that also awaits an owner outside, because that owner may break it. */
-  List<Reversal> reversals() {
+  public List<Reversal> reversals() {
     var reversals = new ArrayList<Reversal>();
     var seen = new HashSet<Pid>();
     Traverser<Pid> backwards =

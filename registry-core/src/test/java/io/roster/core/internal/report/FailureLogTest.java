@@ -1,4 +1,4 @@
-package io.roster.core.internal.process;
+package io.roster.core.internal.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.roster.node.names.internal;
+package io.roster.node.names.internal.conflict;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
@@ -26,11 +26,11 @@ public final class LockOwners {
   }
 
   /** Any other process than a holder claims for itself. */
-  Pid ownerBehind(Pid process) {
+  public Pid ownerBehind(Pid process) {
     return byHolder.getOrDefault(process, process);
   }
 
-  int locksOf(Pid owner) {
+  public int locksOf(Pid owner) {
     return owners.count(owner);
   }
 }

@@ -1,7 +1,6 @@
-package io.roster.core.internal.process;
+package io.roster.core.internal.report;
 
 import io.roster.core.internal.log.Loggers;
-import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.Report;
 import io.roster.core.time.Ticker;
 import io.roster.core.time.Timers;
@@ -51,13 +50,9 @@ public final class FailureLog {
   private final SequencedMap<Kind, Repeats> kinds = new LinkedHashMap<>();
   private boolean hasTimer;
 
-  FailureLog(Ticker ticker, Timers timers) {
+  public FailureLog(Ticker ticker, Timers timers) {
     this.ticker = ticker;
     this.timers = timers;
-  }
-
-  public static FailureLog of(ProcessSystem system) {
-    return ProcessRuntime.of(system).failures;
   }
 
   /** {@code kind} is the same for failures that are alike, so it contains no id. */
@@ -66,7 +61,7 @@ public final class FailureLog {
   }
 
   /** The default reporter. */
-  void report(Report report) {
+  public void report(Report report) {
     if (report.severity() == Report.Severity.INFO) {
       REPORTS.info("{}", report);
       return;
@@ -120,7 +115,7 @@ public final class FailureLog {
   }
 
   /** Logs the counts. */
-  void flush() {
+  public void flush() {
     var lines = new ArrayList<Runnable>();
     synchronized (this) {
       hasTimer = false;

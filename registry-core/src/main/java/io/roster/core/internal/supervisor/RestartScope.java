@@ -1,4 +1,4 @@
-package io.roster.core.supervisor;
+package io.roster.core.internal.supervisor;
 
 import java.util.function.Supplier;
 
@@ -6,13 +6,13 @@ import java.util.function.Supplier;
  * Tells a supervisor that its start is a restart, and so are those of its children. It uses the
  * thread, because the start passes through the user's code.
  */
-final class RestartScope {
+public final class RestartScope {
 
   private static final ThreadLocal<Boolean> IS_RESTART = new ThreadLocal<>();
 
   private RestartScope() {}
 
-  static <T> T run(Supplier<T> start) {
+  public static <T> T run(Supplier<T> start) {
     IS_RESTART.set(true);
     try {
       return start.get();
@@ -21,7 +21,7 @@ final class RestartScope {
     }
   }
 
-  static boolean isActive() {
+  public static boolean isActive() {
     return IS_RESTART.get() != null;
   }
 }

@@ -1,8 +1,7 @@
-package io.roster.core.internal.process;
+package io.roster.core.internal.hook;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.identity.Ref;
 import io.roster.core.naming.NameRegistry;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -13,20 +12,21 @@ public final class PendingMonitor {
   /** An extension of the process system, which serves the monitors that miss in one registry. */
   public record Finder(NameRegistry registry, Consumer<PendingMonitor> search) {}
 
-  private final ProcessCell watcher;
-  private final Ref ref;
+  private final Object watcher;
+  private final Consumer<Optional<Pid>> retarget;
   private final ProcessName name;
   private final Optional<Pid> gone;
   private boolean isResolved;
 
-  PendingMonitor(ProcessCell watcher, Ref ref, ProcessName name, Optional<Pid> gone) {
+  public PendingMonitor(
+      Object watcher, Consumer<Optional<Pid>> retarget, ProcessName name, Optional<Pid> gone) {
     this.watcher = watcher;
-    this.ref = ref;
+    this.retarget = retarget;
     this.name = name;
     this.gone = gone;
   }
 
-  /** The watcher, as {@link ProcessRuntime#currentSender} identifies it. */
+  /** The watcher, as {@code ProcessRuntime.currentSender} identifies it. */
   public Object sender() {
     return watcher;
   }
@@ -47,8 +47,7 @@ public final class PendingMonitor {
   public synchronized void resolve(Optional<Pid> owner) {
     if (!isResolved) {
       isResolved = true;
-      ProcessRuntime system = watcher.system();
-      system.linker.retarget(watcher, ref, owner.orElse(system.outside));
+      retarget.accept(owner);
     }
   }
 }

@@ -1,4 +1,4 @@
-package io.roster.core.supervisor;
+package io.roster.core.internal.supervisor;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.internal.named.NameCalls;
@@ -11,26 +11,25 @@ import java.util.List;
 import java.util.Optional;
 
 /** Tells the supervisor {@code self} whether a child's global name has another living owner. */
-record TakenNames(ProcessContext self) {
+public record TakenNames(ProcessContext self) {
 
   /** By local memory, which can lag. Only a registration decides. */
-  boolean seemsTaken(Child child) {
-    return isGlobal(child) && child.name().holder(self.system()).filter(this::isRival).isPresent();
+  public boolean seemsTaken(StartName name) {
+    return isGlobal(name) && name.holder(self.system()).filter(this::isRival).isPresent();
   }
 
   /** The conflict that a restart with this result has lost. */
-  Optional<ExitReason> conflict(Child child, StartResult<?> result) {
-    return child.isReplacement()
-            && result instanceof StartResult.AlreadyStarted<?>(Pid owner)
-            && child.name() instanceof StartName.InRegistry(var via)
-            && isGlobal(child)
+  public Optional<ExitReason> conflict(StartName name, StartResult<?> result) {
+    return result instanceof StartResult.AlreadyStarted<?>(Pid owner)
+            && name instanceof StartName.InRegistry(var via)
+            && isGlobal(name)
             && isRival(owner)
         ? Optional.of(new ExitReason.NameConflict(via.name(), owner))
         : Optional.empty();
   }
 
-  private boolean isGlobal(Child child) {
-    return child.name() instanceof StartName.InRegistry(var via)
+  private boolean isGlobal(StartName name) {
+    return name instanceof StartName.InRegistry(var via)
         && NameCalls.of(self.system(), via.registry()) != null;
   }
 
