@@ -63,6 +63,8 @@
     <junit.version>5.14.5</junit.version>
     <logback.version>1.6.8</logback.version>
     <micrometer.version>1.18.0</micrometer.version>
+    <!-- Only tests use it. RaftTrapsTest records the faults of this version. -->
+    <microraft.version>0.9</microraft.version>
     <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
