@@ -184,11 +184,12 @@ class NameTableCostTest {
     var theirs =
         Claim.first(mine.name(), 2, new Pid(PEER, 1), new RegistrationId(PEER, 0), Map.of());
     peerClaims();
+    long nanos = completeArrival();
     var dispute = new NamesMessage.Dispute(theirs.withEpoch(5), mine.id());
-    table.handle(new NamesInput.Received(PEER, new NamesMessage.Contest(List.of(dispute))), 0);
+    table.handle(new NamesInput.Received(PEER, new NamesMessage.Contest(List.of(dispute))), nanos);
 
     Optional<StoredName> stored = Optional.of(new StoredName.Held(mine));
-    for (var effect : table.handle(new NamesInput.Exited(mine.owner()), 0)) {
+    for (var effect : table.handle(new NamesInput.Exited(mine.owner()), nanos)) {
       if (effect instanceof NamesEffect.Submit(_, var operation)) {
         stored = operation.apply(stored).next();
       }
@@ -210,7 +211,7 @@ class NameTableCostTest {
     table.handle(
         new NamesInput.Received(PEER, new NamesMessage.Snapshot(1, 0, 1, rivals, false)), 0);
 
-    long nanos = 0;
+    long nanos = completeArrival();
     for (var batch : Lists.partition(rivals, 4_000)) {
       nanos += SECOND;
       var disputes =
@@ -222,6 +223,15 @@ class NameTableCostTest {
           .filteredOn(NamesEffect.Resolved.class::isInstance)
           .hasSameSizeAs(batch);
     }
+  }
+
+  /** Ends the wait for the peer's claims, and returns the time. The table is still busy then. */
+  private long completeArrival() {
+    long nanos = SECOND / 2;
+    table.handle(new NamesInput.LinkUp(PEER), nanos);
+    table.handle(new NamesInput.Received(PEER, new NamesMessage.Digest(0, 0, false)), nanos);
+    assertThat(table.busyUntilNanos()).isPresent();
+    return nanos;
   }
 
   private long submitsAt(long nanos) {
