@@ -64,6 +64,7 @@
     <logback.version>1.6.8</logback.version>
     <micrometer.version>1.18.0</micrometer.version>
     <!-- Only tests use it. RaftTrapsTest records the faults of this version. -->
+    <!-- Pinned: the log uses its internal classes. See RaftTrapsTest. -->
     <microraft.version>0.9</microraft.version>
     <netty.version>4.2.21.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>

@@ -87,7 +87,6 @@
       <groupId>io.microraft</groupId>
       <artifactId>microraft</artifactId>
       <version>${microraft.version}</version>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.assertj</groupId>

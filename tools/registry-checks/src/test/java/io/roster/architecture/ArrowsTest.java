@@ -218,6 +218,7 @@ class ArrowsTest {
           "common",
           "health",
           "quorum",
+          "log",
           "names",
           "config",
           "cluster",

@@ -1,0 +1,51 @@
+package io.roster.node.log.internal;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * The state that decides. Only voters have one, and only their thread of the log uses it.
+ *
+ * <p>It is deterministic: the same calls give the same replies and changes, also after a snapshot
+ * and a restore. It has no other effects, because a restart repeats calls on a new instance. An
+ * exception stops the voter.
+ *
+ * <p>A <i>change</i> goes to the {@link LogView} of every node. A command without changes, such as
+ * a renewal, costs the other nodes nothing. A change has at most {@link
+ * ReplicatedLog#ITEM_BYTES_MAX} bytes. A reply has at most 8 KiB, because 1,000 can share a frame.
+ */
+public interface LogState {
+
+  /**
+   * Prepares the first snapshot of a log. Only one voter calls it, so it may read configuration.
+   *
+   * @param isAgain whether this state comes from an earlier log, whose last changes may be lost
+   */
+  void founded(boolean isAgain);
+
+  /**
+   * Sets the log's time, before the commands of each entry.
+   *
+   * <p>That time starts at zero and never goes back. Each leader continues it from the last entry,
+   * as does a new founding. Between two entries it grows by no more than the real time. It stands
+   * still without a leader, and may do so while nothing is {@linkplain #dueNanos due}.
+   */
+  void advance(long nanos, Consumer<ByteString> changes);
+
+  /** Applies a command, and returns the reply to its proposer. */
+  ByteString apply(NodeId proposer, ByteString command, Consumer<ByteString> changes);
+
+  /**
+   * The log's time at which the state needs {@link #advance} even without a command, or {@link
+   * Long#MAX_VALUE}. The leader checks it every 50 ms.
+   */
+  long dueNanos();
+
+  /** The whole state, in chunks of any size. */
+  List<ByteString> snapshot();
+
+  /** Loads a snapshot. It is the first call on a new instance, except at the first founding. */
+  void restore(List<ByteString> chunks);
+}
