@@ -7,6 +7,7 @@
     </encoder>
   </appender>
   <logger name="com.hazelcast" level="OFF"/>
+  <logger name="io.microraft" level="ERROR"/>
   <logger name="com.zaxxer.hikari" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>

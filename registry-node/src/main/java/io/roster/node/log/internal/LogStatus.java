@@ -3,6 +3,7 @@ package io.roster.node.log.internal;
 import io.roster.core.identity.NodeName;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The voters as one node sees them.
@@ -34,5 +35,29 @@ public record LogStatus(Optional<NodeName> leader, List<Seat> voters) {
         .filter(it -> leader.isEmpty() && (it.role == Role.ABSENT || !it.trouble.isEmpty()))
         .map(Seat::name)
         .toList();
+  }
+
+  /** Whether some voter has trouble, and the present ones without any are no majority. */
+  public boolean isStoppedByTrouble() {
+    long sound =
+        voters.stream().filter(it -> it.role != Role.ABSENT && it.trouble.isEmpty()).count();
+    return 2 * sound <= voters.size() && !troubles().isEmpty();
+  }
+
+  /** The troubles of all voters in one phrase, which may be empty. */
+  public String troubles() {
+    return voters.stream()
+        .filter(it -> !it.trouble.isEmpty())
+        .map(it -> "voter " + it.name + ": " + it.trouble)
+        .collect(Collectors.joining("; "));
+  }
+
+  /** The likely reason why a command is not confirmed. */
+  public String obstacle() {
+    String waiting = waitingFor().isEmpty() ? "" : ", and wait for " + waitingFor();
+    return leader
+            .map(it -> "the voters' leader " + it + " did not confirm in time")
+            .orElse("the voters have no leader" + waiting)
+        + (troubles().isEmpty() ? "" : "; " + troubles());
   }
 }

@@ -5,16 +5,15 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
-import com.google.common.base.Throwables;
-import java.io.IOException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
-/** Reports the exceptions that MicroRaft only logs, except those of a failed disk. */
+/** Reports the exceptions that MicroRaft only logs. */
 final class LoggedFailures implements AfterEachCallback {
   private static final Logger LIBRARY = (Logger) LoggerFactory.getLogger("io.microraft");
+  private static final Logger OWN = (Logger) LoggerFactory.getLogger("io.roster.node.log");
 
   /** Lasts until the next call, or the end of the test. */
   static void reportTo(Consumer<String> failures) {
@@ -22,8 +21,7 @@ final class LoggedFailures implements AfterEachCallback {
         new AppenderBase<ILoggingEvent>() {
           @Override
           protected void append(ILoggingEvent event) {
-            if (event.getThrowableProxy() instanceof ThrowableProxy proxy
-                && !(Throwables.getRootCause(proxy.getThrowable()) instanceof IOException)) {
+            if (event.getThrowableProxy() instanceof ThrowableProxy proxy) {
               failures.accept(event.getFormattedMessage() + ": " + proxy.getThrowable());
             }
           }
@@ -33,12 +31,13 @@ final class LoggedFailures implements AfterEachCallback {
     LIBRARY.addAppender(appender);
     LIBRARY.setAdditive(false);
     LIBRARY.setLevel(Level.ERROR);
+    OWN.setLevel(Level.ERROR);
   }
 
   @Override
   public void afterEach(ExtensionContext context) {
     LIBRARY.detachAndStopAllAppenders();
     LIBRARY.setAdditive(true);
-    LIBRARY.setLevel(null);
+    OWN.setLevel(null);
   }
 }

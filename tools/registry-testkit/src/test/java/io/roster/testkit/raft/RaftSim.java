@@ -1,192 +1,252 @@
 package io.roster.testkit.raft;
 
-import static io.microraft.MembershipChangeMode.ADD_LEARNER;
-import static io.microraft.MembershipChangeMode.ADD_OR_PROMOTE_TO_FOLLOWER;
-import static io.microraft.MembershipChangeMode.REMOVE_MEMBER;
+import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Lists;
-import io.microraft.RaftConfig;
-import io.microraft.RaftEndpoint;
-import io.microraft.model.message.RaftMessage;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.junit.internal.SimFolder;
+import io.roster.net.transport.Frame;
+import io.roster.node.log.internal.LogOutcome;
+import io.roster.node.log.internal.message.LogMessage;
+import io.roster.node.log.internal.message.LogMessage.Raft;
+import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.testkit.sim.LinkQuality;
 import io.roster.testkit.sim.SimNetwork;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Voters on a simulated network, whose hosts are the numbers of their seats. */
+/** Voters named a, b, c and so on, and one other node, on a simulated network. */
 final class RaftSim {
-  static final Duration PATIENCE = Duration.ofSeconds(10);
+  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final int SNAPSHOT = 30;
 
   final Simulation simulation;
-  final SimNetwork<Integer> network;
-  final RaftConfig config;
-  final RaftHistory history = new RaftHistory();
-  final Set<Workaround> workarounds = EnumSet.allOf(Workaround.class);
-  final List<RaftEndpoint> founders = new ArrayList<>();
-  final List<SimRaftHost> voters = new ArrayList<>();
-  private final List<Predicate<Frame>> stalls = new ArrayList<>();
-  private final List<Frame> stalled = new ArrayList<>();
+  final SimNetwork<NodeName> network;
+  final Map<NodeName, SimLogNode> nodes = new TreeMap<>();
+  final LedgerView.History history = new LedgerView.History();
 
-  record Frame(VoterId from, VoterId to, RaftMessage message) {}
+  /** For each founding, whether it continued an earlier log. */
+  final List<Boolean> foundings = new ArrayList<>();
 
-  RaftSim(Simulation simulation, int size, int entriesPerSnapshot) {
+  long logNanos;
+  long dueNanos = Long.MAX_VALUE;
+
+  // For the nodes that start from now on.
+  List<NodeName> named;
+  boolean hasDisks = true;
+  int snapshotEntries = SNAPSHOT;
+
+  private final List<Predicate<Packet>> stalls = new ArrayList<>();
+  private final List<Packet> stalled = new ArrayList<>();
+  private long incarnations;
+
+  record Packet(SimLogNode from, SimLogNode to, Frame frame, LogMessage message) {
+    boolean is(Class<?> type) {
+      return type.isInstance(message)
+          || (message instanceof Raft raft && type.isInstance(raft.message()));
+    }
+  }
+
+  RaftSim(Simulation simulation, int size) {
     this.simulation = simulation;
     network = new SimNetwork<>(simulation, LinkQuality.lan());
-    config =
-        RaftTiming.config()
-            .setCommitCountToTakeSnapshot(entriesPerSnapshot)
-            .setMaxPendingLogEntryCount(20)
-            .setAppendEntriesRequestBatchSize(5)
-            .setTransferSnapshotsFromFollowersEnabled(false)
-            .build();
-    LoggedFailures.reportTo(history::violated);
-    simulation.invariant("safety", history::check);
-    IntStream.range(0, size).forEach(seat -> founders.add(new VoterId(seat, 0)));
-    founders.forEach(id -> voters.add(new SimRaftHost(this, (VoterId) id, new SimRaftDisk())));
-    settle();
+    named = names("abcde".substring(0, size));
+    LoggedFailures.reportTo(
+        line ->
+            simulation.after(
+                Duration.ZERO,
+                () -> {
+                  throw new AssertionError(line);
+                }));
   }
 
-  void send(Frame frame) {
-    for (var stall : stalls) {
-      if (stall.test(frame)) {
-        stalled.add(frame);
-        return;
+  static RaftSim of(int size) {
+    return new RaftSim(new Simulation(1, false), size);
+  }
+
+  static List<NodeName> names(String letters) {
+    return letters.chars().mapToObj(Character::toString).map(NodeName::new).toList();
+  }
+
+  RaftSim started() {
+    named.forEach(it -> start(it.value()));
+    start("z");
+    recover();
+    return this;
+  }
+
+  SimLogNode node(String name) {
+    return Objects.requireNonNull(nodes.get(new NodeName(name)));
+  }
+
+  /** The node that does not vote. */
+  SimLogNode outsider() {
+    return node("z");
+  }
+
+  List<SimLogNode> voters() {
+    return nodes.values().stream().filter(it -> named.contains(it.name)).toList();
+  }
+
+  Optional<SimLogNode> anyLeader() {
+    return nodes.values().stream()
+        .filter(SimLogNode::leads)
+        .max(Comparator.comparingInt(it -> it.status.term()));
+  }
+
+  SimLogNode leader() {
+    return anyLeader().orElseThrow();
+  }
+
+  List<SimLogNode> followers() {
+    return voters().stream().filter(it -> !it.leads()).toList();
+  }
+
+  /** With an empty disk. */
+  SimLogNode start(String name) {
+    return start(new NodeName(name), new SimFolder());
+  }
+
+  /** Replaces any node of that name. */
+  SimLogNode start(NodeName name, SimFolder disk) {
+    Optional.ofNullable(nodes.remove(name)).ifPresent(this::kill);
+    var node = new SimLogNode(this, new NodeId(name, ++incarnations), disk);
+    for (var peer : nodes.values()) {
+      node.linked.add(peer.self());
+      peer.linked.add(node.self());
+      peer.links.onUp(node.self());
+    }
+    nodes.put(name, node);
+    return node;
+  }
+
+  /** A crash that closes the links. */
+  void kill(SimLogNode node) {
+    node.crash();
+    for (var peer : nodes.values()) {
+      if (peer.linked.remove(node.self())) {
+        peer.links.onDown(node.self());
       }
     }
-    var target = voters.get(frame.to().seat());
-    if (target.id.equals(frame.to())) {
-      simulation.note(() -> "to %d: %s".formatted(frame.to().seat(), frame.message()));
-      network.connected(
-          frame.from().seat(),
-          frame.to().seat(),
-          Duration.ZERO,
-          () -> target.receive(frame.message()),
-          () -> {});
-    }
   }
 
-  /** Delays the matching frames until the returned action runs. */
-  Runnable stall(Predicate<Frame> which) {
+  SimLogNode restart(SimLogNode node) {
+    return start(node.name, node.disk);
+  }
+
+  SimLogNode wipe(SimLogNode node) {
+    return start(node.name.value());
+  }
+
+  void send(Packet packet) {
+    if (stalls.stream().anyMatch(it -> it.test(packet))) {
+      stalled.add(packet);
+      return;
+    }
+    simulation.note(() -> "%s to %s: %s".formatted(packet.from, packet.to, packet.message));
+    Runnable arrive =
+        () -> {
+          if (packet.to.isUp() && packet.to.linked.contains(packet.from.self())) {
+            packet.to.receivedBytes += packet.frame.payload().size();
+            packet.to.frames.onFrame(packet.from.self(), packet.frame);
+          }
+        };
+    network.connected(packet.from.name, packet.to.name, Duration.ZERO, arrive, () -> {});
+  }
+
+  /** Delays the matching packets until the returned action runs. */
+  Runnable stall(Predicate<Packet> which) {
     stalls.add(which);
     return () -> {
       stalls.remove(which);
-      var frames = List.copyOf(stalled);
+      var packets = List.copyOf(stalled);
       stalled.clear();
-      frames.forEach(this::send);
+      packets.forEach(this::send);
     };
   }
 
-  /** Replaces any split by one between these voters and the rest. */
-  void separate(SimRaftHost... side) {
-    var seats = Stream.of(side).map(voter -> voter.id.seat()).toList();
+  /** Replaces any split by one between these nodes and the rest. */
+  void separate(SimLogNode... side) {
+    var names = Stream.of(side).map(it -> it.name).toList();
     network.split(
-        List.of(
-            seats,
-            IntStream.range(0, voters.size())
-                .boxed()
-                .filter(seat -> !seats.contains(seat))
-                .toList()));
+        List.of(names, nodes.keySet().stream().filter(it -> !names.contains(it)).toList()));
   }
 
-  /** Crashes the voter in the seat of {@code id}, and starts another. */
-  SimRaftHost start(VoterId id, SimRaftDisk disk) {
-    voters.get(id.seat()).crash();
-    var voter = new SimRaftHost(this, id, disk);
-    voters.set(id.seat(), voter);
-    return voter;
-  }
-
-  SimRaftHost restart(SimRaftHost voter) {
-    return start(voter.id, voter.disk);
-  }
-
-  SimRaftHost wipe(SimRaftHost voter) {
-    return start(new VoterId(voter.id.seat(), voter.id.disk() + 1), new SimRaftDisk());
-  }
-
-  /**
-   * Takes the next step to swap a wiped voter: removes the old id, adds a learner, or promotes it.
-   */
-  void swap(SimRaftHost leader) {
-    var members = leader.node.getCommittedMembers();
-    for (var voter : voters) {
-      if (!members.getVotingMembers().contains(voter.id)) {
-        var previous = new VoterId(voter.id.seat(), voter.id.disk() - 1);
-        if (members.getMembers().contains(previous)) {
-          leader.change(REMOVE_MEMBER, previous);
-        } else {
-          leader.change(
-              members.getMembers().contains(voter.id) ? ADD_OR_PROMOTE_TO_FOLLOWER : ADD_LEARNER,
-              voter.id);
-        }
-        return;
-      }
-    }
-  }
-
-  /** Whether some voter knows that every swap is committed. */
+  /** Whether each named voter knows that exactly the named voters vote, in one log. */
   boolean allVote() {
-    return voters.stream()
-        .anyMatch(
-            it ->
-                it.node
-                    .getCommittedMembers()
-                    .getVotingMembers()
-                    .containsAll(Lists.transform(voters, voter -> voter.id)));
+    var disks = voters().stream().flatMap(it -> it.status.disk().stream()).toList();
+    var ids = disks.stream().map(VoterDisk::id).toList();
+    return ids.size() == named.size()
+        && disks.stream()
+            .allMatch(
+                it ->
+                    it.latest().equals(it.committed())
+                        && it.lineage().equals(disks.getFirst().lineage())
+                        && !it.hasRetired(it.lineage())
+                        && it.latest().all().size() == ids.size()
+                        && it.latest().voting().containsAll(ids));
   }
 
-  Optional<SimRaftHost> leader() {
-    return voters.stream()
-        .filter(SimRaftHost::leads)
-        .max(Comparator.comparingInt(SimRaftHost::term));
+  LogOutcome outcome(CompletableFuture<LogOutcome> request) {
+    simulation.runUntil("answered", PATIENCE.plusSeconds(1), request::isDone);
+    return request.join();
   }
 
-  List<SimRaftHost> followers() {
-    return voters.stream().filter(voter -> !voter.leads()).toList();
-  }
-
-  /** Tries a request at the leader every 10 ms, and returns the time until one succeeds. */
-  Duration retry(Function<SimRaftHost, BooleanSupplier> request) {
+  /** Returns the time until the request succeeds. */
+  Duration confirm(CompletableFuture<LogOutcome> request) {
     var start = simulation.now();
-    var attempts = new ArrayList<BooleanSupplier>();
-    while (attempts.stream().noneMatch(BooleanSupplier::getAsBoolean)) {
-      if (simulation.now().minus(start).compareTo(PATIENCE) > 0) {
-        throw simulation.failure("no request succeeds", null);
-      }
-      leader().map(request).ifPresent(attempts::add);
-      simulation.runFor(Duration.ofMillis(10));
+    if (!(outcome(request) instanceof LogOutcome.Applied)) {
+      throw new AssertionError(request.join() + describe());
     }
     return simulation.now().minus(start);
   }
 
   void commit(int entries) {
-    for (int i = 0; i < entries; i++) {
-      retry(SimRaftHost::write);
-    }
+    IntStream.range(0, entries).forEach(_ -> confirm(outsider().write()));
   }
 
-  /** Requires that a write and a read succeed, and that every running voter catches up. */
-  void settle() {
-    retry(SimRaftHost::write);
-    retry(SimRaftHost::read);
-    int confirmed = history.confirmed();
-    await(
-        "caught up",
-        () -> voters.stream().allMatch(it -> !it.isUp() || it.replica.length() >= confirmed));
+  /** Requires that every running node can write and read, and returns the longest wait. */
+  Duration settle() {
+    var start = simulation.now();
+    nodes.values().stream()
+        .filter(SimLogNode::isUp)
+        .flatMap(it -> Stream.of(it.write(), it.read()))
+        .toList()
+        .forEach(this::confirm);
+    return simulation.now().minus(start);
+  }
+
+  /** Also requires that all voters get their vote. */
+  void recover() {
+    for (int i = 0; i < PATIENCE.toMillis() && !allVote(); i += 50) {
+      runMillis(50);
+    }
+    assertThat(allVote()).as(() -> "all vote" + describe()).isTrue();
+    settle();
+  }
+
+  private String describe() {
+    return voters().stream().map(it -> "\n" + it + ": " + it.status).collect(Collectors.joining());
   }
 
   void await(String goal, BooleanSupplier reached) {
     simulation.runUntil(goal, PATIENCE, reached);
+  }
+
+  void runMillis(int millis) {
+    simulation.runFor(Duration.ofMillis(millis));
   }
 }

@@ -1,8 +1,7 @@
 /**
- * Tests the library MicroRaft in the simulator. No node uses it.
+ * Runs the voters' log in the simulator, with its real codec and files.
  *
- * <p>{@code SimRaftHost} and {@code SimRaftDisk} adapt the library, through its public API only.
- * {@code RaftSim} is the cluster, and {@code RaftHistory} checks it.
+ * <p>{@code RaftSim} is the cluster, and {@code LedgerView} checks what each node sees.
  */
 @NullMarked
 package io.roster.testkit.raft;

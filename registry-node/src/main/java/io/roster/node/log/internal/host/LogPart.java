@@ -1,0 +1,223 @@
+package io.roster.node.log.internal.host;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
+import io.roster.core.machine.Part;
+import io.roster.core.machine.Scheduler;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Transport;
+import io.roster.net.wire.WireException;
+import io.roster.node.log.internal.LogState;
+import io.roster.node.log.internal.LogStatus;
+import io.roster.node.log.internal.LogView;
+import io.roster.node.log.internal.ReplicatedLog;
+import io.roster.node.log.internal.file.LogFolder;
+import io.roster.node.log.internal.message.LogMessage;
+import io.roster.node.log.internal.message.LogMessage.Batch;
+import io.roster.node.log.internal.message.LogMessage.Behind;
+import io.roster.node.log.internal.message.LogMessage.Changes;
+import io.roster.node.log.internal.message.LogMessage.Fetch;
+import io.roster.node.log.internal.message.LogMessage.Piece;
+import io.roster.node.log.internal.message.LogMessage.Status;
+import io.roster.node.log.internal.protocol.LogClient;
+import io.roster.node.log.internal.voter.LogVoter;
+import io.roster.node.log.internal.voter.VoterContext;
+import io.roster.node.log.wire.LogCodec;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * Runs the log in a node: the client on the view's thread, and a voter on a thread of its own.
+ * Thread-safe.
+ */
+public final class LogPart {
+  private static final Logger LOG = Loggers.of(LogPart.class);
+  private static final int SNAPSHOT_ENTRIES = 1 << 15;
+  private static final long LEADERLESS_NANOS = 5_000_000_000L;
+
+  /** Large frames use only this share of a link's buffer, so that a paused peer keeps its link. */
+  private static final double FILL_MAX = 0.25;
+
+  private static final int LARGE_BYTES = 4096;
+
+  private final VoterContext context;
+  private final Transport transport;
+  private final Scheduler viewThread;
+  private final LogClient client;
+  private final Optional<LogVoter> voter;
+  private final LogInbox clientInbox;
+  private final LogInbox voterInbox;
+  private long ledNanos;
+  private String warning = "";
+
+  /**
+   * A node's configuration of the log.
+   *
+   * @param folder empty without a data directory. Only a voter uses it
+   */
+  public record Setup(
+      String cluster,
+      SortedSet<NodeName> voters,
+      Optional<LogFolder> folder,
+      Supplier<LogState> states) {}
+
+  public LogPart(
+      ProcessSystem system, Transport transport, Setup setup, Scheduler viewThread, LogView view) {
+    this(
+        new VoterContext(
+            system.node(),
+            setup.cluster,
+            List.copyOf(setup.voters),
+            setup.folder,
+            setup.states,
+            setup.voters.contains(system.node().name()) ? Part.start(system, "log") : viewThread,
+            new SecureRandom(),
+            SNAPSHOT_ENTRIES),
+        transport,
+        viewThread,
+        view);
+    // A node that ends without an orderly stop must still unlock its folder.
+    voter.ifPresent(
+        it ->
+            system.whenExited(Part.supervisor(system), _ -> Thread.startVirtualThread(it::close)));
+  }
+
+  /** Takes the voter's thread and its randomness from the context, as the simulator needs. */
+  public LogPart(VoterContext context, Transport transport, Scheduler viewThread, LogView view) {
+    this.context = context;
+    this.transport = transport;
+    this.viewThread = viewThread;
+    clientInbox = new LogInbox(viewThread);
+    voterInbox = new LogInbox(context.scheduler());
+    ledNanos = viewThread.nowNanos();
+    client = new LogClient(context.self(), context.voters(), viewThread, this::send, view);
+    voter =
+        context.voters().contains(context.self().name())
+            ? Optional.of(new LogVoter(context, this::send, this::announce))
+            : Optional.empty();
+  }
+
+  public ReplicatedLog log() {
+    return client;
+  }
+
+  /** Returns the listener for {@link Feature#NAMES}, which passes other frames to {@code next}. */
+  public Transport.FrameListener start(Transport.FrameListener next) {
+    transport.onLinks(
+        Transport.LinkListener.of(
+            peer -> toVoter(0, it -> it.linkUp(peer.name())), this::linkDown));
+    viewThread.execute(() -> every(viewThread, Duration.ofMillis(100), this::tick));
+    toVoter(0, it -> every(context.scheduler(), Duration.ofMillis(50), it::tick));
+    return (from, frame) -> {
+      if (!LogCodec.isLogFrame(frame.payload())) {
+        next.onFrame(from, frame);
+        return;
+      }
+      try {
+        deliver(from, LogCodec.decode(frame.payload()), frame.payload().size());
+      } catch (WireException e) {
+        LOG.warn("node {}: {}", from, e.getMessage());
+      }
+    };
+  }
+
+  /** While it is sick, this voter leads only if no other can. */
+  public void giveWay(boolean isSick) {
+    voter.ifPresent(it -> context.scheduler().execute(() -> it.giveWay(isSick)));
+  }
+
+  /**
+   * Hands the leadership over and closes the files. The view continues. The future completes within
+   * two seconds while the node's parts run, with false if the disk is blocked.
+   */
+  public CompletableFuture<Boolean> stop() {
+    var stopped = new CompletableFuture<Boolean>();
+    viewThread.after(Duration.ofSeconds(2), () -> stopped.complete(false));
+    voter.ifPresentOrElse(
+        it ->
+            context
+                .scheduler()
+                .execute(
+                    () -> {
+                      var _ = it.stop().thenAccept(stopped::complete);
+                    }),
+        () -> stopped.complete(true));
+    return stopped;
+  }
+
+  private static void every(Scheduler scheduler, Duration period, Runnable task) {
+    scheduler.after(period, () -> every(scheduler, period, task));
+    task.run();
+  }
+
+  private void tick() {
+    if (voter.filter(LogVoter::isBlocked).isPresent()) {
+      announce(Status.unusable(context.voters(), "its disk is blocked"));
+    }
+    client.tick();
+    LogStatus status = client.status();
+    if (status.leader().isPresent()) {
+      ledNanos = viewThread.nowNanos();
+    }
+    String next =
+        viewThread.nowNanos() - ledNanos > LEADERLESS_NANOS ? status.obstacle() : status.troubles();
+    if (!next.isEmpty() && !next.equals(warning)) {
+      LOG.warn("{}: {}", context.self(), next);
+    }
+    warning = next;
+  }
+
+  private void linkDown(NodeId peer) {
+    clientInbox.offer(0, () -> client.linkDown(peer.name()));
+    toVoter(0, it -> it.linkDown(peer.name()));
+  }
+
+  private void deliver(NodeId from, LogMessage message, long bytes) {
+    boolean isForView =
+        message instanceof Changes
+            || message instanceof Behind
+            || (message instanceof Piece piece && piece.fetch().purpose() == Fetch.FOR_VIEW);
+    if (isForView || message instanceof Status) {
+      clientInbox.offer(bytes, () -> client.receive(from, message));
+    }
+    if (!isForView) {
+      toVoter(bytes, it -> it.receive(from, message));
+    }
+  }
+
+  private void toVoter(long bytes, Consumer<LogVoter> input) {
+    voter.ifPresent(it -> voterInbox.offer(bytes, () -> input.accept(it)));
+  }
+
+  private void announce(Status status) {
+    clientInbox.offer(0, () -> client.receive(context.self(), status));
+    ByteString bytes = LogCodec.encode(status);
+    transport.peers().forEach(peer -> transmit(peer.name(), bytes));
+  }
+
+  private void send(NodeName to, LogMessage message) {
+    if (to.equals(context.self().name())) {
+      deliver(context.self(), message, message instanceof Batch batch ? batch.bytes() : 0);
+    } else {
+      transmit(to, LogCodec.encode(message));
+    }
+  }
+
+  private void transmit(NodeName to, ByteString bytes) {
+    if (bytes.size() < LARGE_BYTES || transport.fill(to, Lane.control()) < FILL_MAX) {
+      var _ = transport.send(to, Lane.control(), new Frame(Feature.NAMES, bytes));
+    }
+  }
+}

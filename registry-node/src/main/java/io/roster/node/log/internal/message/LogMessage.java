@@ -1,0 +1,114 @@
+package io.roster.node.log.internal.message;
+
+import com.google.protobuf.ByteString;
+import io.microraft.model.message.RaftMessage;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A message between nodes. Any may be lost or repeated. */
+public sealed interface LogMessage {
+
+  /** Sends to any node, including this one. It never blocks or calls back. */
+  @FunctionalInterface
+  interface Sender {
+    void send(NodeName to, LogMessage message);
+  }
+
+  /**
+   * A message of the library, whose group id is the log's id.
+   *
+   * @param stored from a leader, the last index that the receiver has acknowledged; from others,
+   *     their own last index
+   */
+  record Raft(VoterId to, long stored, RaftMessage message) implements LogMessage {}
+
+  /**
+   * From each voter to all nodes, regularly.
+   *
+   * @param disk empty while the voter cannot use its folder
+   * @param voters the voters that its configuration names
+   * @param lags from a leader, the committed entries that each member lacks
+   * @param givesWay whether it would rather not lead
+   */
+  record Status(
+      Optional<VoterDisk> disk,
+      List<NodeName> voters,
+      int term,
+      Optional<NodeName> leader,
+      Map<NodeName, Long> lags,
+      String trouble,
+      boolean givesWay)
+      implements LogMessage {
+
+    public static Status unusable(List<NodeName> voters, String trouble) {
+      return new Status(Optional.empty(), voters, 0, Optional.empty(), Map.of(), trouble, true);
+    }
+
+    public Lineage lineage() {
+      return disk.map(VoterDisk::lineage).orElse(Lineage.NONE);
+    }
+
+    public boolean leads() {
+      return leader.isPresent() && leader.equals(disk.map(it -> it.id().name()));
+    }
+  }
+
+  /** Asks for a pledge, if the founder's disk is still as quoted. */
+  record Invite(Pledge pledge, VoterDisk quoted, Lineage replaced) implements LogMessage {}
+
+  /** The founder waits for the outcome of this attempt. */
+  record Pledge(long attempt, VoterId chair, VoterId founder) implements LogMessage {}
+
+  /** The attempt is over, and the sender knows of no seat for the founder. */
+  record Release(long attempt, VoterId sender) implements LogMessage {}
+
+  /**
+   * Asks for a piece of a snapshot.
+   *
+   * @param purpose one of the constants, for a committed snapshot; or the positive id of an
+   *     attempt, for one of all entries
+   */
+  record Fetch(long purpose, int offset) implements LogMessage {
+    public static final long FOR_VIEW = -1;
+    public static final long FOR_JOINING = -2;
+  }
+
+  /** A snapshot with only a piece of its image, which has {@code total} bytes. */
+  record Piece(Fetch fetch, int total, LogSnapshot part) implements LogMessage {}
+
+  /** Commands, which are applied unless the proposer's last applied number is as high. */
+  record Batch(NodeId proposer, long number, List<ByteString> commands) implements LogMessage {
+    public long bytes() {
+      long bytes = weight(ByteString.EMPTY);
+      for (ByteString command : commands) {
+        bytes += weight(command);
+      }
+      return bytes;
+    }
+  }
+
+  /** The replies to a batch, whose changes end at {@code position}. */
+  record Receipt(NodeId proposer, long number, long position, List<ByteString> replies) {}
+
+  /**
+   * Subscribes to a voter's feed, and acknowledges the first {@code position} changes.
+   *
+   * @param rewinds whether later changes must be sent again
+   */
+  record Follow(long log, long position, boolean rewinds) implements LogMessage {}
+
+  /** The changes after the first {@code position}. */
+  record Changes(long log, long position, List<ByteString> changes, Optional<Receipt> receipt)
+      implements LogMessage {}
+
+  /** The subscriber needs a snapshot. */
+  record Behind() implements LogMessage {}
+
+  /** What an item counts toward a limit in bytes, with the objects that hold it. */
+  static int weight(ByteString item) {
+    return item.size() + 64;
+  }
+}

@@ -1,0 +1,73 @@
+package io.roster.node.log.internal.message;
+
+import io.microraft.MembershipChangeMode;
+import io.microraft.RaftEndpoint;
+import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
+import io.microraft.model.log.RaftGroupMembersView;
+import io.roster.core.identity.NodeName;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The members of Raft since the entry at {@code index}. It is also the operation of that entry. */
+public record Seats(long index, List<VoterId> voting, List<VoterId> learners)
+    implements RaftGroupMembersView, UpdateRaftGroupMembersOp {
+  public static final Seats NONE = new Seats(0, List.of(), List.of());
+
+  public List<VoterId> all() {
+    return Stream.concat(voting.stream(), learners.stream()).toList();
+  }
+
+  public boolean has(VoterId id) {
+    return voting.contains(id) || learners.contains(id);
+  }
+
+  public boolean isMajority(Predicate<VoterId> counts) {
+    return 2 * voting.stream().filter(counts).count() > voting.size();
+  }
+
+  public Seats at(long entry) {
+    return new Seats(entry, voting, learners);
+  }
+
+  public Seats without(NodeName name) {
+    Predicate<VoterId> stays = it -> !it.name().equals(name);
+    return new Seats(
+        index, voting.stream().filter(stays).toList(), learners.stream().filter(stays).toList());
+  }
+
+  /** Replaces any member of the same name. */
+  public Seats with(VoterId id, boolean votes) {
+    Seats rest = without(id.name());
+    var grown =
+        Stream.concat((votes ? rest.voting : rest.learners).stream(), Stream.of(id)).toList();
+    return votes ? new Seats(index, grown, rest.learners) : new Seats(index, rest.voting, grown);
+  }
+
+  @Override
+  public long getLogIndex() {
+    return index;
+  }
+
+  @Override
+  public Collection<RaftEndpoint> getMembers() {
+    return List.copyOf(all());
+  }
+
+  @Override
+  public Collection<RaftEndpoint> getVotingMembers() {
+    return List.copyOf(voting);
+  }
+
+  /** The library reads this and the mode only to stop a removed member, which the host does. */
+  @Override
+  public RaftEndpoint getEndpoint() {
+    return voting.getFirst();
+  }
+
+  @Override
+  public MembershipChangeMode getMode() {
+    return MembershipChangeMode.ADD_LEARNER;
+  }
+}

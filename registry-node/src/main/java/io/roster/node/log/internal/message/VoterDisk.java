@@ -1,0 +1,45 @@
+package io.roster.node.log.internal.message;
+
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * What a voter tells others about its stored data.
+ *
+ * @param isDurable false without a data directory
+ * @param committed the seats in its snapshot. Each committed change of seats causes a snapshot
+ * @param latest the seats at its last entry
+ * @param retired the logs in which this id never runs Raft again
+ */
+public record VoterDisk(
+    VoterId id,
+    boolean isDurable,
+    Lineage lineage,
+    int lastTerm,
+    long lastIndex,
+    Seats committed,
+    Seats latest,
+    List<Long> retired) {
+
+  /** Puts the newest of related copies last. */
+  public static final Comparator<VoterDisk> BY_PROGRESS =
+      Comparator.comparingInt((VoterDisk it) -> it.lineage.ids().size())
+          .thenComparingInt(VoterDisk::lastTerm)
+          .thenComparingLong(VoterDisk::lastIndex);
+
+  public boolean isSeatedIn(Lineage log) {
+    return lineage.equals(log) && committed.has(id);
+  }
+
+  public boolean hasRetired(Lineage log) {
+    return retired.contains(log.log());
+  }
+
+  /** Whether this voter may replace its copy by a snapshot of that log with those seats. */
+  public boolean mayJoin(Lineage log, Seats seats) {
+    return seats.has(id)
+        && log.includes(lineage)
+        && !isSeatedIn(log)
+        && (!log.equals(lineage) || seats.index() > committed.index());
+  }
+}

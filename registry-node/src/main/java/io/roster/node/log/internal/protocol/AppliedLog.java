@@ -1,0 +1,92 @@
+package io.roster.node.log.internal.protocol;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.net.wire.WireException;
+import io.roster.node.log.internal.LogState;
+import io.roster.node.log.internal.message.LogImage;
+import io.roster.node.log.internal.message.LogMessage.Batch;
+import io.roster.node.log.internal.message.LogMessage.Receipt;
+import io.roster.node.log.internal.message.LogSnapshot;
+import io.roster.node.log.internal.message.LogStep;
+import io.roster.node.log.wire.StoredLogCodec;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+
+/**
+ * A {@link LogState} with the log's time, and with the receipts that make repeated batches
+ * harmless.
+ */
+public final class AppliedLog {
+  /** A batch could be applied again after this many other nodes have proposed. */
+  static final int RECEIPTS_MAX = 1024;
+
+  private final LogState state;
+  private final SequencedMap<NodeId, Receipt> receipts = new LinkedHashMap<>();
+  private long nanos;
+  private long position;
+
+  /** Loads the snapshot into a new state. */
+  public AppliedLog(LogState state, LogSnapshot snapshot) {
+    this.state = state;
+    if (!snapshot.lineage().isEmpty()) {
+      LogImage image = imageOf(snapshot);
+      nanos = image.nanos();
+      position = image.position();
+      image.receipts().forEach(it -> receipts.put(it.proposer(), it));
+      state.restore(image.chunks());
+    }
+  }
+
+  static LogImage imageOf(LogSnapshot snapshot) {
+    try {
+      return StoredLogCodec.image(snapshot.image());
+    } catch (WireException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Applies an encoded {@link LogStep}. */
+  public void apply(ByteString entry, Consumer<ByteString> changes, Consumer<Receipt> replies) {
+    LogStep step;
+    try {
+      step = StoredLogCodec.step(entry);
+    } catch (WireException e) {
+      throw new IllegalStateException(e);
+    }
+    Consumer<ByteString> counted = changes.andThen(_ -> position++);
+    nanos += step.elapsedNanos();
+    state.advance(nanos, counted);
+    for (Batch batch : step.batches()) {
+      Receipt receipt = receipts.get(batch.proposer());
+      if (receipt == null || receipt.number() < batch.number()) {
+        var results = new ArrayList<ByteString>(batch.commands().size());
+        batch.commands().forEach(it -> results.add(state.apply(batch.proposer(), it, counted)));
+        receipt = new Receipt(batch.proposer(), batch.number(), position, results);
+        receipts.putLast(batch.proposer(), receipt);
+        if (receipts.size() > RECEIPTS_MAX) {
+          receipts.pollFirstEntry();
+        }
+      }
+      replies.accept(receipt);
+    }
+  }
+
+  /** The time from the last entry until the state is due, or {@link Long#MAX_VALUE}. */
+  public long untilDueNanos() {
+    long due = state.dueNanos();
+    return due == Long.MAX_VALUE ? due : Math.max(due, nanos) - nanos;
+  }
+
+  public long position() {
+    return position;
+  }
+
+  public ByteString image() {
+    return StoredLogCodec.encode(
+        new LogImage(nanos, position, List.copyOf(receipts.values()), state.snapshot()));
+  }
+}

@@ -1,0 +1,71 @@
+package io.roster.node.log.internal.protocol;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeName;
+import io.roster.node.log.internal.message.Lineage;
+import io.roster.node.log.internal.message.LogSnapshot;
+import io.roster.node.log.internal.message.Seats;
+import io.roster.node.log.internal.message.VoterDisk;
+import io.roster.node.log.internal.message.VoterId;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A founding that rule 1 of {@code founding.pml} allows.
+ *
+ * @param founders by name; the first is the chair
+ * @param delay how long the plan must stay the same, so that late voters and statuses can arrive
+ */
+public record FoundingPlan(List<NodeName> named, List<VoterDisk> founders, Duration delay) {
+  private static final Duration DELAY = Duration.ofSeconds(2);
+
+  /** A voter that has not opened its folder may have the only copy. */
+  private static final Duration DELAY_FOR_UNREAD_DISK = Duration.ofSeconds(15);
+
+  public static Optional<FoundingPlan> of(List<NodeName> named, PresentVoters present) {
+    var founders =
+        present.all().stream()
+            .filter(it -> it.voters().equals(named))
+            .flatMap(it -> it.disk().stream())
+            .toList();
+    if (2 * founders.size() <= named.size()) {
+      return Optional.empty();
+    }
+    VoterDisk newest = Collections.max(founders, VoterDisk.BY_PROGRESS);
+    Lineage log = newest.lineage();
+    boolean areAll = founders.size() == named.size();
+    boolean areEnough =
+        areAll || log.isEmpty() || founders.stream().noneMatch(VoterDisk::isDurable);
+    boolean canContinue =
+        newest.latest().isMajority(present::has)
+            && founders.stream().noneMatch(it -> it.hasRetired(log));
+    if (!areEnough
+        || canContinue
+        || !present.disks().stream().allMatch(it -> log.includes(it.lineage()))) {
+      return Optional.empty();
+    }
+    boolean hasUnread = present.all().stream().anyMatch(it -> it.disk().isEmpty());
+    Duration delay = hasUnread ? DELAY_FOR_UNREAD_DISK : DELAY;
+    return Optional.of(
+        new FoundingPlan(named, founders, areAll && log.isEmpty() ? Duration.ZERO : delay));
+  }
+
+  public VoterId chair() {
+    return founders.getFirst().id();
+  }
+
+  public VoterDisk newest() {
+    return Collections.max(founders, VoterDisk.BY_PROGRESS);
+  }
+
+  /** The first snapshot of the new log. */
+  public LogSnapshot snapshot(long attempt, ByteString image) {
+    var seats = new Seats(1, named.stream().map(VoterId::placeholder).toList(), List.of());
+    for (VoterDisk founder : founders) {
+      seats = seats.with(founder.id(), true);
+    }
+    return new LogSnapshot(newest().lineage().then(attempt), 1, 1, seats, image);
+  }
+}

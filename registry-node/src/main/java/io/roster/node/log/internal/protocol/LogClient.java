@@ -1,0 +1,221 @@
+package io.roster.node.log.internal.protocol;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.machine.Scheduler;
+import io.roster.node.log.internal.LogOutcome;
+import io.roster.node.log.internal.LogStatus;
+import io.roster.node.log.internal.LogView;
+import io.roster.node.log.internal.ReplicatedLog;
+import io.roster.node.log.internal.message.LogImage;
+import io.roster.node.log.internal.message.LogMessage;
+import io.roster.node.log.internal.message.LogMessage.Behind;
+import io.roster.node.log.internal.message.LogMessage.Changes;
+import io.roster.node.log.internal.message.LogMessage.Fetch;
+import io.roster.node.log.internal.message.LogMessage.Follow;
+import io.roster.node.log.internal.message.LogMessage.Piece;
+import io.roster.node.log.internal.message.LogMessage.Receipt;
+import io.roster.node.log.internal.message.LogMessage.Status;
+import io.roster.node.log.internal.message.LogSnapshot;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The side of the log that every node has. It keeps the view current from one voter, its
+ * <i>source</i>, and proposes through the same voter.
+ */
+public final class LogClient implements ReplicatedLog {
+  private static final long REPEAT_NANOS = 400_000_000L;
+  private static final long FAILED_DISKS_NANOS = 2_000_000_000L;
+
+  private final List<NodeName> voters;
+  private final Scheduler scheduler;
+  private final LogMessage.Sender sender;
+  private final LogView view;
+  private final PresentVoters present;
+  private final Proposals proposals;
+  private volatile LogStatus status;
+  private @Nullable Source source;
+  private @Nullable SnapshotDownload download;
+
+  /** For the current batch, until the view has its changes. */
+  private @Nullable Receipt receipt;
+
+  private long log;
+  private long position;
+  private long unacknowledgedBytes;
+  private long followedNanos;
+  private long submittedNanos;
+  private boolean hasGap;
+  private boolean isSubmitPlanned;
+
+  private record Source(NodeName name, long log, int term) {
+    static Source of(Status voter) {
+      return new Source(
+          voter.disk().orElseThrow().id().name(), voter.lineage().log(), voter.term());
+    }
+  }
+
+  public LogClient(
+      NodeId self,
+      List<NodeName> voters,
+      Scheduler scheduler,
+      LogMessage.Sender sender,
+      LogView view) {
+    this.voters = voters;
+    this.scheduler = scheduler;
+    this.sender = sender;
+    this.view = view;
+    present = new PresentVoters(scheduler);
+    proposals = new Proposals(self);
+    status = present.summary(voters);
+  }
+
+  @Override
+  public void propose(ByteString command, Duration timeout, Consumer<LogOutcome> then) {
+    request(command, timeout, then);
+  }
+
+  @Override
+  public void barrier(Duration timeout, Consumer<LogOutcome> then) {
+    request(null, timeout, then);
+  }
+
+  @Override
+  public LogStatus status() {
+    return status;
+  }
+
+  private void request(@Nullable ByteString command, Duration timeout, Consumer<LogOutcome> then) {
+    // In a task of its own, a callback may propose or throw.
+    Consumer<LogOutcome> later = outcome -> scheduler.execute(() -> then.accept(outcome));
+    proposals.add(
+        new Proposals.Request(
+            command, scheduler.nowNanos(), TimeUnit.NANOSECONDS.convert(timeout), later));
+    planSubmit();
+  }
+
+  public void receive(NodeId from, LogMessage message) {
+    switch (message) {
+      case Changes changes when changes.log() == log -> apply(changes);
+      case Status voter -> {
+        present.heard(from.name(), voter);
+        chooseSource();
+      }
+      case Behind() when download == null && source != null && source.name.equals(from.name()) ->
+          download = new SnapshotDownload(from.name(), Fetch.FOR_VIEW, sender);
+      case Piece piece ->
+          Optional.ofNullable(download).flatMap(it -> it.add(from, piece)).ifPresent(this::restore);
+      default -> {}
+    }
+  }
+
+  public void linkDown(NodeName peer) {
+    present.forget(peer);
+    chooseSource();
+  }
+
+  public void tick() {
+    long now = scheduler.nowNanos();
+    present.forgetSilent();
+    chooseSource();
+    proposals.expire(
+        now, status.isStoppedByTrouble() ? FAILED_DISKS_NANOS : Long.MAX_VALUE, status::obstacle);
+    if (hasGap || now - followedNanos >= REPEAT_NANOS) {
+      follow();
+    }
+    submit(receipt == null && now - submittedNanos >= REPEAT_NANOS);
+  }
+
+  private void chooseSource() {
+    Source best = present.source().map(Source::of).orElse(null);
+    if (!Objects.equals(best, source)) {
+      source = best;
+      subscribe();
+    }
+    LogStatus next = present.summary(voters);
+    if (!next.equals(status)) {
+      status = next;
+      view.statusChanged(next);
+    }
+  }
+
+  private void subscribe() {
+    download = null;
+    hasGap = true;
+    follow();
+    submit(true);
+  }
+
+  private void follow() {
+    if (download != null) {
+      download.ask();
+    } else if (source != null) {
+      sender.send(source.name, new Follow(log, position, hasGap));
+    }
+    followedNanos = scheduler.nowNanos();
+    unacknowledgedBytes = 0;
+    hasGap = false;
+  }
+
+  private void restore(LogSnapshot snapshot) {
+    LogImage image = AppliedLog.imageOf(snapshot);
+    boolean isNewLog = snapshot.lineage().log() != log;
+    download = null;
+    if (isNewLog || image.position() > position) {
+      view.restore(image.chunks(), isNewLog);
+      log = snapshot.lineage().log();
+      position = image.position();
+      receipt = null;
+    }
+    subscribe();
+  }
+
+  private void apply(Changes message) {
+    hasGap |= message.position() > position;
+    long at = message.position();
+    for (ByteString change : message.changes()) {
+      if (at++ == position) {
+        position++;
+        unacknowledgedBytes += LogMessage.weight(change);
+        view.apply(change);
+      }
+    }
+    receipt = message.receipt().filter(proposals::awaits).orElse(receipt);
+    if (receipt != null && receipt.position() <= position) {
+      proposals.complete(receipt);
+      receipt = null;
+      planSubmit();
+    }
+    if (unacknowledgedBytes >= LogFeed.WINDOW_BYTES / 4) {
+      follow();
+    }
+  }
+
+  /** The tasks that already wait can add their commands to the same batch. */
+  private void planSubmit() {
+    if (!isSubmitPlanned) {
+      isSubmitPlanned = true;
+      scheduler.execute(
+          () -> {
+            isSubmitPlanned = false;
+            submit(false);
+          });
+    }
+  }
+
+  private void submit(boolean repeats) {
+    Source to = source;
+    if (to != null && to.log == log && (proposals.startNext() || repeats)) {
+      receipt = null;
+      submittedNanos = scheduler.nowNanos();
+      proposals.current().ifPresent(batch -> sender.send(to.name, batch));
+    }
+  }
+}

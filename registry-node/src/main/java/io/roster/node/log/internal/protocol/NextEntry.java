@@ -1,0 +1,64 @@
+package io.roster.node.log.internal.protocol;
+
+import io.roster.core.identity.NodeId;
+import io.roster.node.log.internal.message.LogMessage.Batch;
+import io.roster.node.log.internal.message.LogStep;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+
+/** Collects a leader's batches while its previous entry commits, and measures the log's time. */
+public final class NextEntry {
+  /** Further batches are dropped, and their proposers repeat them. */
+  static final int WAITING_BYTES_MAX = 16 << 20;
+
+  private static final int ENTRY_BYTES = 256 * 1024;
+
+  /** An election loses the time since the last entry, so entries follow at least this often. */
+  private static final long PERIOD_NANOS = 250_000_000L;
+
+  /** A longer gap was an outage that the leader has survived. */
+  private static final long GAP_NANOS_MAX = 1_500_000_000L;
+
+  private final SequencedMap<NodeId, Batch> waiting = new LinkedHashMap<>();
+  private long waitingBytes;
+  private long previousNanos;
+  private boolean isDue;
+
+  public NextEntry(long electedNanos) {
+    previousNanos = electedNanos;
+  }
+
+  /** Keeps only the latest batch of each proposer. */
+  public void add(Batch batch) {
+    Batch older = waiting.get(batch.proposer());
+    long bytes = waitingBytes + batch.bytes() - (older == null ? 0 : older.bytes());
+    if (bytes <= WAITING_BYTES_MAX && (older == null || older.number() < batch.number())) {
+      waiting.put(batch.proposer(), batch);
+      waitingBytes = bytes;
+    }
+  }
+
+  public void checkDue(long untilDueNanos, long nowNanos) {
+    isDue =
+        untilDueNanos != Long.MAX_VALUE
+            && nowNanos - previousNanos >= Math.min(untilDueNanos, PERIOD_NANOS);
+  }
+
+  public boolean isReady() {
+    return isDue || !waiting.isEmpty();
+  }
+
+  public LogStep take(long nowNanos) {
+    var batches = new ArrayList<Batch>();
+    long before = waitingBytes;
+    while (!waiting.isEmpty() && before - waitingBytes < ENTRY_BYTES) {
+      batches.add(waiting.pollFirstEntry().getValue());
+      waitingBytes -= batches.getLast().bytes();
+    }
+    long elapsed = Math.min(nowNanos - previousNanos, GAP_NANOS_MAX);
+    previousNanos = nowNanos;
+    isDue = false;
+    return new LogStep(elapsed, batches);
+  }
+}

@@ -1,0 +1,67 @@
+package io.roster.node.log.internal.voter;
+
+import io.roster.core.time.Ticker;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** Times a voter's work on its disk, and remembers recent trouble. */
+final class DiskWatch {
+  private static final long SLOW_NANOS = 200_000_000L;
+  private static final long BLOCKED_NANOS = 1_000_000_000L;
+  private static final long MEMORY_NANOS = 10_000_000_000L;
+  private static final long IDLE = Long.MIN_VALUE;
+
+  private final Ticker clock;
+  private volatile long busySinceNanos = IDLE;
+  private boolean wasSlow;
+  private String trouble = "";
+  private long troubleNanos;
+
+  @FunctionalInterface
+  interface Work {
+    void run() throws IOException;
+  }
+
+  DiskWatch(Ticker clock) {
+    this.clock = clock;
+  }
+
+  /** Returns the duration in nanoseconds. */
+  long run(Work work) {
+    long start = clock.nowNanos();
+    busySinceNanos = start;
+    try {
+      work.run();
+      return clock.nowNanos() - start;
+    } catch (IOException e) {
+      report("its disk failed: " + e.getMessage());
+      throw new UncheckedIOException(e);
+    } finally {
+      busySinceNanos = IDLE;
+    }
+  }
+
+  /** One slow sync may be a pause of the JVM. */
+  void synced(long nanos) {
+    boolean isSlow = nanos >= SLOW_NANOS;
+    if (isSlow && wasSlow) {
+      report("its disk is slow");
+    }
+    wasSlow = isSlow;
+  }
+
+  private void report(String what) {
+    trouble = what;
+    troubleNanos = clock.nowNanos();
+  }
+
+  String trouble() {
+    return clock.nowNanos() - troubleNanos < MEMORY_NANOS ? trouble : "";
+  }
+
+  /** Thread-safe. */
+  boolean isBlocked() {
+    long since = busySinceNanos;
+    return since != IDLE && clock.nowNanos() - since >= BLOCKED_NANOS;
+  }
+}

@@ -1,0 +1,221 @@
+package io.roster.node.log.internal.voter;
+
+import com.google.protobuf.ByteString;
+import io.microraft.model.log.LogEntry;
+import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
+import io.roster.core.time.Ticker;
+import io.roster.node.log.internal.LogState;
+import io.roster.node.log.internal.message.Lineage;
+import io.roster.node.log.internal.message.LogMessage;
+import io.roster.node.log.internal.message.LogMessage.Fetch;
+import io.roster.node.log.internal.message.LogMessage.Invite;
+import io.roster.node.log.internal.message.LogMessage.Piece;
+import io.roster.node.log.internal.message.LogMessage.Pledge;
+import io.roster.node.log.internal.message.LogMessage.Release;
+import io.roster.node.log.internal.message.LogSnapshot;
+import io.roster.node.log.internal.message.Seats;
+import io.roster.node.log.internal.message.VoterDisk;
+import io.roster.node.log.internal.message.VoterId;
+import io.roster.node.log.internal.protocol.AppliedLog;
+import io.roster.node.log.internal.protocol.AwakeClock;
+import io.roster.node.log.internal.protocol.FoundingPlan;
+import io.roster.node.log.internal.protocol.PresentVoters;
+import io.roster.node.log.internal.protocol.SnapshotDownload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Gets a voter its copy of the log, by founding or joining: rules 1 to 5 of {@code founding.pml}.
+ */
+final class LogFounder {
+  private static final Logger LOG = Loggers.of(LogFounder.class);
+
+  /** A chair gives up after this long without progress. */
+  private static final long ATTEMPT_NANOS = 3_000_000_000L;
+
+  private final VoterContext context;
+  private final VoterStore store;
+  private final PresentVoters present;
+  private final LogMessage.Sender sender;
+  private final Ticker clock;
+  private Optional<FoundingPlan> plan = Optional.empty();
+
+  /** When the plan last changed, or the attempt made progress. */
+  private long sinceNanos;
+
+  private @Nullable Attempt attempt;
+  private @Nullable SnapshotDownload download;
+
+  /** All entries applied, for the chair of the current pledge. */
+  private @Nullable LogSnapshot complete;
+
+  private record Attempt(long id, FoundingPlan plan, List<VoterDisk> missing) {}
+
+  LogFounder(
+      VoterContext context, VoterStore store, PresentVoters present, LogMessage.Sender sender) {
+    this.context = context;
+    this.store = store;
+    this.present = present;
+    this.sender = sender;
+    clock = new AwakeClock(context.scheduler());
+  }
+
+  /** A chair or a pledged voter runs no Raft. */
+  boolean isFree() {
+    return attempt == null && store.voter().pledge().isEmpty();
+  }
+
+  void review() {
+    long now = clock.nowNanos();
+    if (attempt != null) {
+      if (now - sinceNanos > ATTEMPT_NANOS) {
+        reset();
+      }
+      return;
+    }
+    var sources =
+        present.disks().stream()
+            .filter(it -> mayJoin(it.lineage(), it.committed()))
+            .map(it -> it.id().name())
+            .toList();
+    if (download == null || !sources.contains(download.source())) {
+      download =
+          sources.isEmpty()
+              ? null
+              : new SnapshotDownload(sources.getFirst(), Fetch.FOR_JOINING, sender);
+    }
+    var next =
+        FoundingPlan.of(context.voters(), present)
+            .filter(it -> isFree() && it.founders().getFirst().equals(store.disk()));
+    if (!next.equals(plan)) {
+      plan = next;
+      sinceNanos = now;
+    }
+    plan.filter(it -> now - sinceNanos >= it.delay().toNanos()).ifPresent(this::invite);
+  }
+
+  /** Sends again whatever has had no reply. */
+  void repeat() {
+    store.voter().pledge().ifPresent(it -> sender.send(it.chair().name(), it));
+    if (download != null) {
+      download.ask();
+    }
+    if (attempt != null) {
+      for (VoterDisk founder : attempt.missing) {
+        var pledge = new Pledge(attempt.id, attempt.plan.chair(), founder.id());
+        sender.send(
+            founder.id().name(), new Invite(pledge, founder, attempt.plan.newest().lineage()));
+      }
+    }
+  }
+
+  void receive(NodeId from, LogMessage message) {
+    switch (message) {
+      case Invite(var pledge, var quoted, var replaced)
+          when isFree() && quoted.equals(store.disk()) -> {
+        store.save(store.voter().withPledge(Optional.of(pledge)).retiring(replaced.ids()));
+        reset();
+        repeat();
+      }
+      case Pledge pledge -> count(pledge);
+      case Release(var id, var chair) when isPledgedTo(id) -> {
+        // Another disk cannot know whether the attempt has founded a log.
+        boolean knows = chair.equals(store.voter().pledge().orElseThrow().chair());
+        store.save(
+            store.voter().withPledge(Optional.empty()).retiring(knows ? List.of() : List.of(id)));
+        reset();
+      }
+      case Fetch fetch when isPledgedTo(fetch.purpose()) ->
+          sender.send(from.name(), complete().replyTo(fetch));
+      case Fetch fetch when fetch.purpose() < 0 && !store.snapshot().lineage().isEmpty() ->
+          sender.send(from.name(), store.snapshot().replyTo(fetch));
+      case Piece piece -> {
+        sinceNanos = clock.nowNanos();
+        Optional.ofNullable(download).flatMap(it -> it.add(from, piece)).ifPresent(this::use);
+      }
+      default -> {}
+    }
+  }
+
+  private void invite(FoundingPlan chosen) {
+    reset();
+    long id = context.random().nextLong(1, Long.MAX_VALUE);
+    attempt = new Attempt(id, chosen, new ArrayList<>(chosen.founders()));
+    count(new Pledge(id, chosen.chair(), chosen.chair()));
+    repeat();
+  }
+
+  private void count(Pledge pledge) {
+    Attempt open = attempt;
+    if (open == null || open.id != pledge.attempt()) {
+      LogSnapshot own = store.snapshot();
+      if (own.lineage().log() != pledge.attempt() || !own.seats().has(pledge.founder())) {
+        sender.send(pledge.founder().name(), new Release(pledge.attempt(), store.voter().id()));
+      }
+    } else if (open.missing.removeIf(it -> it.id().equals(pledge.founder()))) {
+      sinceNanos = clock.nowNanos();
+      VoterId newest = open.plan.newest().id();
+      if (open.missing.isEmpty() && newest.equals(open.plan.chair())) {
+        use(complete());
+      } else if (open.missing.isEmpty()) {
+        download = new SnapshotDownload(newest.name(), open.id, sender);
+      }
+    }
+  }
+
+  private LogSnapshot complete() {
+    if (complete == null) {
+      var applied = new AppliedLog(context.states().get(), store.snapshot());
+      for (LogEntry entry : store.entries()) {
+        if (entry.getOperation() instanceof ByteString step) {
+          applied.apply(step, _ -> {}, _ -> {});
+        }
+      }
+      complete = store.snapshot().withImage(applied.image());
+    }
+    return complete;
+  }
+
+  private void use(LogSnapshot snapshot) {
+    if (attempt != null) {
+      LogState state = context.states().get();
+      var applied = new AppliedLog(state, snapshot);
+      state.founded(!snapshot.lineage().isEmpty());
+      adopt(attempt.plan.snapshot(attempt.id, applied.image()));
+    } else if (mayJoin(snapshot.lineage(), snapshot.seats())) {
+      adopt(snapshot);
+    }
+    reset();
+  }
+
+  private void adopt(LogSnapshot snapshot) {
+    boolean isFoundedAgain = !isFree() && snapshot.lineage().ids().size() > 1;
+    store.adopt(snapshot);
+    if (isFoundedAgain) {
+      LOG.warn(
+          "{}: the voters' log had no majority left, so they founded it again from its newest copy. Its last changes may be lost",
+          context.self());
+    } else {
+      LOG.info("{}: joined the log of the voters {}", context.self(), context.voters());
+    }
+  }
+
+  private boolean mayJoin(Lineage log, Seats seats) {
+    return (isFree() || isPledgedTo(log.log())) && store.disk().mayJoin(log, seats);
+  }
+
+  private boolean isPledgedTo(long id) {
+    return store.voter().pledge().filter(it -> it.attempt() == id).isPresent();
+  }
+
+  private void reset() {
+    plan = Optional.empty();
+    attempt = null;
+    download = null;
+    complete = null;
+  }
+}

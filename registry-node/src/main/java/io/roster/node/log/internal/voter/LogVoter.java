@@ -1,0 +1,181 @@
+package io.roster.node.log.internal.voter;
+
+import com.google.common.base.Throwables;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
+import io.roster.node.log.internal.file.UnusableLogException;
+import io.roster.node.log.internal.message.LogMessage;
+import io.roster.node.log.internal.message.LogMessage.Status;
+import io.roster.node.log.internal.protocol.PresentVoters;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+
+/**
+ * A voter from its start to its stop. It announces its status, and opens its store again after a
+ * failure of the disk. Damage, or an exception of the state, stops it until the node restarts.
+ */
+public final class LogVoter {
+  private static final Logger LOG = Loggers.of(LogVoter.class);
+  private static final long REOPEN_NANOS = 2_000_000_000L;
+
+  private final VoterContext context;
+  private final LogMessage.Sender sender;
+  private final Consumer<Status> announcer;
+  private final PresentVoters present;
+  private final DiskWatch watch;
+  private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+  private Optional<OpenVoter> open = Optional.empty();
+  private Status announced;
+  private long repeatedNanos;
+  private long failedNanos;
+  private String fatal = "";
+  private boolean isSick;
+  private boolean isStopping;
+
+  /** The announcer sends a status to all nodes. */
+  public LogVoter(VoterContext context, LogMessage.Sender sender, Consumer<Status> announcer) {
+    this.context = context;
+    this.sender = sender;
+    this.announcer = announcer;
+    present = new PresentVoters(context.scheduler());
+    watch = new DiskWatch(context.scheduler());
+    announced = Status.unusable(context.voters(), "");
+    repeatedNanos = context.scheduler().nowNanos();
+    failedNanos = repeatedNanos - REOPEN_NANOS;
+    if (context.folder().isEmpty()) {
+      LOG.warn(
+          "{}: this voter has no data directory. If most voters restart, confirmed changes can be lost",
+          context.self());
+    }
+  }
+
+  /** Thread-safe. */
+  public boolean isBlocked() {
+    return watch.isBlocked();
+  }
+
+  public void tick() {
+    turn(
+        () -> {
+          long now = context.scheduler().nowNanos();
+          if (open.isEmpty() && fatal.isEmpty() && now - failedNanos >= REOPEN_NANOS) {
+            var store = new VoterStore(context, watch);
+            open = Optional.of(new OpenVoter(context, store, present, sender, this::turn));
+          }
+          present.forgetSilent();
+          review();
+          if (now - repeatedNanos >= PresentVoters.STATUS_PERIOD_NANOS) {
+            repeatedNanos = now;
+            announce();
+            open.ifPresent(it -> it.founder.repeat());
+          }
+        });
+  }
+
+  public void receive(NodeId from, LogMessage message) {
+    if (message instanceof Status status) {
+      present.heard(from.name(), status);
+      turn(this::review);
+    } else {
+      turn(() -> open.ifPresent(it -> it.receive(from, message)));
+    }
+  }
+
+  public void linkUp(NodeName peer) {
+    sender.send(peer, status());
+  }
+
+  public void linkDown(NodeName peer) {
+    present.forget(peer);
+    open.ifPresent(it -> it.linkDown(peer));
+  }
+
+  public void giveWay(boolean sick) {
+    isSick = sick;
+    turn(this::review);
+  }
+
+  /** Closes the store once another voter leads or none can, and after a second at the latest. */
+  public CompletableFuture<Boolean> stop() {
+    isStopping = true;
+    context.scheduler().after(Duration.ofSeconds(1), this::close);
+    turn(this::review);
+    return stopped;
+  }
+
+  /** Waits for the current input, so any thread may call it. */
+  public synchronized void close() {
+    if (!stopped.isDone()) {
+      closeStore();
+      stopped.complete(true);
+    }
+  }
+
+  private void review() {
+    present.heard(context.self().name(), status());
+    open.ifPresent(it -> it.review(givesWay()));
+  }
+
+  /** Handles one input with all its consequences. */
+  private synchronized void turn(Runnable input) {
+    if (stopped.isDone()) {
+      return;
+    }
+    try {
+      input.run();
+      open.ifPresent(OpenVoter::proceed);
+    } catch (Throwable thrown) { // an Error too: the state may be half changed
+      fail(thrown);
+    }
+    if (isStopping && open.filter(this::canHandOver).isEmpty()) {
+      close();
+    } else if (announced.givesWay() != givesWay()
+        || open.filter(it -> it.hasNews(announced)).isPresent()) {
+      announce();
+    }
+  }
+
+  private boolean canHandOver(OpenVoter voter) {
+    return voter.leader().equals(Optional.of(context.self().name()))
+        && !voter.rules().successors().isEmpty();
+  }
+
+  private void fail(Throwable thrown) {
+    failedNanos = context.scheduler().nowNanos();
+    if (thrown.getCause() instanceof UnusableLogException damage) {
+      fatal = String.valueOf(damage.getMessage());
+    } else if (watch.trouble().isEmpty()
+        || Throwables.getCausalChain(thrown).stream()
+            .noneMatch(UncheckedIOException.class::isInstance)) {
+      LOG.error("{}: stops voting until the node restarts", context.self(), thrown);
+      fatal = "it has stopped voting after " + Throwables.getRootCause(thrown);
+    }
+    closeStore();
+  }
+
+  private void closeStore() {
+    open.ifPresent(OpenVoter::close);
+    open = Optional.empty();
+    announce();
+  }
+
+  private boolean givesWay() {
+    return isSick || isStopping || open.isEmpty() || !watch.trouble().isEmpty();
+  }
+
+  private Status status() {
+    String trouble = fatal.isEmpty() ? watch.trouble() : fatal;
+    return open.map(it -> it.status(trouble, givesWay()))
+        .orElseGet(() -> Status.unusable(context.voters(), trouble));
+  }
+
+  private void announce() {
+    announced = status();
+    announcer.accept(announced);
+  }
+}

@@ -1,0 +1,135 @@
+package io.roster.node.log.internal.voter;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.internal.log.Loggers;
+import io.roster.node.log.internal.message.LogMessage;
+import io.roster.node.log.internal.message.LogMessage.Status;
+import io.roster.node.log.internal.message.LogSnapshot;
+import io.roster.node.log.internal.message.VoterDisk;
+import io.roster.node.log.internal.message.VoterRecord;
+import io.roster.node.log.internal.protocol.PresentVoters;
+import io.roster.node.log.internal.protocol.SeatRules;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/** A voter while its store is open. It runs Raft whenever it has a seat and is not founding. */
+final class OpenVoter {
+  private static final Logger LOG = Loggers.of(OpenVoter.class);
+
+  final LogFounder founder;
+  private final VoterContext context;
+  private final VoterStore store;
+  private final PresentVoters present;
+  private final Supplier<RaftHost> hosts;
+  private Optional<RaftHost> raft = Optional.empty();
+
+  OpenVoter(
+      VoterContext context,
+      VoterStore store,
+      PresentVoters present,
+      LogMessage.Sender sender,
+      Executor turn) {
+    this.context = context;
+    this.store = store;
+    this.present = present;
+    founder = new LogFounder(context, store, present, sender);
+    hosts = () -> new RaftHost(context, store, sender, turn);
+  }
+
+  void receive(NodeId from, LogMessage message) {
+    raft.ifPresent(it -> it.receive(from, message));
+    founder.receive(from, message);
+  }
+
+  void linkDown(NodeName peer) {
+    raft.ifPresent(it -> it.linkDown(peer));
+  }
+
+  void review(boolean givesWay) {
+    SeatRules rules = rules();
+    if (founder.isFree() && rules.mustForget(context.voters().size())) {
+      renewId("its log in memory is not that of the other voters");
+      store.adopt(LogSnapshot.NONE);
+    } else if (founder.isFree() && rules.needsNewId()) {
+      renewId("the log has continued without it");
+    } else {
+      raft.ifPresent(it -> it.review(rules, givesWay));
+      founder.review();
+    }
+  }
+
+  /** Starts, stops or continues Raft after an input. */
+  void proceed() {
+    if (raft.filter(it -> it.isCurrent() && it.hasLostSeat()).isPresent()) {
+      renewId("its copy is older than the leader expects");
+    }
+    VoterDisk disk = store.disk();
+    boolean mayRun =
+        founder.isFree() && disk.isSeatedIn(disk.lineage()) && !disk.hasRetired(disk.lineage());
+    if (raft.isPresent() && !(mayRun && raft.get().isCurrent())) {
+      raft.get().stop();
+      raft = Optional.empty();
+    }
+    if (mayRun && raft.isEmpty()) {
+      raft = Optional.of(hosts.get());
+    }
+    raft.ifPresent(RaftHost::proceed);
+  }
+
+  private void renewId(String reason) {
+    LOG.warn(
+        "{}: gives up its seat among the voters and asks for a new one, because {}",
+        context.self(),
+        reason);
+    store.save(VoterRecord.fresh(context.self().name(), context.random()));
+  }
+
+  SeatRules rules() {
+    return new SeatRules(store.disk(), present);
+  }
+
+  Optional<NodeName> leader() {
+    return raft.flatMap(RaftHost::leader);
+  }
+
+  /** Whether other nodes should hear at once of what has changed since that status. */
+  boolean hasNews(Status last) {
+    VoterDisk now = store.disk();
+    Predicate<VoterDisk> isSame =
+        it ->
+            it.id().equals(now.id())
+                && it.lineage().equals(now.lineage())
+                && it.committed().equals(now.committed());
+    return !last.leader().equals(leader())
+        || last.term() != store.voter().term()
+        || last.disk().filter(isSame).isEmpty();
+  }
+
+  Status status(String diskTrouble, boolean givesWay) {
+    var rivals =
+        rules().rivals(context.voters().size()).stream().map(it -> it.id().name()).toList();
+    String trouble =
+        rivals.isEmpty() || context.folder().isEmpty()
+            ? diskTrouble
+            : "its log is not that of %s. To join theirs, stop it and move %s away"
+                .formatted(rivals, context.folder().get().path());
+    return new Status(
+        Optional.of(store.disk()),
+        context.voters(),
+        store.voter().term(),
+        leader(),
+        raft.map(RaftHost::lags).orElse(Map.of()),
+        trouble,
+        givesWay);
+  }
+
+  void close() {
+    raft.ifPresent(RaftHost::stop);
+    store.close();
+  }
+}

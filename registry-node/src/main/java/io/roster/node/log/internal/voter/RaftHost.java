@@ -1,0 +1,231 @@
+package io.roster.node.log.internal.voter;
+
+import io.microraft.RaftEndpoint;
+import io.microraft.RaftNode;
+import io.microraft.impl.RaftNodeImpl;
+import io.microraft.impl.statemachine.InternalCommitAware;
+import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.PreVoteResponse;
+import io.microraft.model.message.RaftMessage;
+import io.microraft.statemachine.StateMachine;
+import io.microraft.transport.Transport;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.node.log.internal.message.LogMessage;
+import io.roster.node.log.internal.message.LogMessage.Batch;
+import io.roster.node.log.internal.message.LogMessage.Follow;
+import io.roster.node.log.internal.message.LogMessage.Raft;
+import io.roster.node.log.internal.message.LogStep;
+import io.roster.node.log.internal.message.VoterId;
+import io.roster.node.log.internal.protocol.SeatRules;
+import io.roster.node.log.wire.StoredLogCodec;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One run of MicroRaft, as one member of one log. Call {@link #proceed} after each input. */
+final class RaftHost {
+  /** A voter that gives way leaves an election to the others for this long. */
+  private static final long RELUCTANCE_NANOS = 600_000_000L;
+
+  private final VoterContext context;
+  private final VoterStore store;
+  private final LogMessage.Sender sender;
+  private final VoterId id;
+  private final long log;
+  private final RaftTiming timing;
+  private final RaftNodeImpl node;
+  private final RaftRepairs repairs;
+  private VoterReplica replica;
+  private @Nullable RaftLeader lastTerm;
+  private @Nullable Throwable failure;
+  private boolean isStarted;
+  private boolean isStopped;
+  private boolean hasLostSeat;
+  private boolean givesWay;
+  private long ledNanos;
+
+  /** The library's timers run through {@code turn}. */
+  RaftHost(VoterContext context, VoterStore store, LogMessage.Sender sender, Executor turn) {
+    this.context = context;
+    this.store = store;
+    this.sender = sender;
+    id = store.voter().id();
+    log = store.snapshot().lineage().log();
+    ledNanos = context.scheduler().nowNanos();
+    replica = new VoterReplica(context, store, sender);
+    timing = new RaftTiming(context.scheduler(), task -> turn.execute(() -> run(task)));
+    var storage = new RaftStorage(store, this::guard);
+    var callbacks = new Callbacks();
+    var config =
+        RaftTiming.config()
+            .setCommitCountToTakeSnapshot(context.snapshotEntries())
+            .setTransferSnapshotsFromFollowersEnabled(false);
+    node =
+        (RaftNodeImpl)
+            RaftNode.newBuilder()
+                .setGroupId(log)
+                .setConfig(config.build())
+                .setStore(storage)
+                .setRestoredState(storage.restore())
+                .setStateMachine(callbacks)
+                .setTransport(callbacks)
+                .setExecutor(timing)
+                .setClock(timing.withZone(ZoneOffset.UTC))
+                .setRandom(RaftTiming.jitter(context.random()))
+                .build();
+    repairs = new RaftRepairs(node);
+    run(() -> node.start().join());
+    isStarted = true;
+  }
+
+  void stop() {
+    isStopped = true;
+  }
+
+  /** Whether the store still has the member and the log of this run. */
+  boolean isCurrent() {
+    return id.equals(store.voter().id()) && log == store.snapshot().lineage().log();
+  }
+
+  /** Whether this member was removed, or lacks entries that it has acknowledged. */
+  boolean hasLostSeat() {
+    return hasLostSeat || !store.latestSeats().has(id) || !store.snapshot().seats().has(id);
+  }
+
+  Optional<NodeName> leader() {
+    return Optional.ofNullable((VoterId) node.getLeaderEndpoint()).map(VoterId::name);
+  }
+
+  Map<NodeName, Long> lags() {
+    return leading().map(RaftLeader::lags).orElse(Map.of());
+  }
+
+  private Optional<RaftLeader> leading() {
+    return Optional.ofNullable(node.state().leaderState() == null ? null : lastTerm);
+  }
+
+  void receive(NodeId from, LogMessage message) {
+    switch (message) {
+      case Raft raft when raft.to().equals(id) && raft.message().getGroupId().equals(log) ->
+          deliver(raft);
+      case Follow follow ->
+          replica.feed.follow(from.name(), follow, context.scheduler().nowNanos());
+      case Batch batch when leading().isPresent() -> leading().orElseThrow().add(batch);
+      case Batch batch when batch.proposer().equals(from) ->
+          leader().ifPresent(it -> sender.send(it, batch));
+      default -> {}
+    }
+  }
+
+  private void deliver(Raft raft) {
+    RaftMessage message = raft.message();
+    boolean isFromLeader =
+        message instanceof AppendEntriesRequest || message instanceof InstallSnapshotRequest;
+    hasLostSeat |=
+        isFromLeader
+            && message.getTerm() >= node.state().term()
+            && raft.stored() > store.lastIndex();
+    boolean standsBack =
+        givesWay
+            && message instanceof PreVoteResponse
+            && context.scheduler().nowNanos() - ledNanos < RELUCTANCE_NANOS;
+    if (!standsBack) {
+      run(() -> repairs.deliver(raft));
+    }
+  }
+
+  void linkDown(NodeName peer) {
+    if (leader().equals(Optional.of(peer))) {
+      timing.skipTimeout();
+    }
+  }
+
+  void review(SeatRules rules, boolean shouldGiveWay) {
+    long now = context.scheduler().nowNanos();
+    givesWay = shouldGiveWay;
+    replica.feed.forgetSilent(now);
+    if (leader().isPresent()) {
+      ledNanos = now;
+      timing.leaderKnown();
+    }
+    leading().ifPresent(it -> it.review(rules, givesWay, replica.applied.untilDueNanos()));
+  }
+
+  void proceed() {
+    leading().ifPresent(it -> run(it::proceed));
+  }
+
+  /** Calls the library, and throws any failure that it has only logged. */
+  private void run(Runnable task) {
+    if (isStopped || hasLostSeat()) {
+      return;
+    }
+    guard(task);
+    if (failure != null) {
+      throw new IllegalStateException(failure);
+    }
+  }
+
+  /** After the first failure, nothing more is stored, applied or sent. */
+  private void guard(Runnable work) {
+    if (failure != null || hasLostSeat()) {
+      return;
+    }
+    try {
+      work.run();
+    } catch (Throwable thrown) { // an Error too: the library would continue with a broken state
+      failure = failure == null ? thrown : failure;
+    }
+  }
+
+  private final class Callbacks implements StateMachine, InternalCommitAware, Transport {
+    @Override
+    public Object runOperation(long index, Object operation) {
+      onInternalCommit(index);
+      return operation;
+    }
+
+    @Override
+    public void onInternalCommit(long index) {
+      guard(() -> replica.apply(node.state().log(), index));
+    }
+
+    @Override
+    public void installSnapshot(long index, List<Object> chunks) {
+      if (isStarted) {
+        guard(() -> replica = new VoterReplica(context, store, sender));
+      }
+    }
+
+    /** Reached only in the last call of a run, because the replica takes each snapshot first. */
+    @Override
+    public void takeSnapshot(long index, Consumer<Object> chunks) {}
+
+    @Override
+    public Object getNewTermOperation() {
+      repairs.elected();
+      lastTerm = new RaftLeader(node, context.scheduler());
+      return StoredLogCodec.encode(new LogStep(0, List.of()));
+    }
+
+    @Override
+    public void send(RaftEndpoint member, RaftMessage message) {
+      var to = (VoterId) member;
+      if (repairs.maySend(to, message)) {
+        long stored = leading().map(it -> it.acknowledged(to)).orElse(store.lastIndex());
+        guard(() -> sender.send(to.name(), new Raft(to, stored, message)));
+      }
+    }
+
+    @Override
+    public boolean isReachable(RaftEndpoint member) {
+      return true;
+    }
+  }
+}

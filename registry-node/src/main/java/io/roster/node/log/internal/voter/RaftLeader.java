@@ -1,0 +1,114 @@
+package io.roster.node.log.internal.voter;
+
+import io.microraft.RaftEndpoint;
+import io.microraft.impl.RaftNodeImpl;
+import io.microraft.impl.state.FollowerState;
+import io.microraft.model.log.BaseLogEntry;
+import io.roster.core.identity.NodeName;
+import io.roster.core.time.Ticker;
+import io.roster.node.log.internal.message.LogMessage.Batch;
+import io.roster.node.log.internal.message.Seats;
+import io.roster.node.log.internal.message.VoterId;
+import io.roster.node.log.internal.protocol.NextEntry;
+import io.roster.node.log.internal.protocol.SeatRules;
+import io.roster.node.log.wire.RaftCodec;
+import io.roster.node.log.wire.StoredLogCodec;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * One term of a leader. It has one uncommitted entry at a time, so load makes the entries larger,
+ * and a change of seats never overlaps a hand-over.
+ */
+final class RaftLeader {
+  /** How long entries wait for a successor, and how soon a failed hand-over is repeated. */
+  private static final long HAND_OVER_NANOS = 300_000_000L;
+
+  private static final long HAND_OVER_PERIOD_NANOS = 1_500_000_000L;
+
+  private final RaftNodeImpl node;
+  private final Ticker clock;
+  private final NextEntry next;
+  private Optional<Seats> change = Optional.empty();
+  private List<VoterId> successors = List.of();
+  private long handOverNanos;
+
+  /** A learner that has reached the previous review's commit index has caught up. */
+  private long reviewedIndex = Long.MAX_VALUE;
+
+  RaftLeader(RaftNodeImpl node, Ticker clock) {
+    this.node = node;
+    this.clock = clock;
+    next = new NextEntry(clock.nowNanos());
+    handOverNanos = clock.nowNanos() - HAND_OVER_PERIOD_NANOS;
+  }
+
+  void add(Batch batch) {
+    next.add(batch);
+  }
+
+  void review(SeatRules rules, boolean givesWay, long untilDueNanos) {
+    long now = clock.nowNanos();
+    next.checkDue(untilDueNanos, now);
+    change = rules.nextChange(it -> acknowledged(it) >= reviewedIndex);
+    reviewedIndex = node.state().commitIndex();
+    boolean leaves = givesWay || !rules.wanted().contains(rules.own().id().name());
+    if (leaves && now - handOverNanos >= HAND_OVER_PERIOD_NANOS) {
+      successors = rules.successors();
+      if (!successors.isEmpty()) {
+        handOverNanos = now;
+      }
+    }
+  }
+
+  /** Takes the next step, if the last entry is committed. */
+  void proceed() {
+    BaseLogEntry last = node.state().log().lastLogOrSnapshotEntry();
+    if (node.state().commitIndex() < last.getIndex()) {
+      return;
+    }
+    if (clock.nowNanos() - handOverNanos < HAND_OVER_NANOS) {
+      successors.stream()
+          .filter(it -> acknowledged(it) == last.getIndex())
+          .findFirst()
+          .ifPresent(it -> handOver(it, last));
+    } else if (change.isPresent()
+        && change.get().index() == node.getCommittedMembers().getLogIndex()) {
+      var _ = node.replicate(change.get().at(last.getIndex() + 1));
+    } else if (next.isReady()) {
+      var _ = node.replicate(StoredLogCodec.encode(next.take(clock.nowNanos())));
+    }
+  }
+
+  /** The library's own transfer blocks all writes if its target loses its seat. */
+  private void handOver(VoterId successor, BaseLogEntry last) {
+    successors = List.of();
+    node.send(
+        successor,
+        RaftCodec.MODELS
+            .createTriggerLeaderElectionRequestBuilder()
+            .setGroupId(node.getGroupId())
+            .setSender(node.getLocalEndpoint())
+            .setTerm(node.state().term())
+            .setLastLogTerm(last.getTerm())
+            .setLastLogIndex(last.getIndex())
+            .build());
+  }
+
+  long acknowledged(RaftEndpoint member) {
+    FollowerState follower = node.state().leaderState().getFollowerStateOrNull(member);
+    return follower == null ? 0 : follower.matchIndex();
+  }
+
+  Map<NodeName, Long> lags() {
+    var lags = new TreeMap<NodeName, Long>();
+    for (RaftEndpoint member : node.state().remoteMembers()) {
+      lags.put(
+          ((VoterId) member).name(),
+          Math.max(0, node.state().commitIndex() - acknowledged(member)));
+    }
+    return lags;
+  }
+}

@@ -1,0 +1,116 @@
+package io.roster.node.log.internal.voter;
+
+import static io.roster.node.log.wire.RaftCodec.MODELS;
+
+import io.microraft.RaftEndpoint;
+import io.microraft.impl.RaftNodeImpl;
+import io.microraft.impl.state.FollowerState;
+import io.microraft.impl.state.RaftState;
+import io.microraft.model.message.AppendEntriesFailureResponse;
+import io.microraft.model.message.AppendEntriesSuccessResponse;
+import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.PreVoteRequest;
+import io.microraft.model.message.PreVoteResponse;
+import io.microraft.model.message.RaftMessage;
+import io.roster.node.log.internal.message.LogMessage.Raft;
+import io.roster.node.log.internal.message.VoterId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Works around the faults of MicroRaft 0.9 in its messages. {@code RaftTrapsTest} has each case.
+ */
+final class RaftRepairs {
+  private final RaftNodeImpl node;
+  private final RaftState state;
+
+  /** The acknowledgements of a new leader's first entry: at most one for each voter. */
+  private final Map<RaftEndpoint, RaftMessage> held = new LinkedHashMap<>();
+
+  private long firstIndex = Long.MAX_VALUE;
+  private boolean hasYielded;
+
+  RaftRepairs(RaftNodeImpl node) {
+    this.node = node;
+    state = node.state();
+  }
+
+  /** Call it before a new leader appends its first entry. */
+  void elected() {
+    firstIndex = state.log().lastLogOrSnapshotIndex() + 1;
+    held.clear();
+  }
+
+  boolean maySend(VoterId to, RaftMessage message) {
+    if (message instanceof PreVoteRequest) {
+      hasYielded = false;
+    } else if (message instanceof PreVoteResponse reply && reply.isGranted()) {
+      // Two voters that ask at the same time would split the vote. The first name goes ahead.
+      hasYielded |= to.name().compareTo(((VoterId) reply.getSender()).name()) < 0;
+    }
+    // A chunk from a former leader makes a receiver without a leader throw.
+    return !(message instanceof InstallSnapshotRequest chunk) || chunk.isSenderLeader();
+  }
+
+  void deliver(Raft raft) {
+    boolean isToLeader = state.leaderState() != null && raft.message().getTerm() == state.term();
+    switch (raft.message()) {
+      case AppendEntriesSuccessResponse ack when isToLeader -> awaitMajority(ack);
+      case AppendEntriesFailureResponse refusal when isToLeader ->
+          skipProbes(refusal, raft.stored());
+      case PreVoteResponse refusal when refusal.getTerm() > state.term() + 1 -> adoptTerm(refusal);
+      case PreVoteResponse _ when hasYielded -> {}
+      case InstallSnapshotRequest offer when offer.getSnapshotIndex() < state.commitIndex() ->
+          reportProgress(offer);
+      default -> node.handle(raft.message());
+    }
+  }
+
+  /**
+   * The library commits with two of four voters. The other two can then elect a former leader whose
+   * log has an uncommitted change of seats. A majority with an entry of the new term prevents that.
+   */
+  private void awaitMajority(AppendEntriesSuccessResponse ack) {
+    if (state.commitIndex() >= firstIndex
+        || ack.getLastLogIndex() < firstIndex
+        || !state.isVotingMember(ack.getSender())) {
+      node.handle(ack);
+      return;
+    }
+    held.put(ack.getSender(), ack);
+    if (held.size() + 1 >= state.leaderElectionQuorumSize()) {
+      held.values().forEach(node::handle);
+    }
+  }
+
+  /** The library would take a round trip for each entry that the follower lacks. */
+  private void skipProbes(AppendEntriesFailureResponse refusal, long lastIndex) {
+    FollowerState follower = state.leaderState().getFollowerStateOrNull(refusal.getSender());
+    if (follower != null && follower.matchIndex() == 0 && lastIndex + 1 < follower.nextIndex()) {
+      follower.nextIndex(lastIndex + 1);
+      node.handle(refusal);
+      node.sendAppendEntriesRequest(refusal.getSender());
+    } else {
+      node.handle(refusal);
+    }
+  }
+
+  /** The library would ask for its own next term forever. */
+  private void adoptTerm(PreVoteResponse refusal) {
+    node.toFollower(refusal.getTerm());
+  }
+
+  /** The library ignores an old snapshot, so its leader would offer it forever. */
+  private void reportProgress(InstallSnapshotRequest offer) {
+    node.handle(
+        MODELS
+            .createAppendEntriesRequestBuilder()
+            .setGroupId(offer.getGroupId())
+            .setSender(offer.getSender())
+            .setTerm(offer.getTerm())
+            .setLogEntries(List.of())
+            .setFlowControlSequenceNumber(offer.getFlowControlSequenceNumber())
+            .build());
+  }
+}

@@ -1,0 +1,91 @@
+package io.roster.node.log.internal.voter;
+
+import io.microraft.RaftConfig;
+import io.microraft.executor.RaftNodeExecutor;
+import io.microraft.impl.task.LeaderElectionTimeoutTask;
+import io.roster.core.machine.Scheduler;
+import io.roster.core.time.Ticker;
+import io.roster.node.log.internal.protocol.AwakeClock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Random;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/** MicroRaft's clock and timers. Its heartbeats count whole seconds, so its time is scaled. */
+final class RaftTiming implements RaftNodeExecutor, InstantSource {
+  private static final int SCALE = 10;
+  private static final int TIMEOUT_SECONDS = 5;
+
+  private final Scheduler scheduler;
+  private final Ticker clock;
+  private final Executor turn;
+
+  /** Starts well after zero, which the library takes as the time of its last heartbeat. */
+  private long offsetSeconds = 3600;
+
+  private int candidacies;
+
+  /** Deferred tasks run through {@code turn}. */
+  RaftTiming(Scheduler scheduler, Executor turn) {
+    this.scheduler = scheduler;
+    this.turn = turn;
+    clock = new AwakeClock(scheduler);
+  }
+
+  /**
+   * Unscaled: heartbeats every 100 ms, an election after 500 ms, and retries after 100 to 200 ms.
+   */
+  static RaftConfig.RaftConfigBuilder config() {
+    return RaftConfig.newBuilder()
+        .setLeaderHeartbeatPeriodSecs(1)
+        .setLeaderHeartbeatTimeoutSecs(TIMEOUT_SECONDS)
+        .setLeaderElectionTimeoutMillis(1000)
+        .setRaftNodeReportPublishPeriodSecs(3600);
+  }
+
+  /** The library draws up to 100 ms of jitter for an election. Scaling must not shrink that. */
+  static Random jitter(RandomGenerator source) {
+    return new Random(0) {
+      @Override
+      public int nextInt(int bound) {
+        return source.nextInt(bound * SCALE);
+      }
+    };
+  }
+
+  /** Ends a follower's wait for its leader. */
+  void skipTimeout() {
+    offsetSeconds += TIMEOUT_SECONDS;
+  }
+
+  void leaderKnown() {
+    candidacies = 0;
+  }
+
+  @Override
+  public Instant instant() {
+    return Instant.ofEpochSecond(offsetSeconds, clock.nowNanos() * SCALE);
+  }
+
+  /** Only the host's own calls lead here, and they are on the right thread. */
+  @Override
+  public void execute(Runnable task) {
+    task.run();
+  }
+
+  @Override
+  public void submit(Runnable task) {
+    scheduler.execute(() -> turn.execute(task));
+  }
+
+  @Override
+  public void schedule(Runnable task, long delay, TimeUnit unit) {
+    // A vote takes two syncs. With a fixed timeout, slow disks would never elect anybody.
+    int doublings = task instanceof LeaderElectionTimeoutTask ? Math.min(candidacies++, 3) : 0;
+    scheduler.after(
+        Duration.ofNanos((unit.toNanos(delay) / SCALE) << doublings), () -> turn.execute(task));
+  }
+}

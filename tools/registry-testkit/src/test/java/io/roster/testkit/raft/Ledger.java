@@ -1,0 +1,73 @@
+package io.roster.testkit.raft;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.node.log.internal.LogState;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * A state that lists the numbers in its commands. A negative number causes no change.
+ *
+ * <p>The first number of a snapshot identifies the founding.
+ */
+final class Ledger implements LogState {
+  static final long POISON = 0;
+
+  private final RaftSim cluster;
+  private final List<ByteString> items = new ArrayList<>();
+
+  Ledger(RaftSim cluster) {
+    this.cluster = cluster;
+  }
+
+  static ByteString bytes(long number, int size) {
+    return ByteString.copyFrom(ByteBuffer.allocate(size).putLong(number).array());
+  }
+
+  static long number(ByteString bytes) {
+    return bytes.asReadOnlyByteBuffer().getLong();
+  }
+
+  @Override
+  public void founded(boolean isAgain) {
+    if (isAgain) {
+      items.removeFirst();
+    }
+    cluster.foundings.add(isAgain);
+    items.addFirst(bytes(-cluster.foundings.size(), Long.BYTES));
+  }
+
+  @Override
+  public void advance(long nanos, Consumer<ByteString> changes) {
+    cluster.logNanos = Math.max(cluster.logNanos, nanos);
+  }
+
+  @Override
+  public ByteString apply(NodeId proposer, ByteString command, Consumer<ByteString> changes) {
+    if (number(command) == POISON) {
+      throw new IllegalArgumentException("poison");
+    } else if (number(command) > 0) {
+      items.add(command);
+      changes.accept(command);
+    }
+    return bytes(items.size() - 1, Long.BYTES);
+  }
+
+  @Override
+  public long dueNanos() {
+    return cluster.dueNanos;
+  }
+
+  @Override
+  public List<ByteString> snapshot() {
+    return List.copyOf(items);
+  }
+
+  @Override
+  public void restore(List<ByteString> chunks) {
+    items.addAll(chunks);
+  }
+}
