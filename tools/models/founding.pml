@@ -1,4 +1,4 @@
-/* The founding of a Raft log among the voters. This is a design: Roster has no such log yet.
+/* The founding of a Raft log among the voters. docs/contributors/internals/log.md says where the code differs.
  * Any enabled step may come next or never, which covers delay, loss and splits.
  *
  * DURABLE STATE of a voter. Each change is atomic, and is synced before a message depends on it.

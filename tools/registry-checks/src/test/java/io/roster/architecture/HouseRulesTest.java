@@ -77,6 +77,8 @@ class HouseRulesTest {
               "io.roster.node.fleet.internal.upgrade.format",
               "io.roster.node.leases.internal.message",
               "io.roster.node.leases.internal.protocol",
+              "io.roster.node.log.internal.message",
+              "io.roster.node.log.internal.protocol",
               "io.roster.node.names.claim",
               "io.roster.node.names.internal",
               "io.roster.node.names.internal.conflict",

@@ -79,10 +79,11 @@ class RaftTrapsTest {
     cluster.network.heal();
     cluster.runMillis(2000);
 
+    var before = behind.stored();
     resume.run();
     cluster.runMillis(1000);
 
-    assertThat(behind.stored().lastIndex()).isLessThan(RaftSim.SNAPSHOT);
+    assertThat(behind.stored()).isEqualTo(before);
   }
 
   @Test
@@ -93,8 +94,10 @@ class RaftTrapsTest {
     var _ = former.write();
     cluster.commit(RaftSim.SNAPSHOT);
 
+    var id = former.stored().id();
     var restarted = crashAfterSnapshot(cluster, former);
 
+    assertThat(restarted.stored().id()).isEqualTo(id);
     assertThat(restarted.stored().lastTerm()).isEqualTo(cluster.leader().status.term());
     cluster.recover();
   }
@@ -111,8 +114,8 @@ class RaftTrapsTest {
 
     assertThat(crashAfterSnapshot(cluster, learner).stored().committed().learners()).isEmpty();
 
-    cluster.leader().crash();
-    cluster.settle();
+    cluster.voters().forEach(it -> it.part.giveWay(!it.name.equals(learner.name)));
+    cluster.await("leading", cluster.node(learner.name.value())::leads);
   }
 
   @Test

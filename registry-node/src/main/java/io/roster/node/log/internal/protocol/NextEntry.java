@@ -5,6 +5,7 @@ import io.roster.node.log.internal.message.LogMessage.Batch;
 import io.roster.node.log.internal.message.LogStep;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 
 /** Collects a leader's batches while its previous entry commits, and measures the log's time. */
@@ -21,6 +22,7 @@ public final class NextEntry {
   private static final long GAP_NANOS_MAX = 1_500_000_000L;
 
   private final SequencedMap<NodeId, Batch> waiting = new LinkedHashMap<>();
+  private List<Batch> committing = List.of();
   private long waitingBytes;
   private long previousNanos;
   private boolean isDue;
@@ -29,14 +31,21 @@ public final class NextEntry {
     previousNanos = electedNanos;
   }
 
-  /** Keeps only the latest batch of each proposer. */
+  /** Keeps only the latest batch of each proposer. A slow commit causes no second entry. */
   public void add(Batch batch) {
+    if (committing.contains(batch)) {
+      return;
+    }
     Batch older = waiting.get(batch.proposer());
     long bytes = waitingBytes + batch.bytes() - (older == null ? 0 : older.bytes());
     if (bytes <= WAITING_BYTES_MAX && (older == null || older.number() < batch.number())) {
       waiting.put(batch.proposer(), batch);
       waitingBytes = bytes;
     }
+  }
+
+  public void committed() {
+    committing = List.of();
   }
 
   public void checkDue(long untilDueNanos, long nowNanos) {
@@ -59,6 +68,7 @@ public final class NextEntry {
     long elapsed = Math.min(nowNanos - previousNanos, GAP_NANOS_MAX);
     previousNanos = nowNanos;
     isDue = false;
+    committing = batches;
     return new LogStep(elapsed, batches);
   }
 }

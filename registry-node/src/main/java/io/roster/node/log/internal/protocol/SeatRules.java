@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Who gets and who loses a seat, as one voter sees it: rules 6 to 9 of {@code founding.pml}. */
+/** Who gets and who loses a seat, as one voter sees it: rules 6 to 8 of {@code founding.pml}. */
 public record SeatRules(VoterDisk own, PresentVoters present) {
 
   /**

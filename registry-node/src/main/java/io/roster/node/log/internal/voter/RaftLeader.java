@@ -69,6 +69,7 @@ final class RaftLeader {
     if (node.state().commitIndex() < last.getIndex()) {
       return;
     }
+    next.committed();
     if (clock.nowNanos() - handOverNanos < HAND_OVER_NANOS) {
       successors.stream()
           .filter(it -> acknowledged(it) == last.getIndex())

@@ -1,0 +1,127 @@
+package io.roster.node.log.wire;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.fuzz.Fuzz;
+import io.roster.net.wire.WireException;
+import io.roster.node.log.internal.message.Lineage;
+import io.roster.node.log.internal.message.LogImage;
+import io.roster.node.log.internal.message.LogMessage;
+import io.roster.node.log.internal.message.LogMessage.Batch;
+import io.roster.node.log.internal.message.LogMessage.Behind;
+import io.roster.node.log.internal.message.LogMessage.Changes;
+import io.roster.node.log.internal.message.LogMessage.Fetch;
+import io.roster.node.log.internal.message.LogMessage.Follow;
+import io.roster.node.log.internal.message.LogMessage.Invite;
+import io.roster.node.log.internal.message.LogMessage.Pledge;
+import io.roster.node.log.internal.message.LogMessage.Receipt;
+import io.roster.node.log.internal.message.LogMessage.Release;
+import io.roster.node.log.internal.message.LogMessage.Status;
+import io.roster.node.log.internal.message.LogSnapshot;
+import io.roster.node.log.internal.message.LogStep;
+import io.roster.node.log.internal.message.Seats;
+import io.roster.node.log.internal.message.VoterDisk;
+import io.roster.node.log.internal.message.VoterId;
+import io.roster.node.log.internal.message.VoterRecord;
+import io.roster.node.names.internal.NamesMessage;
+import io.roster.node.names.wire.MalformedNamesException;
+import io.roster.node.names.wire.NamesCodec;
+import io.roster.node.quorum.wire.QuorumCodec;
+import io.roster.proto.log.LogProto;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class LogCodecFuzzTest {
+  private static final NodeName NAME = new NodeName("a");
+  private static final VoterId ID = new VoterId(NAME, 7);
+  private static final Seats SEATS = new Seats(3, List.of(ID), List.of(VoterId.placeholder(NAME)));
+  private static final Lineage LINEAGE = new Lineage(List.of(4L, 5L));
+  private static final List<ByteString> ITEMS = List.of(ByteString.copyFromUtf8("item"));
+  private static final VoterDisk DISK =
+      new VoterDisk(ID, true, LINEAGE, 2, 9, SEATS, SEATS.at(8), List.of(4L));
+  private static final Pledge PLEDGE = new Pledge(6, ID, new VoterId(NAME, 8));
+  private static final Batch BATCH = new Batch(new NodeId(NAME, 1), 2, ITEMS);
+  private static final Receipt RECEIPT = new Receipt(BATCH.proposer(), 2, 3, ITEMS);
+  private static final LogSnapshot SNAPSHOT =
+      new LogSnapshot(LINEAGE, 9, 2, SEATS, ITEMS.getFirst());
+  private static final LogProto.Entry ENTRY =
+      LogProto.Entry.newBuilder().setIndex(3).setSeats(StoredLogCodec.toProto(SEATS)).build();
+  private static final List<LogMessage> SAMPLES =
+      List.of(
+          new Status(
+              Optional.of(DISK),
+              List.of(NAME),
+              2,
+              Optional.of(NAME),
+              Map.of(NAME, 1L),
+              "full",
+              true),
+          Status.unusable(List.of(NAME), ""),
+          new Invite(PLEDGE, DISK, LINEAGE),
+          PLEDGE,
+          new Release(6, ID),
+          new Fetch(Fetch.FOR_VIEW, 1),
+          SNAPSHOT.replyTo(new Fetch(6, 1)),
+          BATCH,
+          new Follow(5, 3, true),
+          new Changes(5, 2, ITEMS, Optional.of(RECEIPT)),
+          new Behind());
+
+  /** The library's messages have no {@code equals}, so this compares their encodings. */
+  @Test
+  void messages_between_nodes() throws WireException {
+    var samples = new ArrayList<>(SAMPLES);
+    var raft =
+        LogProto.Raft.newBuilder()
+            .setFrom(StoredLogCodec.toProto(ID))
+            .setTo(StoredLogCodec.toProto(ID))
+            .addEntries(ENTRY)
+            .setChunkCount(1)
+            .setChunk(ITEMS.getFirst());
+    for (int kind = 1; kind <= LogProto.Raft.Kind.TAKE_OVER_VALUE; kind++) {
+      samples.add(RaftCodec.decode(raft.setKindValue(kind).build()));
+    }
+    Fuzz.codec(
+        samples.stream().map(it -> LogCodec.encode(it).toByteArray()).toList(),
+        bytes -> LogCodec.encode(LogCodec.decode(ByteString.copyFrom(bytes))),
+        ByteString::toByteArray,
+        WireException.class);
+  }
+
+  @Test
+  void stored_records() throws WireException {
+    var voter = new VoterRecord(ID, List.of(4L), Optional.of(PLEDGE), 2, Optional.of(ID));
+    assertThat(StoredLogCodec.voter(StoredLogCodec.encode(voter))).isEqualTo(voter);
+
+    fuzz(StoredLogCodec.encode(voter), StoredLogCodec::voter);
+    fuzz(ENTRY.toByteString(), StoredLogCodec::entry);
+    fuzz(StoredLogCodec.encode(SNAPSHOT), StoredLogCodec::snapshot);
+    fuzz(StoredLogCodec.encode(new LogStep(1, List.of(BATCH))), StoredLogCodec::step);
+    fuzz(StoredLogCodec.encode(new LogImage(1, 2, List.of(RECEIPT), ITEMS)), StoredLogCodec::image);
+  }
+
+  @Test
+  void a_node_without_the_log_reads_a_reply_to_no_request()
+      throws MalformedNamesException, WireException {
+    for (var sample : SAMPLES) {
+      ByteString frame = LogCodec.encode(sample);
+
+      assertThat(LogCodec.decode(frame)).isEqualTo(sample);
+      assertThat(QuorumCodec.isQuorumFrame(frame)).isFalse();
+      assertThat(NamesCodec.decode(frame)).isEqualTo(new NamesMessage.UnregisterAnswer(0, false));
+    }
+  }
+
+  private static void fuzz(ByteString sample, StoredLogCodec.Decoder<ByteString, Object> decoder) {
+    Fuzz.decoder(
+        List.of(sample.toByteArray()),
+        bytes -> decoder.decode(ByteString.copyFrom(bytes)),
+        WireException.class);
+  }
+}

@@ -1,0 +1,219 @@
+package io.roster.testkit.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeName;
+import io.roster.junit.internal.SimFolder;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.node.log.internal.LogOutcome;
+import io.roster.node.log.internal.LogStatus;
+import io.roster.node.log.internal.message.Lineage;
+import io.roster.node.log.internal.message.LogMessage.Fetch;
+import io.roster.node.log.internal.message.LogMessage.Invite;
+import io.roster.node.log.internal.message.LogMessage.Pledge;
+import io.roster.node.log.internal.message.VoterDisk;
+import io.roster.node.log.wire.LogCodec;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+@ExtendWith(LoggedFailures.class)
+class LogFoundingTest {
+  private final RaftSim cluster = RaftSim.of(3);
+
+  @Test
+  void a_first_start_needs_a_majority_and_a_late_voter_joins() {
+    var alone = cluster.start("b");
+    assertThat(cluster.outcome(alone.write()))
+        .isEqualTo(new LogOutcome.Refused("the voters have no leader, and wait for [a, c]"));
+
+    cluster.start("c");
+    cluster.settle();
+    cluster.start("a");
+    cluster.recover();
+
+    assertThat(cluster.foundings).containsExactly(false);
+    assertThat(alone.sees().voters()).allMatch(it -> it.role() == LogStatus.Role.VOTING);
+  }
+
+  @Test
+  void an_empty_voter_and_a_stale_one_wait_for_the_third() {
+    cluster.started().separate(cluster.node("c"));
+    cluster.commit(1);
+    cluster.runMillis(1000);
+    cluster.separate(cluster.node("a"));
+
+    var empty = cluster.start("b");
+
+    assertThat(cluster.outcome(empty.write())).isInstanceOf(LogOutcome.Refused.class);
+    assertThat(empty.sees().waitingFor()).isEqualTo(RaftSim.names("a"));
+    cluster.network.heal();
+    cluster.recover();
+    assertThat(cluster.foundings).containsExactly(false);
+  }
+
+  @Test
+  void without_a_majority_left_all_voters_found_again_from_the_newest_copy() {
+    var five = RaftSim.of(5).started();
+    five.separate(five.node("a"));
+    five.confirm(five.outsider().write(400_000, RaftSim.PATIENCE));
+    five.runMillis(200);
+    var seen = five.outsider().view.items;
+    var confirmed = List.copyOf(seen.subList(1, seen.size()));
+    five.voters().forEach(five::kill);
+
+    Stream.of("b", "c", "d").forEach(five::start);
+    Stream.of("a", "e").map(five::node).forEach(five::restart);
+    five.network.heal();
+    five.recover();
+
+    assertThat(five.foundings).containsExactly(false, true);
+    assertThat(five.nodes.values())
+        .allSatisfy(it -> assertThat(it.view.items).containsSequence(confirmed));
+  }
+
+  @Test
+  void a_foreign_log_is_named_and_kept_until_the_operator_moves_it() {
+    var survivor = cluster.started().node("c");
+    Lineage old = survivor.status.lineage();
+    cluster.separate(survivor);
+    cluster.start("a");
+    cluster.confirm(cluster.start("b").write());
+
+    cluster.network.heal();
+    cluster.runMillis(5000);
+
+    assertThat(survivor.status.lineage()).isEqualTo(old);
+    assertThat(cluster.outsider().sees().troubles())
+        .startsWith("voter c: its log is not that of [a, b]");
+    cluster.wipe(survivor);
+    cluster.recover();
+  }
+
+  @Test
+  void without_directories_a_majority_founds_again_and_a_foreign_voter_readmits_itself() {
+    cluster.hasDisks = false;
+    cluster.started().kill(cluster.node("a"));
+    cluster.confirm(cluster.start("b").write());
+    assertThat(cluster.foundings).containsExactly(false, true);
+
+    cluster.separate(cluster.node("c"));
+    cluster.start("a");
+    cluster.confirm(cluster.start("b").write());
+    cluster.network.heal();
+    cluster.recover();
+
+    assertThat(cluster.foundings).containsExactly(false, true, false);
+  }
+
+  @Test
+  void a_voter_with_an_earlier_backup_becomes_a_new_member() throws IOException {
+    var voter = cluster.started().followers().getFirst();
+    byte[] backup;
+    try (var file = voter.disk.open("log")) {
+      backup = new byte[(int) file.size()];
+      file.read(0, backup, backup.length);
+    }
+    cluster.commit(5);
+
+    var restored = cluster.start(voter.name, folderWith(backup));
+    cluster.runMillis(1000);
+    cluster.recover();
+
+    assertThat(restored.stored().id()).isNotEqualTo(voter.stored().id());
+    cluster.leader().crash();
+    cluster.settle();
+  }
+
+  @Test
+  void a_directory_that_returns_after_its_replacement_becomes_a_new_member() {
+    var old = cluster.started().node("a");
+    cluster.wipe(old);
+    cluster.recover();
+
+    var returned = cluster.restart(old);
+    cluster.recover();
+
+    assertThat(returned.stored().id()).isNotEqualTo(old.stored().id());
+    assertThat(cluster.foundings).containsExactly(false);
+  }
+
+  @Test
+  void a_voter_that_obeys_a_stale_invitation_returns_without_a_founding() {
+    var voter = cluster.started().followers().getFirst();
+    cluster.runMillis(1000);
+    VoterDisk disk = voter.stored();
+    var invite =
+        new Invite(new Pledge(1, cluster.leader().stored().id(), disk.id()), disk, disk.lineage());
+
+    var _ =
+        cluster
+            .leader()
+            .send(voter.name, Lane.control(), new Frame(Feature.NAMES, LogCodec.encode(invite)));
+    cluster.runMillis(1000);
+    cluster.recover();
+
+    assertThat(voter.stored().id()).isNotEqualTo(disk.id());
+    assertThat(cluster.foundings).containsExactly(false);
+  }
+
+  @Test
+  void a_pledge_survives_a_restart_and_prevents_a_rival_founding() {
+    var resume = cluster.stall(it -> it.is(Fetch.class));
+    var chair = cluster.start("a");
+    var pledged = cluster.start("b");
+    cluster.await("founded", () -> !chair.status.lineage().isEmpty());
+    cluster.kill(chair);
+    resume.run();
+
+    cluster.restart(pledged);
+    cluster.start("c");
+    cluster.runMillis(10_000);
+
+    assertThat(cluster.foundings).containsExactly(false);
+    cluster.restart(chair);
+    cluster.recover();
+  }
+
+  @Test
+  void a_damaged_voter_is_named_and_stays_out_while_its_node_works() throws IOException {
+    var disk = folderWith("damage".getBytes(StandardCharsets.UTF_8));
+
+    var damaged = cluster.started().start(new NodeName("a"), disk);
+    cluster.runMillis(15_000);
+    cluster.settle();
+
+    assertThat(damaged.status.disk()).isEmpty();
+    assertThat(cluster.outsider().sees().troubles()).contains("voter a", disk.path());
+  }
+
+  @Test
+  void rolling_restarts_add_and_remove_voters_in_one_log() {
+    var growing = RaftSim.of(1).started();
+    for (String voters : List.of("ab", "abc", "abcd", "abcde", "bcde", "cde", "cd")) {
+      growing.named = RaftSim.names(voters);
+      growing.named.stream()
+          .filter(it -> !growing.nodes.containsKey(it))
+          .forEach(it -> growing.start(it.value()));
+      for (var node : List.copyOf(growing.nodes.values()).reversed()) {
+        growing.restart(node);
+        growing.settle();
+      }
+      growing.recover();
+    }
+    assertThat(growing.foundings).containsExactly(false);
+  }
+
+  private static SimFolder folderWith(byte[] log) throws IOException {
+    var folder = new SimFolder();
+    try (var file = folder.open("log")) {
+      file.write(0, log, log.length);
+    }
+    return folder;
+  }
+}

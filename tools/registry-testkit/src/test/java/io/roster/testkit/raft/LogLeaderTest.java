@@ -1,0 +1,168 @@
+package io.roster.testkit.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.node.log.internal.LogOutcome;
+import io.roster.node.log.internal.LogStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@ExtendWith(LoggedFailures.class)
+class LogLeaderTest {
+  private static final Duration TWO_SECONDS = Duration.ofSeconds(2);
+  private static final Duration AT_ONCE = Duration.ofMillis(50);
+
+  private final RaftSim cluster = RaftSim.of(3).started();
+  private final SimLogNode leader = cluster.leader();
+
+  @ParameterizedTest
+  @ValueSource(ints = {250, 450, 900, 5000})
+  void a_leader_with_a_slow_disk_gives_way_and_delays_no_node_for_two_seconds(int millis) {
+    leader.syncTime = Duration.ofMillis(millis);
+
+    for (int i = 0; i < 10; i++) {
+      assertThat(cluster.settle()).isLessThan(TWO_SECONDS);
+      cluster.runMillis(600);
+    }
+
+    assertThat(cluster.settle()).isLessThan(AT_ONCE);
+  }
+
+  @Test
+  void a_blocked_disk_is_named_and_its_node_still_writes_and_stops() {
+    var stopped = new ArrayList<Boolean>();
+    leader.beforeSync =
+        () -> {
+          leader.beforeSync = () -> {};
+          // The simulation continues inside the sync.
+          assertThat(cluster.settle()).isLessThan(TWO_SECONDS);
+          var stop = leader.part.stop();
+          cluster.runMillis(2001);
+          assertThat(cluster.outsider().sees().troubles())
+              .endsWith(leader.name + ": its disk is blocked");
+          stopped.add(stop.getNow(true));
+        };
+
+    cluster.commit(1);
+
+    assertThat(stopped).containsExactly(false);
+  }
+
+  @Test
+  void one_full_disk_is_tolerated_and_two_fail_writes_promptly_until_there_is_space() {
+    leader.disk.setCapacity(0);
+    assertThat(cluster.confirm(leader.write(500_000, TWO_SECONDS))).isLessThan(TWO_SECONDS);
+    cluster.commit(RaftSim.SNAPSHOT);
+    assertThat(cluster.leader()).isNotEqualTo(leader);
+
+    cluster.voters().stream().filter(it -> !it.leads()).forEach(it -> it.disk.failAfter(0));
+    var write = cluster.outsider().write();
+    cluster.runMillis(2200);
+
+    assertThat(write).isDone();
+    assertThat(write.join())
+        .isInstanceOf(LogOutcome.Unknown.class)
+        .asString()
+        .contains("its disk failed");
+    leader.disk.setCapacity(Long.MAX_VALUE);
+    cluster.voters().forEach(it -> it.disk.failAfter(Long.MAX_VALUE));
+    cluster.recover();
+  }
+
+  @Test
+  void a_sick_leader_hands_over_unless_all_are_sick() {
+    leader.part.giveWay(true);
+    assertThat(cluster.settle()).isLessThan(AT_ONCE);
+    assertThat(cluster.leader()).isNotEqualTo(leader);
+
+    cluster.voters().forEach(it -> it.part.giveWay(true));
+    cluster.runMillis(1000);
+    int term = cluster.leader().status.term();
+    cluster.runMillis(4000);
+    assertThat(cluster.leader().status.term()).isEqualTo(term);
+  }
+
+  @Test
+  void a_stopping_leader_hands_over_and_unlocks_its_folder() throws IOException {
+    var stopped = leader.part.stop();
+
+    assertThat(cluster.settle()).isLessThan(AT_ONCE);
+    assertThat(stopped).isCompletedWithValue(true);
+    leader.disk.lock().close();
+  }
+
+  @Test
+  void a_closed_link_to_the_leader_starts_the_election() {
+    cluster.kill(leader);
+
+    assertThat(cluster.settle()).isLessThan(Duration.ofMillis(200));
+  }
+
+  @Test
+  void jumps_of_the_clock_count_as_time_and_cause_no_election() {
+    cluster.dueNanos = Long.MAX_VALUE - 1;
+    int term = leader.status.term();
+
+    IntStream.range(0, 10).forEach(_ -> pauseAll(1100));
+
+    assertThat(cluster.leader().status.term()).isEqualTo(term);
+    assertThat(Duration.ofNanos(cluster.logNanos)).isGreaterThan(Duration.ofSeconds(11));
+  }
+
+  @Test
+  void outages_use_up_no_time_and_elections_do_not_restart_it() {
+    cluster.dueNanos = Long.MAX_VALUE - 1;
+    pauseAll(60_000);
+    cluster.voters().forEach(cluster::kill);
+    cluster.runMillis(60_000);
+    cluster.voters().forEach(cluster::restart);
+    cluster.settle();
+    long before = cluster.logNanos;
+    assertThat(Duration.ofNanos(before)).isLessThan(TWO_SECONDS);
+
+    for (int i = 0; i < 10; i++) {
+      cluster.restart(cluster.leader());
+      cluster.runMillis(1000);
+    }
+
+    assertThat(Duration.ofNanos(cluster.logNanos - before))
+        .isBetween(Duration.ofSeconds(6), Duration.ofSeconds(10));
+  }
+
+  @Test
+  void an_idle_log_writes_nothing_and_concurrent_commands_share_a_sync() {
+    long before = leader.disk.syncs();
+    cluster.runMillis(3000);
+
+    Stream.generate(cluster.outsider()::write).limit(1000).toList().forEach(cluster::confirm);
+
+    assertThat(leader.disk.syncs()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void every_node_sees_the_leader_and_the_lag() {
+    var behind = cluster.followers().getFirst();
+    cluster.runMillis(100);
+    behind.crash();
+    cluster.commit(7);
+    cluster.runMillis(2000);
+
+    assertThat(cluster.outsider().sees().leader()).contains(leader.name);
+    assertThat(cluster.outsider().sees().voters())
+        .contains(new LogStatus.Seat(behind.name, LogStatus.Role.ABSENT, 7, ""));
+  }
+
+  private void pauseAll(int millis) {
+    var paused = cluster.nodes.values().stream().map(SimLogNode::pause).toList();
+    cluster.runMillis(millis);
+    paused.forEach(Runnable::run);
+    cluster.runMillis(10);
+  }
+}
