@@ -27,6 +27,7 @@ import io.roster.node.hazelcast.internal.workers.Departure;
 import io.roster.node.hazelcast.internal.workers.ReplicaTable;
 import io.roster.node.hazelcast.port.MemberPort;
 import io.roster.node.health.internal.SickNodes;
+import io.roster.node.health.internal.protocol.StateCopies;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -35,6 +36,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -71,6 +73,7 @@ final class MemberKeeper {
   private volatile boolean refusesOld;
   private volatile boolean hasYielded;
   private volatile BooleanSupplier holdsStates = () -> true;
+  private volatile Consumer<StateCopies> onCopies = _ -> {};
   private long checks;
 
   MemberKeeper(HazelcastOptions options, MemberOffer offer, Membership membership, Ticker ticker) {
@@ -103,6 +106,7 @@ final class MemberKeeper {
 
   void follow(SickNodes sick, BooleanSupplier holdsStates) {
     this.holdsStates = holdsStates;
+    onCopies = sick::setCopies;
     quarantine.follow(sick);
     sick.probeStoreWith(new StoreProbe(membership, this::running, views::isRelayed)::probe);
     sick.onChange(this::checkSoon);
@@ -206,6 +210,7 @@ final class MemberKeeper {
       }
       time.check(); // or all members would seem silent, and get heartbeats with a wrong time
       applyVerdict();
+      onCopies.accept(stateCopies());
       port.logRefusals();
       mixedVersions.log(membership.members());
       stores.tick();
@@ -224,6 +229,13 @@ final class MemberKeeper {
         LOG.warn("name store: {}", e.toString(), e);
       }
     }
+  }
+
+  private StateCopies stateCopies() {
+    if (!holdsStates.getAsBoolean()) {
+      return StateCopies.NONE;
+    }
+    return stores.partitions.isRebalancing() ? StateCopies.MOVING : StateCopies.AT_REST;
   }
 
   private void startMember() {

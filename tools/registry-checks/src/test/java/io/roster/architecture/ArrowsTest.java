@@ -342,7 +342,7 @@ class ArrowsTest {
           Map.entry("shard", Set.of("store", "side", "activation")),
           Map.entry("standin", Set.of("store", "activation")),
           Map.entry("wire", Set.of("store", "side", "activation", "shard", "protocol")),
-          Map.entry("memory", Set.of("store", "wire")),
+          Map.entry("memory", Set.of("store", "side", "shard", "wire")),
           Map.entry("host", logicAnd("wire")),
           Map.entry("host.report", logicAnd("host")),
           Map.entry("host.storage", logicAnd("host", "memory")),

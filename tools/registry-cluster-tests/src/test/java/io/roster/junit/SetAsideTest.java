@@ -10,21 +10,24 @@ import io.roster.core.server.CallResult;
 import io.roster.junit.Scripted.Gate;
 import io.roster.junit.Scripted.Message;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.fleet.Fleet;
 import io.roster.node.health.internal.SickNodes;
-import io.roster.node.health.internal.protocol.StoreNeeds;
 import io.roster.worker.Durability;
 import io.roster.worker.WorkerType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the workers do about a verdict from the test, and what they tell the judges. */
+/** What the workers do about a verdict from the test. */
 class SetAsideTest {
 
   private static final NodeName C = new NodeName("c");
@@ -60,7 +63,7 @@ class SetAsideTest {
 
       setAside(cluster, C);
       cluster.skip(Duration.ofSeconds(30)); // far from the next turn that all workers get
-      assertThat(needs(cluster).drained()).isEmpty();
+
       gate.open();
 
       skipUntil(cluster, () -> !cluster.node("c").system().isAlive(first));
@@ -68,13 +71,60 @@ class SetAsideTest {
       assertThat(waiting)
           .succeedsWithin(TIMEOUT)
           .isEqualTo(new CallResult.Replied<>(List.of("before")));
-      var drained = store.isEmpty() ? new StoreNeeds(true, Set.of(C), Set.of()) : StoreNeeds.NONE;
-      skipUntil(cluster, () -> needs(cluster).equals(drained));
       words.write(worker, "meanwhile");
 
       setAside(cluster);
       skipUntil(cluster, () -> cluster.nodeOf(type, id).equals("c"));
       assertThat(words.read(worker)).containsExactly("before", "meanwhile");
+    }
+  }
+
+  enum Interruption {
+    TARGET_DIES,
+    TARGET_LEAVES,
+    THIRD_NODE_DIES,
+    VERDICT_ENDS
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void an_interrupted_hand_over_keeps_the_state_and_the_order_of_casts(Interruption event)
+      throws InterruptedException {
+    var type = words.perId.withDurability(new Durability.OnMove());
+    try (var cluster = TestCluster.start(3, type)) {
+      String id = idOnC(cluster, type);
+      var fleet = cluster.node("c").fleet();
+      var worker = fleet.worker(type, id);
+      words.write(worker, "before");
+      worker.cast(words.tell(_ -> gate.pass()));
+      gate.awaitEntered();
+      setAside(cluster, C);
+      cluster.skip(Duration.ofSeconds(10));
+      worker.cast(words.add("during"));
+      String target = fleet.placeOf(type.nameOf(id)).orElseThrow().value();
+      List<String> before = places(fleet, type);
+
+      // A change of the cluster returns only after the move.
+      var change =
+          CompletableFuture.runAsync(
+              () -> {
+                switch (event) {
+                  case TARGET_DIES -> cluster.kill(target);
+                  case TARGET_LEAVES -> cluster.leave(target);
+                  case THIRD_NODE_DIES -> cluster.kill(target.equals("a") ? "b" : "a");
+                  case VERDICT_ENDS -> setAside(cluster);
+                }
+              },
+              Thread::startVirtualThread);
+      until(() -> !places(fleet, type).equals(before));
+      worker.cast(words.add("after"));
+      gate.open();
+      change.join();
+
+      skipUntil(
+          cluster,
+          () -> cluster.nodeOf(type, id).equals("c") == (event == Interruption.VERDICT_ENDS));
+      assertThat(words.read(worker)).containsExactly("before", "during", "after");
     }
   }
 
@@ -87,7 +137,7 @@ class SetAsideTest {
 
       setAside(cluster, C);
 
-      skipUntil(cluster, () -> needs(cluster).equals(new StoreNeeds(true, Set.of(), Set.of(C))));
+      cluster.skip(Duration.ofSeconds(10));
       assertThat(words.read(cluster.worker(type, "ada"))).containsExactly("before");
     }
   }
@@ -103,13 +153,12 @@ class SetAsideTest {
       setAside(cluster, C);
       cluster.skip(Duration.ofSeconds(10));
 
-      assertThat(needs(cluster)).isEqualTo(new StoreNeeds(true, Set.of(), Set.of()));
       assertThat(words.read(cluster.worker(type, "ada"))).containsExactly("before");
     }
   }
 
   @Test
-  void a_node_needs_the_store_until_its_attempts_have_ended() throws InterruptedException {
+  void a_node_finishes_its_running_job() throws InterruptedException {
     var jobs = new ScriptedJob();
     var slow =
         jobs.type(
@@ -124,13 +173,19 @@ class SetAsideTest {
 
       setAside(cluster, sick);
       cluster.advance(Duration.ofSeconds(10));
-      assertThat(needs(cluster).drained()).isEmpty();
+
       gate.open();
 
       assertThat(jobs.awaitResults(cluster, "ada", 1)).containsExactly("x");
-      skipUntil(cluster, () -> needs(cluster).drained().contains(sick));
+
       assertThat(jobs.attempts).hasSize(1);
     }
+  }
+
+  private static List<String> places(Fleet fleet, WorkerType<?, ?, ?> type) {
+    return IntStream.range(0, 50)
+        .mapToObj(i -> fleet.placeOf(type.nameOf("" + i)).toString())
+        .toList();
   }
 
   private static String idOnC(TestCluster cluster, WorkerType<?, Message, ?> type) {
@@ -143,10 +198,6 @@ class SetAsideTest {
 
   private static void setAside(TestCluster cluster, NodeName... nodes) {
     cluster.nodes().forEach(node -> SickNodes.of(node.system()).setAside(Set.of(nodes)));
-  }
-
-  private static StoreNeeds needs(TestCluster cluster) {
-    return SickNodes.of(cluster.node("a").system()).storeNeeds();
   }
 
   private static void skipUntil(TestCluster cluster, Callable<Boolean> condition) {

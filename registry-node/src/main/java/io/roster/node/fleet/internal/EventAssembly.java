@@ -10,7 +10,6 @@ import io.roster.net.wire.WireException;
 import io.roster.node.common.internal.Inline;
 import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.host.ShardLoop;
-import io.roster.node.fleet.internal.host.cluster.AsideWatch;
 import io.roster.node.fleet.internal.host.cluster.FrameReceiver;
 import io.roster.node.fleet.internal.host.cluster.MemberWatch;
 import io.roster.node.fleet.internal.host.cluster.ShardDrain;
@@ -33,7 +32,6 @@ final class EventAssembly {
 
   final StorePeers peers;
   final StandingWatch standing;
-  final AsideWatch aside;
   final ShardDrain drain;
   final TrafficReceiver traffic;
   private final MemberWatch members;
@@ -63,8 +61,6 @@ final class EventAssembly {
             membership,
             seeds);
     standing = new StandingWatch(base.side, membership, loop);
-    aside =
-        new AsideWatch(SickNodes.of(base.system), base.placement, base.directory, loop.nowNanos());
     drain =
         new ShardDrain(
             base.shards,
@@ -81,6 +77,7 @@ final class EventAssembly {
         new TrafficReceiver(
             base.side,
             base.node::onMessage,
+            base.partitions::onMessage,
             loop,
             delivery.envelopes,
             base.names,
@@ -102,6 +99,7 @@ final class EventAssembly {
   void start() {
     ports.transport().onFrames(Feature.FLEET, frames::onFrame);
     ports.transport().onLinks(Transport.LinkListener.of(peers::onLinkUp, peers::onLinkDown));
+    ports.transport().onLinks(Transport.LinkListener.of(_ -> {}, base.partitions::onLinkDown));
     ports.publications().listen(delivery.topics::onPublished);
     base.store.start();
     base.upgrade.ifPresent(Upgrade::start);

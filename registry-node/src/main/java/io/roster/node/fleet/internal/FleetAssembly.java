@@ -131,6 +131,7 @@ final class FleetAssembly {
     BooleanSupplier mayJoin = () -> !base.refusal.isDone() && !base.standIn.isActive();
     return List.of(
         ShardLoop.onlyIf(mayJoin, () -> events.peers.tick(loop.nowNanos())),
+        ShardLoop.onlyIf(base.memory::isPresent, base.partitions::tick),
         base.store::tick,
         () -> loop.hurryIf(base.node.tick()),
         () -> loop.hurryIf(base.names.tick()),
@@ -139,7 +140,6 @@ final class FleetAssembly {
         base.freeze::tick,
         base.outage::tick,
         events.standing::tick,
-        ShardLoop.onlyIf(base.memory::isPresent, () -> events.aside.tick(loop.nowNanos())),
         ShardLoop.onlyIf(base.limits::canStore, () -> delivery.alarms.tick(base.types)),
         ShardLoop.onlyIf(base.limits::canStore, () -> audit.tick(loop.nowNanos())),
         delivery.jobs::tick,

@@ -32,6 +32,7 @@ import io.roster.node.fleet.internal.host.storage.OutageWatch;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.host.storage.StoreLanes;
 import io.roster.node.fleet.internal.host.storage.StoreUse;
+import io.roster.node.fleet.internal.memory.GuestPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
 import io.roster.node.fleet.internal.memory.WorkersFile;
 import io.roster.node.fleet.internal.shard.Directory;
@@ -45,13 +46,16 @@ import io.roster.node.fleet.internal.side.MemorySide;
 import io.roster.node.fleet.internal.side.QuorumSide;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.fleet.internal.standin.StandIn;
+import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.upgrade.Upgrade;
 import io.roster.node.fleet.internal.upgrade.UpgradeHost;
+import io.roster.node.health.internal.SickNodes;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Creates the lowest parts of a fleet. Only here are the store, the side and the stand-in chosen.
@@ -72,6 +76,7 @@ final class ShardAssembly {
   final NameReports names;
   final RunningWorkers running;
   final CallProbes probes;
+  final GuestPartitions partitions;
   final Optional<MemoryStore> memory;
   final HeapWatch heap;
   final StoreLanes lanes;
@@ -124,11 +129,13 @@ final class ShardAssembly {
     probes = new CallProbes(self.name(), SignalGateway.of(system), log, links::send);
 
     // The store and the shards
+    partitions =
+        new GuestPartitions(storage.partitions(), new GuestHost(this, SickNodes.of(system)));
 
     memory =
         storage.database().isPresent()
             ? Optional.empty()
-            : Optional.of(new MemoryStore(storage.partitions(), directory::all));
+            : Optional.of(new MemoryStore(partitions, directory::all));
     WorkerStore rows = memory.isPresent() ? memory.get() : storage.database().orElseThrow();
     heap = new HeapWatch();
     lanes = new StoreLanes(rows, part, storage.threads(), loop::tickSoon, heap::isShort, meters);
@@ -156,9 +163,11 @@ final class ShardAssembly {
       return new DatabaseSide(
           host, storage.database().orElseThrow()::nodes, lanes, gossip, tenure.voters());
     }
+    Supplier<NodeTable.Side> ofStore =
+        () -> memory.orElseThrow().onceFound(partitions.sideWithGuests());
     return tenure.isEnabled()
-        ? new QuorumSide(host, memory.get()::side, new TenureVoters(tenure))
-        : new MemorySide(host, memory.get()::side);
+        ? new QuorumSide(host, ofStore, new TenureVoters(tenure, partitions::holders))
+        : new MemorySide(host, ofStore);
   }
 
   private Upgrade newUpgrade(Upgrade.Setup from) {

@@ -71,11 +71,6 @@ record ShardHost(ShardAssembly base, Supplier<DeliveryAssembly> delivery)
   }
 
   @Override
-  public boolean runsAttemptIn(ShardId shard) {
-    return delivery.get().jobs.runsAttemptIn(shard);
-  }
-
-  @Override
   public String obstacle(ShardId shard) {
     return delivery.get().obstacles.of(shard);
   }

@@ -224,6 +224,11 @@ public final class Failover {
     }
   }
 
+  /** The others discard this member's packets, so no reply will come. */
+  public void abandonOperations() {
+    maps.forEach(map -> map.failAll("this node is set aside"));
+  }
+
   private void failStalled(IntPredicate partitions) {
     maps.forEach(map -> map.failStalled(partitions));
   }

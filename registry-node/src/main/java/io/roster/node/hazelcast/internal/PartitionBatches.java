@@ -202,13 +202,24 @@ public abstract class PartitionBatches<O, A> {
           }
           boolean mayBeLost =
               flight.version != current.version(partition) || flight.sinceNanos - cutNanos < 0;
-          if (now - flight.sinceNanos > (mayBeLost ? ACKNOWLEDGED_NANOS : LOST_NANOS)
-              && flight.end()) {
-            queue.onBatch(flight.sent.size(), false);
-            flight.sent.forEach(one -> one.complete(indeterminate("a member has failed")));
-            sendNext(partition, queue);
+          if (now - flight.sinceNanos > (mayBeLost ? ACKNOWLEDGED_NANOS : LOST_NANOS)) {
+            fail(partition, queue, flight, "a member has failed");
           }
         });
+  }
+
+  /** Fails the batches in flight. */
+  void failAll(String reason) {
+    queues.forEach((partition, queue) -> fail(partition, queue, queue.flight, reason));
+  }
+
+  private void fail(
+      int partition, PartitionQueue<O, A> queue, @Nullable Flight<O, A> flight, String reason) {
+    if (flight != null && flight.end()) {
+      queue.onBatch(flight.sent.size(), false);
+      flight.sent.forEach(one -> one.complete(indeterminate(reason)));
+      sendNext(partition, queue);
+    }
   }
 
   private record Flight<O, A>(

@@ -59,7 +59,7 @@ public final class HealthPart {
     transport.onLinks(
         Transport.LinkListener.of(peer -> host.send(new HealthInput.LinkUp(peer.name())), _ -> {}));
     gossip.subscribe(event -> host.send(new HealthInput.MemberChanged(event.member())));
-    sick.onStoreNeeds(needs -> host.send(new HealthInput.NeedsChanged(needs)));
+    sick.onCopies(copies -> host.send(new HealthInput.CopiesChanged(copies)));
     part.execute(this::watchUdp);
     return part;
   }

@@ -3,7 +3,7 @@ package io.roster.node.health.internal;
 import io.roster.core.identity.NodeName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.health.internal.protocol.Diagnosis;
-import io.roster.node.health.internal.protocol.StoreNeeds;
+import io.roster.node.health.internal.protocol.StateCopies;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -25,8 +25,8 @@ public final class SickNodes {
   private volatile Consumer<Set<NodeName>> onSilent = _ -> {};
   private volatile Set<NodeName> aside = Set.of();
   private volatile Set<NodeName> excluded = Set.of();
-  private volatile StoreNeeds storeNeeds = StoreNeeds.NONE;
-  private volatile Consumer<StoreNeeds> onStoreNeeds = _ -> {};
+  private volatile StateCopies copies = StateCopies.NONE;
+  private volatile Consumer<StateCopies> onCopies = _ -> {};
   private volatile Diagnosis diagnosis = Diagnosis.NONE;
   private volatile Runnable onDiagnosis = () -> {};
   private volatile Function<NodeName, @Nullable CompletionStage<?>> storeProbe = _ -> null;
@@ -73,20 +73,17 @@ public final class SickNodes {
     return storeProbe.apply(peer);
   }
 
-  public StoreNeeds storeNeeds() {
-    return storeNeeds;
-  }
-
   /** Call it from one thread. */
-  public void setStoreNeeds(StoreNeeds needs) {
-    if (!needs.equals(storeNeeds)) {
-      storeNeeds = needs;
-      onStoreNeeds.accept(needs);
+  public void setCopies(StateCopies next) {
+    if (next != copies) {
+      copies = next;
+      onCopies.accept(next);
     }
   }
 
-  void onStoreNeeds(Consumer<StoreNeeds> listener) {
-    onStoreNeeds = listener;
+  void onCopies(Consumer<StateCopies> listener) {
+    onCopies = listener;
+    listener.accept(copies);
   }
 
   /** What operators are told. */

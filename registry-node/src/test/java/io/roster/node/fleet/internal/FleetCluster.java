@@ -23,6 +23,7 @@ import io.roster.net.membership.MemberEvent;
 import io.roster.net.membership.MemberState;
 import io.roster.net.membership.Membership;
 import io.roster.net.membership.NodeMetadata;
+import io.roster.net.membership.ProtocolVersions;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.options.LinkOptions;
 import io.roster.net.transport.Feature;
@@ -36,6 +37,7 @@ import io.roster.node.fleet.internal.codec.MessageCodec;
 import io.roster.node.fleet.internal.memory.Keys;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
 import io.roster.node.fleet.internal.memory.MemoryStore;
+import io.roster.node.fleet.internal.shard.GuestMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.fleet.internal.store.NodeTable;
@@ -45,6 +47,7 @@ import io.roster.node.fleet.internal.store.WorkerStore;
 import io.roster.node.fleet.internal.wire.ShardWire;
 import io.roster.node.groups.Topics;
 import io.roster.node.groups.internal.PublicationTap;
+import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NamesOptions;
 import io.roster.node.names.internal.NameStore;
@@ -222,6 +225,29 @@ final class FleetCluster implements AutoCloseable {
     }
   }
 
+  /** Sets a node aside, and takes it out of the store's members. */
+  void exclude(Node sick) {
+    nodes().forEach(node -> SickNodes.of(node.processes).setAside(Set.of(sick.id.name())));
+    synchronized (sides) {
+      sick.stale = Optional.of(partitions.split());
+    }
+  }
+
+  void readmit(Node sick) {
+    nodes().forEach(node -> SickNodes.of(node.processes).setAside(Set.of()));
+    synchronized (sides) {
+      partitions.join(sick.stale.orElseThrow(), sick.id.name(), nowMicros());
+      sick.stale = Optional.empty();
+      sick.merges++;
+    }
+  }
+
+  private boolean isExcluded(Node node) {
+    synchronized (sides) {
+      return node.stale.isPresent();
+    }
+  }
+
   /** Loses a shard's partition on the side of {@code node}, as if all its copies were gone. */
   void lose(Node node, ShardId shard) {
     partitionsOf(node).lose(partition -> partition == Keys.partition(shard));
@@ -313,9 +339,16 @@ final class FleetCluster implements AutoCloseable {
     /** Guarded by {@link #sides}. */
     private int merges;
 
+    /** Its stale copies while it is excluded. Guarded by {@link #sides}. */
+    private Optional<LocalPartitions> stale = Optional.empty();
+
     private Node(NodeId id, int weight) {
       this.id = id;
-      metadata = NodeMetadata.PLAIN.withArbiterReady(true).withWeight(weight);
+      metadata =
+          NodeMetadata.PLAIN
+              .withArbiterReady(true)
+              .withWeight(weight)
+              .withProtocols(new ProtocolVersions(1, GuestMessage.PROTOCOL));
       inbox = thread("inbox@");
       gossip = thread("gossip@");
       processes = ProcessSystem.builder(id).build();
@@ -556,7 +589,7 @@ final class FleetCluster implements AutoCloseable {
     }
 
     private MemoryOutcome run(Request request) {
-      if (!node.isUp || delays.test(node, request.command().getKind())) {
+      if (!node.isUp || isExcluded(node) || delays.test(node, request.command().getKind())) {
         return MemoryOutcome.newBuilder()
             .setResult(MemoryOutcome.Result.UNAVAILABLE)
             .setDetail("for the test")
@@ -572,7 +605,11 @@ final class FleetCluster implements AutoCloseable {
       onTick.run();
       synchronized (sides) {
         return new NodeTable.Side(
-            node.merges, node.side().map(it -> it.id).collect(Collectors.toSet()));
+            node.merges,
+            node.side()
+                .filter(it -> !isExcluded(it) && !isExcluded(node))
+                .map(it -> it.id)
+                .collect(Collectors.toSet()));
       }
     }
 

@@ -72,7 +72,11 @@ public final class MemoryStore implements WorkerStore {
 
   /** See {@link MemoryPartitions#side}. It has no nodes before the first survey. */
   public NodeTable.Side side() {
-    NodeTable.Side now = partitions.side();
+    return onceFound(partitions.side());
+  }
+
+  /** Leaves out all nodes before the first survey. */
+  public NodeTable.Side onceFound(NodeTable.Side now) {
     return census.report().isPresent() ? now : new NodeTable.Side(now.version(), Set.of());
   }
 

@@ -133,9 +133,6 @@ final class Handovers {
   }
 
   boolean hasRoom() {
-    if (placement.isAside(host.self())) {
-      return moving < WORKERS_MAX; // its moves are slow at any pace, and all nodes wait for it
-    }
     long doublings = isDraining() ? (host.nowNanos() - slowedNanos) / HURRY_NANOS : 0;
     return moving < Math.clamp(Math.pow(2, (double) doublings), window, WORKERS_MAX);
   }

@@ -6,7 +6,6 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,11 +16,7 @@ import java.util.function.Function;
 public final class Placement {
 
   /** What gossip says about a node that is up. */
-  public record Node(NodeId id, int weight, boolean isLeaving, boolean isSuspect) {
-    private boolean takesShards() {
-      return !isLeaving && weight > 0;
-    }
-  }
+  public record Node(NodeId id, int weight, boolean isLeaving, boolean isSuspect) {}
 
   private final NodeId self;
   private final int shardsPerType;
@@ -79,31 +74,8 @@ public final class Placement {
         : candidates.nodes.values().stream().map(Node::id).toList();
   }
 
-  /** Whether any node has announced a type, even one that is down or outside the working side. */
-  public boolean knowsTypes() {
-    return types.values().stream().anyMatch(it -> !it.isEmpty());
-  }
-
-  public Set<NodeName> aside() {
-    return aside;
-  }
-
   boolean isAside(NodeId node) {
     return aside.contains(node.name());
-  }
-
-  /** Whether a node can run a type that no healthy node can. The working side does not matter. */
-  public boolean isIrreplaceable(NodeName sick) {
-    var own = new HashSet<String>();
-    var ofHealthy = new HashSet<String>();
-    for (Node node : nodes.values()) {
-      if (node.takesShards() && node.id.name().equals(sick)) {
-        own.addAll(typesOf(node.id));
-      } else if (node.takesShards() && !isAside(node.id)) {
-        ofHealthy.addAll(typesOf(node.id));
-      }
-    }
-    return !ofHealthy.containsAll(own);
   }
 
   Set<String> typesOf(NodeId node) {
@@ -164,7 +136,7 @@ public final class Placement {
     var able = new HashMap<String, Map<NodeName, Node>>();
     for (NodeId id : side) {
       Node node = nodes.get(id);
-      if (node != null && node.takesShards()) {
+      if (node != null && !node.isLeaving && node.weight > 0) {
         var plain = new Node(id, node.weight, false, false);
         typesOf(id)
             .forEach(

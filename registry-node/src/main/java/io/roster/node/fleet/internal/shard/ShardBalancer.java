@@ -158,9 +158,6 @@ final class ShardBalancer {
     if (target.isEmpty() || target.get().equals(self) || !isMovable) {
       return runs;
     }
-    if (!isLeaving && placement.isAside(self) && host.runsAttemptIn(ownership.shard())) {
-      return false; // without a shard it may lose the store, which counts as a crash of the attempt
-    }
     return (isLeaving || isCalm(shard, target.get()))
         && !host.side().isStoreAway()
         && handovers.hasRoom()

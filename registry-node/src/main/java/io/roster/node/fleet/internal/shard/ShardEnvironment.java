@@ -38,11 +38,6 @@ public interface ShardEnvironment extends Shard.Host {
     return false;
   }
 
-  /** Whether this node runs an attempt of a job in this shard. */
-  default boolean runsAttemptIn(ShardId shard) {
-    return false;
-  }
-
   /** The exception: this blocks, on a thread of the store. */
   default List<Ownership> readHeaders(WorkerStore store) throws StoreException {
     return store.headers();

@@ -14,6 +14,7 @@ import java.util.Set;
 /** Everything that nodes with shards send each other. */
 public sealed interface ShardTraffic
     permits ShardMessage,
+        GuestMessage,
         ShardTraffic.Letter,
         ShardTraffic.Returned,
         ShardTraffic.Refusal,

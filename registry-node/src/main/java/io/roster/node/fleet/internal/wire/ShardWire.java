@@ -5,6 +5,7 @@ import static io.roster.net.wire.IdentityWire.processName;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
@@ -12,11 +13,13 @@ import io.roster.net.wire.IdentityWire;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
+import io.roster.node.fleet.internal.shard.GuestMessage;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
 import io.roster.node.fleet.internal.side.SideMessage;
+import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
@@ -28,6 +31,7 @@ import io.roster.proto.shards.wire.ShardHeaders;
 import io.roster.proto.shards.wire.ShardLetter;
 import io.roster.proto.shards.wire.ShardNames;
 import io.roster.proto.shards.wire.ShardRefusal;
+import io.roster.proto.shards.wire.ShardStoreView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -72,6 +76,14 @@ public final class ShardWire {
       case ShardTraffic.NewKept(var worker) -> frame.setKept(worker.value());
       case ShardTraffic.Frozen(String store, long stamp, boolean isOn, boolean isSaved) ->
           frame.getFreezeBuilder().setStore(store).setStamp(stamp).setOn(isOn).setSaved(isSaved);
+      case GuestMessage.View(var store, boolean isGuest) -> {
+        var view = frame.getStoreViewBuilder().setVersion(store.version()).setGuest(isGuest);
+        new TreeSet<>(store.nodes()).forEach(node -> view.addMembers(IdentityWire.toProto(node)));
+      }
+      case GuestMessage.Command(long id, int partition, var command) ->
+          frame.getStoreCommandBuilder().setId(id).setPartition(partition).setValue(command);
+      case GuestMessage.Outcome(long id, var outcome) ->
+          frame.getStoreOutcomeBuilder().setId(id).setValue(outcome);
       case ShardMessage.Types(var aliases) ->
           frame.getTypesBuilder().addAllAliases(new TreeSet<>(aliases));
       case ShardMessage.Owns(var ownerships) -> frame.setOwns(write(ownerships));
@@ -136,6 +148,14 @@ public final class ShardWire {
         var it = frame.getFreeze();
         yield new ShardTraffic.Frozen(it.getStore(), it.getStamp(), it.getOn(), it.getSaved());
       }
+      case STORE_VIEW -> read(frame.getStoreView());
+      case STORE_COMMAND -> {
+        var it = frame.getStoreCommand();
+        yield new GuestMessage.Command(it.getId(), it.getPartition(), it.getValue());
+      }
+      case STORE_OUTCOME ->
+          new GuestMessage.Outcome(
+              frame.getStoreOutcome().getId(), frame.getStoreOutcome().getValue());
       case TYPES -> new ShardMessage.Types(Set.copyOf(frame.getTypes().getAliasesList()));
       case OWNS -> new ShardMessage.Owns(read(frame.getOwns(), true));
       case LEARNED -> new ShardMessage.Learned(read(frame.getLearned(), false));
@@ -164,6 +184,14 @@ public final class ShardWire {
       case SETTLED -> new ShardMessage.Settled(ownership(frame.getSettled()));
       case KIND_NOT_SET -> null;
     };
+  }
+
+  private static GuestMessage.View read(ShardStoreView view) throws WireException {
+    var members = new TreeSet<NodeId>();
+    for (var member : view.getMembersList()) {
+      members.add(IdentityWire.fromProto(member));
+    }
+    return new GuestMessage.View(new NodeTable.Side(view.getVersion(), members), view.getGuest());
   }
 
   private static ShardDueIds write(ShardTraffic.DueIds due) {

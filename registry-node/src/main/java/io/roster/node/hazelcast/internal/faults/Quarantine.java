@@ -69,6 +69,9 @@ public final class Quarantine {
     if (!dropped.isEmpty()) {
       failover.drop(dropped);
     }
+    if (standsAside()) {
+      failover.abandonOperations();
+    }
   }
 
   /** Tells the others whether this node is set aside with the last copies of states. */

@@ -6,7 +6,6 @@ import com.google.common.base.Strings;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Longs;
-import com.google.common.util.concurrent.Uninterruptibles;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.ServiceConfig;
@@ -15,8 +14,8 @@ import com.hazelcast.core.HazelcastInstanceNotActiveException;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
-import io.roster.node.fleet.internal.memory.Census;
 import io.roster.node.fleet.internal.memory.MemoryPartitions;
+import io.roster.node.fleet.internal.memory.PartitionCalls;
 import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.MemberAttributes;
@@ -25,26 +24,19 @@ import io.roster.node.hazelcast.internal.faults.UnsharedWrites;
 import io.roster.proto.memory.wire.MemoryCommand;
 import io.roster.proto.memory.wire.MemoryOutcome;
 import io.roster.proto.memory.wire.MemoryOutcome.Result;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -55,9 +47,6 @@ public final class HazelcastPartitions implements MemoryPartitions {
   public static final long BYTES_MAX = (long) (Runtime.getRuntime().maxMemory() * 0.45);
 
   private static final Logger LOG = Loggers.of(HazelcastPartitions.class);
-
-  private static final long CALL_NANOS = Duration.ofSeconds(10).toNanos();
-  private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   /** So many saved copies are in transit at once. Each is in the heap twice meanwhile. */
   private static final int JOINS_MAX = 4;
@@ -210,61 +199,13 @@ public final class HazelcastPartitions implements MemoryPartitions {
     }
   }
 
-  /**
-   * Repeats the requests that fail while others succeed. A busy cluster would rarely answer for all
-   * partitions in one attempt.
-   */
   @Override
   public List<MemoryOutcome> call(List<Request> requests) {
     long version = copies.version();
-    long startNanos = System.nanoTime();
-    var outcomes = new ArrayList<>(attempt(requests));
-    while (true) {
-      List<Integer> failed =
-          IntStream.range(0, requests.size())
-              .filter(i -> Census.hasFailed(outcomes.get(i)))
-              .boxed()
-              .toList();
-      if (failed.isEmpty()
-          || failed.size() == requests.size()
-          || System.nanoTime() - startNanos > CALL_NANOS) {
-        return outcomes;
-      }
-      Uninterruptibles.sleepUninterruptibly(RETRY_DELAY);
-      if (copies.version() != version
-          || obstacle() != null
-          || guard.get() != null
-          || later.isShutdown()) {
-        return outcomes;
-      }
-      Iterator<MemoryOutcome> next = attempt(Lists.transform(failed, requests::get)).iterator();
-      for (int index : failed) {
-        MemoryOutcome outcome = next.next();
-        if (outcome.getResult() != Result.UNAVAILABLE) { // an earlier attempt may have run
-          outcomes.set(index, outcome);
-        }
-      }
-    }
-  }
-
-  private List<MemoryOutcome> attempt(List<Request> requests) {
-    var outcomes = new AtomicReferenceArray<MemoryOutcome>(requests.size());
-    var open = new CountDownLatch(requests.size());
-    MemoryOutcome late = batches.indeterminate("a Hazelcast partition does not reply");
-    for (int i = 0; i < requests.size(); i++) {
-      int index = i;
-      outcomes.set(index, late);
-      submit(
-          requests.get(index),
-          outcome -> {
-            outcomes.set(index, outcome);
-            open.countDown();
-          });
-    }
-    if (!later.isShutdown()) {
-      var _ = Uninterruptibles.awaitUninterruptibly(open, CALL_NANOS, TimeUnit.NANOSECONDS);
-    }
-    return IntStream.range(0, requests.size()).mapToObj(outcomes::get).toList();
+    return new PartitionCalls(this::submit, later::isShutdown)
+        .call(
+            requests,
+            () -> copies.version() == version && obstacle() == null && guard.get() == null);
   }
 
   @Override

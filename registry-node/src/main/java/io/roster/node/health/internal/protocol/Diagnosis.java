@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
  *
  * @param dead those that are set aside and do not merely flap, but stay dead
  * @param silent those that are set aside and do not reply promptly at present
- * @param spared those that are set aside but stay in Hazelcast, as {@link ExclusionRule} decides
+ * @param spared those that are set aside but have been well for long enough to return to Hazelcast
  */
 public record Diagnosis(
     Map<NodeName, Set<Symptom>> sick,

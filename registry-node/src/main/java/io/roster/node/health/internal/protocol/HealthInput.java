@@ -21,7 +21,7 @@ public sealed interface HealthInput {
   /** The members that answer gossip only over TCP. */
   record WithoutUdp(Set<NodeName> members) implements HealthInput {}
 
-  record NeedsChanged(StoreNeeds needs) implements HealthInput {}
+  record CopiesChanged(StateCopies copies) implements HealthInput {}
 
   /** The result of a {@link HealthEffect.ProbeStore}. */
   record StoreProbed(NodeName peer, long id, Outcome outcome) implements HealthInput {}

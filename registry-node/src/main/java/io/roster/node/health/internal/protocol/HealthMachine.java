@@ -5,7 +5,6 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.machine.Machine;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
-import io.roster.node.health.internal.protocol.ExclusionRule.Condition;
 import io.roster.node.health.internal.protocol.HealthMessage.Opinion;
 import io.roster.node.health.internal.protocol.HealthMessage.Ping;
 import io.roster.node.health.internal.protocol.HealthMessage.Pong;
@@ -50,7 +49,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
   private Opinion opinion = Opinion.NONE;
   private Diagnosis diagnosis = Diagnosis.NONE;
   private Set<NodeName> watchedClosely = Set.of();
-  private StoreNeeds needs = StoreNeeds.NONE;
+  private StateCopies copies = StateCopies.NONE;
   private long now;
   private long roundAt;
   private long wakeAt = NEVER;
@@ -76,7 +75,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
           peer(name).ifPresent(it -> it.traffic.update(bytes, now));
       case HealthInput.WithoutUdp(var names) ->
           peers.forEach((name, peer) -> peer.lacksUdp = names.contains(name));
-      case HealthInput.NeedsChanged(var next) -> needs = next;
+      case HealthInput.CopiesChanged(var next) -> copies = next;
       case HealthInput.StoreProbed(var name, long id, var outcome) ->
           peer(name).filter(it -> it.store.awaits(id)).ifPresent(it -> onStore(it, outcome));
     }
@@ -200,10 +199,10 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
     for (PeerHealth peer : peers.values()) {
       allowsAside &= !peer.isUp() || (peer.takesPart() && peer.allowsAside);
       if (peer.takesPart()) {
+        if (copies == StateCopies.MOVING) {
+          peer.prolongStart(now);
+        }
         peer.judge(norm, isDisputed(peer.name()), now);
-        boolean isAside = diagnosis.aside().contains(peer.name());
-        peer.exclusion.update(
-            peer.name(), isAside ? peer.condition(norm, now) : Condition.WELL, needs);
       }
     }
     // A node that only serves its probation must not keep a sick one from being set aside.
@@ -216,7 +215,8 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
     seen.values().removeIf(Set::isEmpty);
     var answering = Promptness.answering(peers.values(), diagnosis.aside(), now);
     var spared = new TreeSet<>(seen.keySet());
-    spared.removeIf(name -> peer(name).orElseThrow().exclusion.isExcluded());
+    spared.removeIf(
+        name -> copies == StateCopies.NONE || !peer(name).orElseThrow().mayHoldCopies(now));
     opinion = new Opinion(seen, doubted(), diagnosis.aside(), allowsAside, answering, spared);
     watchedClosely = chooseWatched();
   }

@@ -3,7 +3,6 @@ package io.roster.node.health.internal.protocol;
 import io.roster.core.identity.NodeName;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
-import io.roster.node.health.internal.protocol.ExclusionRule.Condition;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +33,7 @@ final class PeerHealth {
   final RoundTrips data;
   final RoundTrips store;
   final LinkTraffic traffic;
-  final ExclusionRule exclusion = new ExclusionRule();
+
   boolean allowsAside = true;
   boolean isClockOff;
   boolean lacksUdp;
@@ -54,6 +53,8 @@ final class PeerHealth {
 
   /** The end of its start, in which it may be slow. */
   private long warmAt;
+
+  private long startedAt;
 
   /** The fastest round trip of its current run, up to {@link HealthSettings#far}. */
   private long distance;
@@ -75,6 +76,7 @@ final class PeerHealth {
     promptness = new Promptness(times, now);
     outages = new Outages(times);
     stalls = new Outages(times);
+    startedAt = now;
     warmAt = now + times.memory();
     aliveUntil = now;
     distance = times.far();
@@ -103,6 +105,7 @@ final class PeerHealth {
   }
 
   private void onRestart(long now) {
+    startedAt = now;
     warmAt = now + times.memory();
     distance = times.far();
     outages.wasCrash();
@@ -120,6 +123,13 @@ final class PeerHealth {
     promptness.waited(control.waited(now), now);
     if (member.metadata().arbiterReady() && !awaitsStore) {
       warmAt = Math.min(warmAt, now + times.slow());
+    }
+  }
+
+  /** A node is at its slowest while it receives its first copies. */
+  void prolongStart(long now) {
+    if (now < warmAt) {
+      warmAt = Math.clamp(now + times.slow(), warmAt, startedAt + times.memory());
     }
   }
 
@@ -215,22 +225,9 @@ final class PeerHealth {
     }
   }
 
-  /** How it is doing while it is set aside. */
-  Condition condition(Norm norm, long now) {
-    if (!isAccused() || now - sickAt > Math.max(times.probation(0), outages.proof())) {
-      return Condition.WELL;
-    }
-    if (!norm.isReplying) {
-      return Condition.UNCERTAIN;
-    }
-    if (!isUp() || control.waited(now) >= times.window()) {
-      return Condition.UNREACHABLE;
-    }
-    boolean keepsPausing =
-        now - accusedAt > times.relapse() && control.waited(now) >= times.pause();
-    return keepsPausing || lateness(now, limit(norm, now)) >= times.slow()
-        ? Condition.SLOW
-        : Condition.UNCERTAIN;
+  /** Relapses prolong its verdict, but the states must not lack its copies for minutes. */
+  boolean mayHoldCopies(long now) {
+    return !isAccused() || now - sickAt > Math.max(times.probation(0), outages.proof());
   }
 
   /** Ends its probation, unless it was sick in this round. */

@@ -49,7 +49,7 @@ public final class StoreUser {
   }
 
   /** A node of this side, which has found the store. */
-  static StoreUser on(String name, LocalPartitions side) {
+  public static StoreUser on(String name, LocalPartitions side) {
     var user = new StoreUser(name, new Direct(side, Long.MAX_VALUE, 1));
     user.survey();
     return user;

@@ -12,11 +12,13 @@ import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
 import io.roster.node.fleet.internal.protocol.FleetMessage;
+import io.roster.node.fleet.internal.shard.GuestMessage;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Contents;
 import io.roster.node.fleet.internal.shard.ShardTraffic.Letter;
 import io.roster.node.fleet.internal.side.SideMessage;
+import io.roster.node.fleet.internal.store.NodeTable;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.WorkerStore.Due;
@@ -57,6 +59,10 @@ class ShardFuzzTest {
           new ShardTraffic.DueIds(Set.of("cart"), true, List.of(new Due(1, CART.value())), 9),
           new ShardTraffic.Refusal(CART, 9, Activation.unreachable(CART)),
           new ShardMessage.Resend(),
+          new GuestMessage.View(
+              new NodeTable.Side(3, Set.of(OWNERSHIP.owner().orElseThrow())), true),
+          new GuestMessage.Command(7, 60, ADD.value()),
+          new GuestMessage.Outcome(7, ADD.value()),
           new ShardMessage.OfSide(new SideMessage.Beats(7)),
           new ShardMessage.OfSide(new SideMessage.Shares(true, false)),
           new ShardTraffic.Frozen("store", 7, true, false),

@@ -36,7 +36,7 @@ final class JudgedCluster {
   private record Event(long at, long order, int node, Runnable action) {}
 
   final Set<NodeName> everSick = new HashSet<>();
-  final Set<NodeName> everExcluded = new HashSet<>();
+
   final long[] clockOffset;
   final int[] sent;
   Network network = WELL;
@@ -212,7 +212,7 @@ final class JudgedCluster {
         }
         case HealthEffect.Publish(var diagnosis) -> {
           diagnoses[node] = diagnosis;
-          everExcluded.addAll(diagnosis.excluded());
+
           everSick.addAll(diagnosis.sick().keySet());
         }
       }

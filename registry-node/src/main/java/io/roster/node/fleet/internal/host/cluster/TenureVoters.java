@@ -5,9 +5,13 @@ import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.side.Voters;
 import io.roster.node.quorum.internal.Tenure;
 import java.util.Set;
+import java.util.function.Supplier;
 
-/** The quorum of a running node, as its shards see it. */
-public record TenureVoters(Tenure tenure) implements Voters {
+/**
+ * The quorum of a running node, as its shards see it. Only the {@code holders} of copies make a
+ * majority.
+ */
+public record TenureVoters(Tenure tenure, Supplier<Set<NodeId>> holders) implements Voters {
 
   @Override
   public boolean isHeld() {
@@ -17,7 +21,8 @@ public record TenureVoters(Tenure tenure) implements Voters {
   @Override
   public boolean isMajority(Set<NodeId> nodes) {
     Set<NodeName> voters = tenure.voters();
-    return 2 * nodes.stream().map(NodeId::name).filter(voters::contains).count() > voters.size();
+    var names = nodes.stream().filter(holders.get()::contains).map(NodeId::name);
+    return 2 * names.filter(voters::contains).count() > voters.size();
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.roster.node.fleet.internal.host.limit.Freeze;
 import io.roster.node.fleet.internal.host.report.NameReports;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
 import io.roster.node.fleet.internal.host.routing.ShardAddresses;
+import io.roster.node.fleet.internal.shard.GuestMessage;
 import io.roster.node.fleet.internal.shard.ShardMessage;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.side.WorkingSide;
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
 public record TrafficReceiver(
     WorkingSide side,
     BiConsumer<NodeId, ShardMessage> onMessage,
+    BiConsumer<NodeId, GuestMessage> onGuestMessage,
     ShardLoop loop,
     Envelopes envelopes,
     NameReports names,
@@ -47,6 +49,7 @@ public record TrafficReceiver(
       case ShardTraffic.DueIds _ when !from.equals(loop.self()) && !side.heeds(from) -> {}
       case ShardTraffic.DueIds due -> loop.execute(() -> onDue.accept(due));
       case ShardTraffic.Frozen frozen -> freeze.onFrozen(from, frozen);
+      case GuestMessage message -> loop.part().execute(() -> onGuestMessage.accept(from, message));
       case ShardMessage.Resend message ->
           loop.execute(
               () -> {

@@ -99,11 +99,7 @@ public final class Jobs {
 
   /** Whether the drain keeps a shard for an attempt. There may be no other node for its result. */
   public boolean awaitsAttemptIn(ShardId shard) {
-    return isWaiting() && runsAttemptIn(shard);
-  }
-
-  public boolean runsAttemptIn(ShardId shard) {
-    return queues.stream().anyMatch(queue -> queue.runsIn(shard));
+    return isWaiting() && queues.stream().anyMatch(queue -> queue.runsIn(shard));
   }
 
   private boolean isWaiting() {

@@ -1,0 +1,69 @@
+package io.roster.node.fleet.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Sent;
+import io.roster.node.fleet.internal.memory.GuestPartitions;
+import io.roster.node.fleet.internal.shard.GuestMessage;
+import io.roster.node.health.internal.SickNodes;
+import io.roster.node.health.internal.protocol.Symptom;
+import java.util.Set;
+
+/** The ports of {@link GuestPartitions}. */
+record GuestHost(ShardAssembly base, SickNodes sick) implements GuestPartitions.Host {
+
+  @Override
+  public NodeId self() {
+    return base.self;
+  }
+
+  @Override
+  public long nowNanos() {
+    return base.loop.nowNanos();
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    base.part.execute(task);
+  }
+
+  @Override
+  public boolean isExcluded(NodeId node) {
+    return sick.isExcluded(node.name());
+  }
+
+  /** A node that loses large packets could neither hand its workers over nor run them. */
+  @Override
+  public boolean takesPart(NodeId node) {
+    Set<Symptom> symptoms = sick.diagnosis().sick().getOrDefault(node.name(), Set.of());
+    return !symptoms.contains(Symptom.NO_LARGE_PACKETS)
+        && base.ports
+            .membership()
+            .member(node.name())
+            .filter(it -> it.isUp() && it.id().equals(node))
+            .filter(it -> it.metadata().protocols().newest() >= GuestMessage.PROTOCOL)
+            .isPresent();
+  }
+
+  @Override
+  public boolean isLinked(NodeId node) {
+    return peers().contains(node);
+  }
+
+  @Override
+  public Set<NodeId> peers() {
+    return base.links.peers;
+  }
+
+  /** States must not delay the control lane. */
+  @Override
+  public boolean send(NodeId to, GuestMessage message) {
+    Lane lane = message instanceof GuestMessage.View ? Lane.control() : Lane.data(0);
+    return base.links.offer(to, lane, message) instanceof Sent.Queued;
+  }
+
+  @Override
+  public boolean mayAcknowledge() {
+    return base.side.mayAcknowledge();
+  }
+}

@@ -1,0 +1,196 @@
+package io.roster.node.fleet.internal.side;
+
+import com.google.common.collect.Sets;
+import io.roster.core.identity.NodeId;
+import io.roster.node.fleet.internal.store.NodeTable;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Decides which nodes are guests of the memory store, and which member is this node's proxy if it
+ * is one. Not thread-safe.
+ *
+ * <p>A guest has been excluded from the store's members, so nobody waits for its copies. It sends
+ * its commands to a proxy, and so stays on the side and keeps its shards until it is a member
+ * again. The store fences it by terms, as a database would.
+ */
+public final class StoreGuests {
+
+  /** A guest may be silent for as long as a Hazelcast member. */
+  private static final long SILENCE_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /** The members can drop a node before its verdict has arrived here. */
+  private static final long VERDICT_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** After a short exclusion, this node's member may notice only later that it was dropped. */
+  private static final long NOTICE_NANOS = 2 * SILENCE_NANOS;
+
+  private static final long STEP_NANOS_MAX = Duration.ofMillis(500).toNanos();
+
+  /** What it needs to know of the cluster. */
+  public interface Cluster {
+    NodeId self();
+
+    long nowNanos();
+
+    boolean isExcluded(NodeId node);
+
+    /** Whether the node is up, and can be a guest or a proxy. */
+    boolean takesPart(NodeId node);
+
+    boolean isLinked(NodeId node);
+  }
+
+  private final Cluster cluster;
+
+  /** When each former member was dropped. It counts as a guest until it can say that it is one. */
+  private final Map<NodeId, Long> dropped = new HashMap<>();
+
+  /** When each peer has last said that it is a guest of this store. */
+  private final Map<NodeId, Long> heard = new HashMap<>();
+
+  /** While this node is a guest: the stores of the other nodes. */
+  private final Map<NodeId, NodeTable.Side> views = new HashMap<>();
+
+  /** Of the store that this node has used last. */
+  private Set<NodeId> members = Set.of();
+
+  private Optional<NodeId> proxy = Optional.empty();
+
+  /** The time in nanoseconds, without this node's own pauses. */
+  private long now;
+
+  private long updatedNanos;
+  private long excludedNanos = -NOTICE_NANOS;
+  private long ownVersion;
+  private long version;
+  private boolean isGuest;
+
+  /** Whether a proxy has replied to this guest. */
+  private boolean isServed;
+
+  /**
+   * Whether this node's own copies are from another side, so that their merge may change states.
+   */
+  private boolean hasDiverged;
+
+  public StoreGuests(Cluster cluster) {
+    this.cluster = cluster;
+    updatedNanos = cluster.nowNanos();
+  }
+
+  public boolean isGuest() {
+    return isGuest;
+  }
+
+  public Optional<NodeId> proxy() {
+    return proxy;
+  }
+
+  public Set<NodeId> members() {
+    return members;
+  }
+
+  /** The nodes that do not use their own copies, even if they are members. May include this one. */
+  public Set<NodeId> guests() {
+    return Set.copyOf(Sets.union(heard.keySet(), isGuest ? Set.of(cluster.self()) : Set.of()));
+  }
+
+  /** A peer is a guest of a store with these members. */
+  public void onGuest(NodeId peer, Set<NodeId> itsMembers) {
+    views.put(peer, NodeTable.Side.NONE);
+    if (!Collections.disjoint(itsMembers, members)) {
+      heard.put(peer, now);
+    }
+  }
+
+  /** A peer is no guest, and has this store. */
+  public void onMember(NodeId peer, NodeTable.Side store) {
+    if (heard.remove(peer) != null) {
+      dropped.put(peer, now);
+    }
+    NodeTable.Side before = views.put(peer, store);
+    if (before != null && before.version() != store.version() && proxy.equals(Optional.of(peer))) {
+      members = Set.of(); // its side has merged into another
+    }
+  }
+
+  /**
+   * Returns the members and the guests; none while this node cannot use the store. The version
+   * changes when this node's shards are those of another store.
+   *
+   * @param own the side of this node's own member
+   */
+  public NodeTable.Side update(NodeTable.Side own) {
+    long real = cluster.nowNanos();
+    now += Math.min(real - updatedNanos, STEP_NANOS_MAX);
+    updatedNanos = real;
+    if (own.version() != ownVersion) {
+      ownVersion = own.version();
+      version += isServed && !hasDiverged ? 0 : 1;
+      hasDiverged = false;
+    }
+    excludedNanos = cluster.isExcluded(cluster.self()) ? now : excludedNanos;
+    isGuest = own.nodes().isEmpty() && (isGuest || now - excludedNanos < NOTICE_NANOS);
+    isServed &= isGuest;
+    views.keySet().removeIf(peer -> !isGuest || !cluster.takesPart(peer));
+    proxy = isGuest ? chooseProxy() : Optional.empty();
+    proxy.ifPresent(this::follow);
+    if (!own.nodes().isEmpty()) {
+      setMembers(own.nodes());
+    }
+    heard.entrySet().removeIf(it -> hasLapsed(it, SILENCE_NANOS));
+    dropped
+        .entrySet()
+        .removeIf(
+            it -> hasLapsed(it, cluster.isExcluded(it.getKey()) ? SILENCE_NANOS : VERDICT_NANOS));
+    var all = new HashSet<NodeId>();
+    if (proxy.isPresent() || !own.nodes().isEmpty()) {
+      Stream.of(members, guests(), dropped.keySet()).forEach(all::addAll);
+    }
+    return new NodeTable.Side(version, Set.copyOf(all));
+  }
+
+  private boolean hasLapsed(Map.Entry<NodeId, Long> since, long nanos) {
+    return now - since.getValue() >= nanos || !cluster.takesPart(since.getKey());
+  }
+
+  /** Prefers the current one, and then a member of the same store, even before it has replied. */
+  private Optional<NodeId> chooseProxy() {
+    return Stream.of(proxy.stream(), members.stream().sorted(), views.keySet().stream().sorted())
+        .flatMap(nodes -> nodes)
+        .filter(this::canServe)
+        .findFirst();
+  }
+
+  private boolean canServe(NodeId peer) {
+    NodeTable.Side view = views.get(peer);
+    return cluster.isLinked(peer)
+        && cluster.takesPart(peer)
+        && !cluster.isExcluded(peer)
+        && (view == null || view.nodes().contains(peer));
+  }
+
+  private void follow(NodeId peer) {
+    NodeTable.Side view = views.get(peer);
+    if (view != null) {
+      if (!members.contains(peer)) {
+        version++;
+        hasDiverged = true;
+      }
+      isServed = true;
+      setMembers(view.nodes());
+    }
+  }
+
+  private void setMembers(Set<NodeId> next) {
+    Sets.difference(members, next).forEach(node -> dropped.put(node, now));
+    members = next;
+  }
+}

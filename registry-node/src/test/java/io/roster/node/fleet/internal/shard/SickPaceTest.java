@@ -1,0 +1,201 @@
+package io.roster.node.fleet.internal.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.ProcessName;
+import io.roster.junit.internal.LocalPartitions;
+import io.roster.net.transport.Sent;
+import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.LoopPort;
+import io.roster.node.fleet.internal.memory.StoreUser;
+import io.roster.node.fleet.internal.side.MemorySide;
+import io.roster.node.fleet.internal.side.WorkingSide;
+import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.fleet.internal.store.NodeTable;
+import io.roster.node.fleet.internal.store.Ownership;
+import io.roster.node.fleet.internal.store.Row;
+import io.roster.node.fleet.internal.store.ShardId;
+import io.roster.node.fleet.internal.store.StoreClient;
+import io.roster.node.fleet.internal.store.WorkerStore;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** When a node that is set aside offers its shards to a peer that does not reply. */
+class SickPaceTest {
+
+  private static final NodeId SICK = new NodeId(new NodeName("a"), 1);
+  private static final NodeId PEER = new NodeId(new NodeName("b"), 1);
+  private static final int SHARDS = 32;
+
+  private final WorkerStore rows = StoreUser.on("a", new LocalPartitions()).store;
+  private final LocalShards shards = new LocalShards();
+  private final Ports ports = new Ports();
+  private final ShardNode node =
+      new ShardNode(
+          new Directory(),
+          new Placement(SICK, SHARDS, Ring::new),
+          shards,
+          new Router(SICK, shards, ports),
+          ports);
+  private final WorkingSide side =
+      new MemorySide(node, () -> new NodeTable.Side(0, Set.of(SICK, PEER)));
+  private long millis;
+  private int offers;
+
+  @BeforeEach
+  void ownAllShardsAndFallSick() {
+    side.admit();
+    node.setTypes(Set.of("cart"));
+    node.onUp(new Placement.Node(SICK, 1, false, false));
+    run(200);
+    assertThat(shards.all()).hasSize(SHARDS);
+    node.onMessage(PEER, new ShardMessage.Types(Set.of("cart")));
+    node.onUp(new Placement.Node(PEER, 1, false, true));
+    node.onAside(Set.of(SICK.name()));
+  }
+
+  @Test
+  void it_begins_after_a_second_and_speeds_up_although_it_suspects_its_peer() {
+    run(950);
+    assertThat(offers).isZero();
+    run(50);
+    assertThat(offers).isBetween(1, 4);
+    run(2_000);
+    assertThat(offers).isEqualTo(SHARDS);
+  }
+
+  @Test
+  void it_begins_no_move_between_close_pauses() {
+    pause(5, 1_600, 500);
+    assertThat(offers).isZero();
+
+    run(1_000);
+    assertThat(offers).isPositive();
+  }
+
+  @Test
+  void a_tenth_of_each_second_is_enough_to_offer_all_shards() {
+    pause(4, 900, 100);
+
+    assertThat(offers).isEqualTo(SHARDS);
+  }
+
+  private void pause(int times, long paused, long running) {
+    for (int i = 0; i < times; i++) {
+      millis += paused;
+      run(running);
+    }
+  }
+
+  private void run(long duration) {
+    for (long left = duration; left > 0; left -= 50) {
+      millis += 50;
+      var _ = node.tick();
+    }
+  }
+
+  /** The shards have no workers. */
+  private final class Ports implements ShardEnvironment, Router.Host, StoreClient {
+    @Override
+    public Sent send(NodeId to, ShardTraffic message) {
+      offers += message instanceof ShardMessage.Offer ? 1 : 0;
+      return new Sent.Queued();
+    }
+
+    @Override
+    public <T> void submit(Query<T> query, Reply<T> reply) {
+      reply.onResult(StoreUser.retry(() -> query.on(rows)));
+    }
+
+    @Override
+    public <T> void submitUrgent(Query<T> query, Reply<T> reply) {
+      submit(query, reply);
+    }
+
+    @Override
+    public NodeId self() {
+      return SICK;
+    }
+
+    @Override
+    public long nowNanos() {
+      return millis * 1_000_000;
+    }
+
+    @Override
+    public long nowMicros() {
+      return millis * 1_000;
+    }
+
+    @Override
+    public Type type(String alias) {
+      return new Type(true, true, true);
+    }
+
+    @Override
+    public boolean hasRoomFor(int workers) {
+      return true;
+    }
+
+    @Override
+    public Set<NodeId> peers() {
+      return Set.of(PEER);
+    }
+
+    @Override
+    public String obstacle(ShardId shard) {
+      return "";
+    }
+
+    @Override
+    public StoreClient store() {
+      return this;
+    }
+
+    @Override
+    public WorkingSide side() {
+      return side;
+    }
+
+    @Override
+    public LoopPort spawn(Activation worker) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Optional<String> refusal(ProcessName worker) {
+      return Optional.empty();
+    }
+
+    @Override
+    public boolean sendMarker(Ownership ownership) {
+      return false;
+    }
+
+    @Override
+    public void onMoveEnded(Moving move, Optional<String> failure) {}
+
+    @Override
+    public void onShutDown(int workers) {}
+
+    @Override
+    public void keep(Ownership ownership, Kept state) {}
+
+    @Override
+    public void onChanged(Shard shard) {}
+
+    @Override
+    public void onHolding(ShardId shard) {}
+
+    @Override
+    public void load(WorkerStore.Load load, Reply<Row> reply) {}
+
+    @Override
+    public void commit(Change change, Reply<Change.Result> reply) {}
+  }
+}
