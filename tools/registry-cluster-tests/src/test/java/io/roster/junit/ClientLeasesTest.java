@@ -105,6 +105,23 @@ class ClientLeasesTest {
 
     assertThat(cluster.node("a").system().stop(opened.owner(), leaving, TIMEOUT)).contains(leaving);
 
+    awaitNextProcess(opened);
+  }
+
+  @Test
+  void a_lease_keeps_its_names_if_their_release_is_known_long_before_the_exit_of_its_process() {
+    var opened = (Opened) result(on("b").open(TTL));
+    assertThat(ask("b", name(opened.lease(), "svc"))).isInstanceOf(Granted.class);
+    var system = cluster.node("b").system();
+    // This hook runs on the test's thread, after that of the names. Each lease takes a round.
+    system.onExit(opened.owner(), (_, _) -> IntStream.range(0, 3).forEach(_ -> open("b")));
+
+    system.exit(opened.owner(), new ExitReason.QuorumLost("default"));
+
+    awaitNextProcess(opened);
+  }
+
+  private void awaitNextProcess(Opened opened) {
     await()
         .atMost(TIMEOUT)
         .until(

@@ -11,6 +11,7 @@ import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NamesMessage.Registered;
 import io.roster.node.names.internal.conflict.LockOwners;
 import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.names.internal.table.DeltaPace;
 import io.roster.node.names.internal.table.NameSet;
 import io.roster.node.names.internal.table.Reservations;
 import java.time.Duration;
@@ -248,7 +249,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         registrations.exited(pid);
         state.claimants.exited(pid);
         state.own.namesOf(pid).stream()
-            .forEach(name -> state.own.claim(name).ifPresent(this::release));
+            .forEach(name -> state.own.claim(name).ifPresent(this::releaseAfterExit));
       }
       // Non-members are ignored. They get a digest when they join.
       case NamesInput.Received(var from, var message) ->
@@ -313,6 +314,11 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
 
   private void release(Claim claim) {
     state.drop(claim);
+    store.release(claim);
+  }
+
+  private void releaseAfterExit(Claim claim) {
+    state.dropAfterExit(claim);
     store.release(claim);
   }
 

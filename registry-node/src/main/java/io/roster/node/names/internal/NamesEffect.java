@@ -17,7 +17,7 @@ public sealed interface NamesEffect {
   record Publish(ProcessName name, Optional<Claim> before, Optional<Claim> now)
       implements NamesEffect {}
 
-  /** A local claim was released or replaced on purpose. */
+  /** A local claim was released or replaced on purpose, and not by the exit of its process. */
   record Displaced(Claim claim) implements NamesEffect {}
 
   record Submit(long ticket, StoreOperation operation) implements NamesEffect {}

@@ -94,9 +94,14 @@ final class TableState {
   }
 
   void drop(Claim claim) {
+    dropAfterExit(claim);
+    outbox.effect(new NamesEffect.Displaced(claim));
+  }
+
+  /** Reports no displacement, because a lease can outlive its process. */
+  void dropAfterExit(Claim claim) {
     own.drop(claim);
     remove(claim);
-    outbox.effect(new NamesEffect.Displaced(claim));
   }
 
   /** An ended claim may hide an earlier one, whose end has not arrived yet. */

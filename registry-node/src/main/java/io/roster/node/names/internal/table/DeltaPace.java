@@ -1,10 +1,10 @@
-package io.roster.node.names.internal;
+package io.roster.node.names.internal.table;
 
 /**
  * Limits how often changes are sent. Each frame wakes two threads on every peer, which costs more
  * than a registration. Occasional changes go out at once; a steady flow is sent in batches.
  */
-final class DeltaPace {
+public final class DeltaPace {
 
   private static final long INTERVAL_NANOS = 2_000_000L;
 
@@ -13,16 +13,16 @@ final class DeltaPace {
 
   private long nextNanos;
 
-  DeltaPace(long nowNanos) {
+  public DeltaPace(long nowNanos) {
     nextNanos = nowNanos - BURST * INTERVAL_NANOS;
   }
 
   /** The earliest time for the next frame. */
-  long dueNanos(long nowNanos) {
+  public long dueNanos(long nowNanos) {
     return nextNanos - nowNanos > 0 ? nextNanos : nowNanos;
   }
 
-  void sent(long nowNanos) {
+  public void sent(long nowNanos) {
     long earliest = nowNanos - BURST * INTERVAL_NANOS;
     long from = nextNanos - earliest > 0 ? nextNanos : earliest;
     nextNanos = (from - nowNanos > 0 ? nowNanos : from) + INTERVAL_NANOS;
