@@ -32,6 +32,8 @@ sealed interface Op {
   /** A standby child should check whether its name is free. */
   record CheckName(Child child, long turn) implements Op {}
 
+  record CheckQuorum(Child child, long turn) implements Op {}
+
   record TakeoverEnded() implements Op {}
 
   record ShutdownTimeout(Child child, long turn) implements Op {}

@@ -527,6 +527,10 @@ record Supervision(
     child.pid().ifPresent(children::removePid);
     child.failedToRestart();
     child.restarting();
+    if (NodeCondition.neededQuorum(reason)) {
+      awaitQuorum(child);
+      return;
+    }
     Duration wait = config.limit().backoffAfter(child.failures());
     var again = new Op.TryAgain(child, child.turn());
     if (wait.isZero()) {
@@ -534,6 +538,19 @@ record Supervision(
     } else {
       child.timed(self.sendAfter(wait, self.pid(), again));
     }
+  }
+
+  /** The next attempt does not count, or each split would end the supervisor. */
+  Optional<ExitReason> checkQuorum(Child child) {
+    if (NodeCondition.of(self.system()).obstacle().isEmpty()) {
+      return restart(child, false);
+    }
+    awaitQuorum(child);
+    return Optional.empty();
+  }
+
+  private void awaitQuorum(Child child) {
+    child.timed(self.sendAfter(STANDBY_POLL, self.pid(), new Op.CheckQuorum(child, child.turn())));
   }
 
   static Optional<Pid> winner(ExitReason reason) {

@@ -84,6 +84,11 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
           end = state.checkName(child);
         }
       }
+      case Op.CheckQuorum(Child child, long turn) -> {
+        if (child.turn() == turn && state.children().holds(child)) {
+          end = state.checkQuorum(child);
+        }
+      }
       case Op.CheckShutdown(Child child) -> {
         if (config.autoShutdown().isDue(child.policy(), state.children().isSignificantLeft())) {
           end = Optional.of(ExitReason.shutdown());

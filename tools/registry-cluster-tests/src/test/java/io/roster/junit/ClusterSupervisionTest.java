@@ -26,6 +26,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Supervised children meet leaves, conflicts, lost quorums and takeovers. */
 @Timeout(180)
@@ -96,6 +98,28 @@ class ClusterSupervisionTest {
       awaitStatus(minority, DOWN);
       awaitStatus(majority, RUNNING);
       assertThat(starts).containsExactly("majority", "minority", "majority");
+    }
+  }
+
+  @ParameterizedTest(name = "nested: {0}")
+  @ValueSource(booleans = {false, true})
+  void a_restart_that_needs_a_name_waits_for_the_quorum(boolean isNested) {
+    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true))) {
+      RosterNode c = cluster.node("c");
+      ChildSpec named = child("named").named(c.names().via("named"));
+      ChildSpec second =
+          isNested ? ChildSpec.supervisor("inner", () -> Supervisor.oneForOne(named)) : named;
+      SupervisorRef group = c.system().start(Supervisor.oneForAll(child("plain"), second));
+      cluster.split("c");
+
+      c.system().exit(pidOf(group), ExitReason.killed());
+      cluster.advance(Duration.ofSeconds(10));
+      assertThat(starts).containsExactly("plain", "named", "plain", "named");
+      cluster.heal();
+      cluster.advance(Duration.ofSeconds(1));
+
+      assertThat(group.children()).map(ChildInfo::status).containsExactly(RUNNING, RUNNING);
+      assertThat(c.names().whereis("named")).isPresent();
     }
   }
 

@@ -1,12 +1,16 @@
 package io.roster.core.internal.supervisor;
 
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.process.StartName.NameNotTaken;
 import io.roster.core.signal.ExitReason;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** Tells supervisors whether their node is leaving or lacks the quorum. Thread-safe. */
 public final class NodeCondition {
+
+  /** Why a node without the quorum refuses a name. */
+  public static final String NO_QUORUM = "this node does not hold the quorum";
 
   private final ProcessSystem system;
   private volatile boolean isLeaving;
@@ -26,6 +30,15 @@ public final class NodeCondition {
 
   public void requireQuorum(BooleanSupplier isHeld) {
     hasQuorum = isHeld;
+  }
+
+  /** Reads the text, because that is all that a supervisor passes on of its child's failure. */
+  public static boolean neededQuorum(ExitReason failedStart) {
+    return (failedStart instanceof ExitReason.Crashed crashed
+            && crashed.detail() instanceof NameNotTaken(var name, String why)
+            && why.contains(NO_QUORUM))
+        || (failedStart instanceof ExitReason.Shutdown(String detail)
+            && detail.contains(NO_QUORUM));
   }
 
   /** The reason for which this node ends its own processes now, if any. */

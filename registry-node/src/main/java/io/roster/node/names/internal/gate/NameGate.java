@@ -10,6 +10,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.machine.Machine;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
@@ -53,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  * the end of its quorum lease, or in the voters' present eras.
  */
 public final class NameGate implements Machine<NamesInput, NamesEffect> {
-  public static final String NO_QUORUM = "this node does not hold the quorum";
+  public static final String NO_QUORUM = NodeCondition.NO_QUORUM;
 
   private static final long SCAN_NANOS = 50_000_000L;
   private static final long REPEAT_NANOS = 500_000_000L;
