@@ -8,12 +8,14 @@ import io.roster.core.process.ProcessBody;
 import io.roster.net.client.Lease;
 import io.roster.node.RosterNode;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each side of a split has an owner of a lock and a name. That on a is older. */
@@ -74,25 +76,69 @@ class LockAndNameTest {
   @ParameterizedTest(name = "the rival is on {0}")
   @ValueSource(strings = {"b", "c"})
   void a_lease_that_changes_sides_keeps_its_lock_and_name_with_the_higher_token(String rivalNode) {
-    cluster.heal();
-    cluster.addNode("c");
-    Lease moving = cluster.client("a").lease(LONG);
-    cluster.split("a");
+    Lease moving = leaseOnSideOfA();
     Lease rival = lease(rivalNode);
     awaitNextMillisecond();
     long token = moving.lock(NAME, LONG).orElseThrow();
     assertThat(moving.register(NAME, Map.of())).isTrue();
-    cluster.pause("a");
-    assertThat(moving.register("adopted", Map.of())).isTrue();
-    cluster.resume("a");
 
-    cluster.heal();
-    cluster.advance(Duration.ofSeconds(5));
+    changeSidesAndHeal(moving);
 
     assertOwner(cluster.node("b").names().whereis("adopted").orElseThrow());
     assertThat(moving.isAlive()).isTrue();
     assertThat(moving.lock(NAME, LONG)).hasValue(token);
     assertThat(rival.ended().join()).contains("$lock/" + NAME);
+  }
+
+  /** "moving=x" registers x for the lease that changes sides. */
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "moving=x rival=x,                         true",
+    "rival=x moving=x,                         false",
+    "moving=x moving=lock rival=x rival=lock,  false",
+    "rival=y moving=x moving=y rival=x,        false",
+  })
+  void a_lease_that_changes_sides_keeps_its_older_name_if_it_survives(String steps, boolean wins) {
+    for (String rivalNode : List.of("b", "c")) {
+      Lease moving = leaseOnSideOfA();
+      Lease rival = cluster.node(rivalNode).lease(LONG);
+      for (String step : steps.split(" ", -1)) {
+        awaitNextMillisecond();
+        Lease lease = step.startsWith("moving") ? moving : rival;
+        String name = step.substring(step.indexOf('=') + 1);
+        assertThat(
+                name.equals("lock")
+                    ? lease.lock(name, LONG).isPresent()
+                    : lease.register(name, Map.of()))
+            .isTrue();
+      }
+
+      changeSidesAndHeal(moving);
+
+      assertThat((wins ? rival : moving).ended()).succeedsWithin(Scripted.TIMEOUT);
+      try (Lease winner = wins ? moving : rival) {
+        assertThat(winner.register("x", Map.of())).as("the rival is on " + rivalNode).isTrue();
+      }
+    }
+  }
+
+  private Lease leaseOnSideOfA() {
+    cluster.heal();
+    if (cluster.nodes().size() < 3) {
+      cluster.addNode("c");
+    }
+    Lease lease = cluster.client("a").lease(LONG);
+    cluster.settle();
+    cluster.split("a");
+    return lease;
+  }
+
+  private void changeSidesAndHeal(Lease moving) {
+    cluster.pause("a");
+    assertThat(moving.register("adopted", Map.of())).isTrue();
+    cluster.resume("a");
+    cluster.heal();
+    cluster.advance(Duration.ofSeconds(5));
   }
 
   private Pid start(String nodeName, boolean traps, ProcessBody rest) {

@@ -31,7 +31,10 @@ final class Claimants {
     /** It survives only if the older claimants of its names do not. */
     AWAITS_RIVALS,
     SURVIVES,
-    /** It has lost a conflict, and is killed unless it exits first. */
+    /**
+     * It has lost a conflict, and is killed unless it exits first. A lease ends at its next
+     * renewal.
+     */
     STOPS
   }
 
@@ -125,7 +128,14 @@ final class Claimants {
     if (!process.equals(claim.owner())) {
       // The owner of a lock is not killed if it traps the signal.
       expectLoss(process, state.nowNanos + graceNanos);
-    } else if (!claim.isFenced() && hasNames(process) && stopping.add(process)) {
+    } else if (!claim.isFenced() && hasNames(process)) {
+      stops(process);
+    }
+  }
+
+  /** The exit of the process must still be to come. */
+  void stops(Pid process) {
+    if (stopping.add(process)) {
       changed.add(process);
     }
   }

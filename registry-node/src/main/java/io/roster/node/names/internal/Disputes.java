@@ -15,12 +15,10 @@ import io.roster.node.names.internal.conflict.ConflictTimeouts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.SequencedSet;
 import java.util.Set;
 
 /**
@@ -59,8 +57,10 @@ final class Disputes {
   /** When each losing local claim was contested, oldest first. */
   private final SequencedMap<ProcessName, Long> contested = new LinkedHashMap<>();
 
-  /** Losing local claims that wait for room in {@link #contested}. */
-  private final SequencedSet<ProcessName> waiting = new LinkedHashSet<>();
+  /**
+   * Losing local claims that wait for room in {@link #contested}, and whether to ask at once then.
+   */
+  private final SequencedMap<ProcessName, Boolean> waiting = new LinkedHashMap<>();
 
   /** When to drop each local claim that was replaced. */
   private final Map<ProcessName, Long> retiringNanos = new HashMap<>();
@@ -123,7 +123,7 @@ final class Disputes {
       return;
     }
     if (!mayContest()) {
-      waiting.add(name);
+      waiting.putIfAbsent(name, hasWaited || rival.replaces().isEmpty());
       return;
     }
     if (!mine.get().isFenced() && fate(mine.get()) == Fate.IN_DOUBT) {
@@ -153,7 +153,8 @@ final class Disputes {
       } else if (!state.claimants.changed.isEmpty()) {
         resume(state.claimants.changed.removeFirst());
       } else if (!waiting.isEmpty() && mayContest()) {
-        review(waiting.removeFirst(), true);
+        Map.Entry<ProcessName, Boolean> next = waiting.pollFirstEntry();
+        review(next.getKey(), next.getValue());
       } else {
         return;
       }
@@ -203,7 +204,7 @@ final class Disputes {
     }
     while (!contested.isEmpty()
         && state.nowNanos - contested.firstEntry().getValue() >= RETRY_NANOS) {
-      waiting.add(contested.pollFirstEntry().getKey());
+      waiting.put(contested.pollFirstEntry().getKey(), true);
     }
     for (var entry : List.copyOf(retiringNanos.entrySet())) {
       if (state.nowNanos - entry.getValue() >= 0) {

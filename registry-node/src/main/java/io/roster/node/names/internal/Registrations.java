@@ -33,9 +33,6 @@ final class Registrations {
   private static final int UNKNOWN_NODE_RETRIES_MAX = 20;
   private static final int WAITING_MAX = 200_000;
 
-  /** Enough for the dispute about a lock and the exit of its loser. */
-  private static final long LOSER_EXIT_NANOS = 5_000_000_000L;
-
   private final TableState state;
 
   private final StoreSync store;
@@ -46,16 +43,12 @@ final class Registrations {
   /** Names whose next attempt can start. The queue avoids deep recursion. */
   private final ArrayDeque<ProcessName> ready = new ArrayDeque<>();
 
-  /** When a lease last restored a lock that had another holder. */
-  private long lockWonNanos;
-
   Predicate<Claim> hasEnded = _ -> false;
 
   Registrations(TableState state, StoreSync store) {
     this.state = state;
 
     this.store = store;
-    lockWonNanos = state.nowNanos - LOSER_EXIT_NANOS;
   }
 
   boolean isIdle() {
@@ -194,15 +187,34 @@ final class Registrations {
     Mode mode = attempt.request.mode();
     var reservation = state.index.table.reservations.of(attempt.name.value());
     if (reservation.isPresent() && mode.yieldsTo(reservation.get().epoch())) {
-      finish(attempt, attempt.taken(reservation.get()));
+      Claim rival = reservation.get();
+      if (mode instanceof Mode.Restore(Claim own) && RivalRestores.precedes(state, own, rival)) {
+        take(attempt, restored(attempt, own.withEpoch(rival.epoch()), Optional.empty()));
+      } else {
+        finish(attempt, attempt.taken(rival));
+      }
       return;
     }
     switch (mode) {
       case Mode.Transfer _ -> find(attempt);
       case Mode.Restore(Claim reserved) ->
           take(attempt, restored(attempt, reserved, Optional.empty()));
+      case Mode.Replace() when reservation.isPresent() ->
+          take(attempt, inTenureOf(reservation.get(), first(attempt)));
       default -> take(attempt, first(attempt));
     }
+  }
+
+  /** With a tenure of its own, the claim would look like a newer rival from a split. */
+  private static Claim inTenureOf(Claim reserved, Claim claim) {
+    return new Claim(
+        claim.name(),
+        Math.max(claim.epoch(), reserved.epoch() + 1),
+        reserved.since(),
+        claim.owner(),
+        claim.id(),
+        claim.replaces(),
+        claim.metadata());
   }
 
   private static Claim restored(
@@ -237,29 +249,40 @@ final class Registrations {
     if (attempt.request.mode() instanceof Mode.Transfer(Pid from) && holder.owner().equals(from)) {
       replace(attempt, holder);
     } else if (attempt.request.mode() instanceof Mode.Restore(Claim reserved)
-        && Claim.isLock(attempt.name)
-        && reserved.epoch() > holder.epoch()) {
-      // The lease got the lock on another side of a split. A remote holder loses in its dispute.
-      if (state.own.holds(holder.name(), holder.id())) {
-        state.lose(holder, restored(attempt, reserved, Optional.empty()));
-      }
-      lockWonNanos = state.nowNanos;
-      retryWithout(attempt, holder);
-    } else if (mayOutlast(attempt)) {
-      pause(attempt, "the conflicts of the lease's locks");
+        && state.index.table.reservations.has(reserved)) {
+      meetRival(attempt, reserved, holder);
     } else {
       finish(attempt, attempt.taken(holder));
     }
   }
 
-  /** Whether a lease may yet restore its name, because the name's owner may lose a lock to it. */
-  private boolean mayOutlast(Attempt attempt) {
-    return attempt.request.mode() instanceof Mode.Restore
-        && state.index.isByAge(attempt.name)
-        && (state.nowNanos - lockWonNanos < LOSER_EXIT_NANOS
-            || byPid.getOrDefault(attempt.request.pid(), Set.of()).stream()
-                .anyMatch(
-                    it -> Claim.isLock(it.name) && it.request.mode() instanceof Mode.Restore));
+  private void meetRival(Attempt attempt, Claim reserved, Claim holder) {
+    Claim mine = restored(attempt, reserved, Optional.empty());
+    RivalRestores.Rank before = attempt.rank;
+    attempt.rank = RivalRestores.rank(mine, holder);
+    // One pause lets the lease's other requests arrive.
+    boolean isNext =
+        before == attempt.rank
+            && byPid.getOrDefault(mine.owner(), Set.of()).stream()
+                .filter(it -> it.request.mode() instanceof Mode.Restore)
+                .allMatch(it -> it.rank.compareTo(attempt.rank) >= 0);
+    switch (RivalRestores.decide(state, mine, holder, isNext)) {
+      case WAIT -> pause(attempt, "the other conflicts of the lease and its rival");
+      case DISPUTE -> {
+        state.hold(mine);
+        finish(attempt, attempt.registered());
+      }
+      case WIN -> {
+        if (state.own.holds(holder.name(), holder.id())) {
+          state.lose(holder, mine);
+        }
+        retryWithout(attempt, holder);
+      }
+      case LOSE -> {
+        state.claimants.stops(mine.owner());
+        finish(attempt, attempt.taken(holder));
+      }
+    }
   }
 
   /** Asks the store for the owner, because the replica may lag. */
@@ -463,6 +486,8 @@ final class Registrations {
     boolean uncertain;
 
     int unknownNodeRetries;
+
+    RivalRestores.Rank rank = RivalRestores.Rank.FIRST;
 
     String waitsFor = "an earlier registration";
 

@@ -51,6 +51,12 @@ public final class Reservations {
     return all.isEmpty() ? Optional.empty() : Optional.of(all.getFirst());
   }
 
+  /** Whether a lease still has this grant. */
+  public boolean has(Claim grant) {
+    ClaimRow row = table.row(grant.name().value());
+    return row != null && row.reservations().stream().anyMatch(it -> isSameGrant(it, grant));
+  }
+
   /** Replaces the reservation of the same grant. */
   public void add(Claim claim) {
     replace(claim, List.of(claim));
