@@ -1,12 +1,15 @@
 package io.roster.node.fleet.internal;
 
 import io.roster.core.identity.NodeId;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.NodeMetadata;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.memory.GuestPartitions;
 import io.roster.node.fleet.internal.shard.GuestMessage;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.health.internal.protocol.Symptom;
+import java.util.Optional;
 import java.util.Set;
 
 /** The ports of {@link GuestPartitions}. */
@@ -37,12 +40,20 @@ record GuestHost(ShardAssembly base, SickNodes sick) implements GuestPartitions.
   public boolean takesPart(NodeId node) {
     Set<Symptom> symptoms = sick.diagnosis().sick().getOrDefault(node.name(), Set.of());
     return !symptoms.contains(Symptom.NO_LARGE_PACKETS)
-        && base.ports
-            .membership()
-            .member(node.name())
-            .filter(it -> it.isUp() && it.id().equals(node))
-            .filter(it -> it.metadata().protocols().newest() >= GuestMessage.PROTOCOL)
+        && metadata(node)
+            .filter(it -> it.protocols().newest() >= GuestMessage.PROTOCOL)
             .isPresent();
+  }
+
+  @Override
+  public boolean isOutnumbered(NodeId node) {
+    return metadata(node).filter(NodeMetadata::arbiterOutnumbered).isPresent();
+  }
+
+  /** Empty unless the node is up. */
+  private Optional<NodeMetadata> metadata(NodeId node) {
+    Optional<Member> member = base.ports.membership().member(node.name());
+    return member.filter(it -> it.isUp() && it.id().equals(node)).map(Member::metadata);
   }
 
   @Override

@@ -45,6 +45,9 @@ public final class StoreGuests {
     boolean takesPart(NodeId node);
 
     boolean isLinked(NodeId node);
+
+    /** Whether the node has announced that its member has lost most others. */
+    boolean isOutnumbered(NodeId node);
   }
 
   private final Cluster cluster;
@@ -146,15 +149,20 @@ public final class StoreGuests {
       setMembers(own.nodes());
     }
     heard.entrySet().removeIf(it -> hasLapsed(it, SILENCE_NANOS));
-    dropped
-        .entrySet()
-        .removeIf(
-            it -> hasLapsed(it, cluster.isExcluded(it.getKey()) ? SILENCE_NANOS : VERDICT_NANOS));
+    dropped.entrySet().removeIf(it -> hasLapsed(it, graceNanos(it.getKey())));
     var all = new HashSet<NodeId>();
     if (proxy.isPresent() || !own.nodes().isEmpty()) {
       Stream.of(members, guests(), dropped.keySet()).forEach(all::addAll);
     }
     return new NodeTable.Side(version, Set.copyOf(all));
+  }
+
+  /** A sick member is dropped without its knowledge. One with a broken link leaves by itself. */
+  private long graceNanos(NodeId former) {
+    if (cluster.isExcluded(former)) {
+      return SILENCE_NANOS;
+    }
+    return cluster.isOutnumbered(former) ? 0 : VERDICT_NANOS;
   }
 
   private boolean hasLapsed(Map.Entry<NodeId, Long> since, long nanos) {

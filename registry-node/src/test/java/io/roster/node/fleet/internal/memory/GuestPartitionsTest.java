@@ -28,6 +28,7 @@ class GuestPartitionsTest {
   private static final MemoryOutcome DONE = MemoryOutcome.getDefaultInstance();
 
   private final Set<NodeId> excluded = new HashSet<>();
+  private final Set<NodeId> outnumbered = new HashSet<>();
   private final Set<NodeId> absent = new HashSet<>();
   private final List<GuestMessage> sent = new ArrayList<>();
   private final List<NodeId> receivers = new ArrayList<>();
@@ -151,6 +152,14 @@ class GuestPartitionsTest {
 
     assertSideAfter(4_000, store(0, A, B, C));
     assertSideAfter(1_000, store(0, A, B));
+  }
+
+  @Test
+  void a_peer_that_has_left_the_members_by_itself_is_replaced_at_once() {
+    outnumbered.add(C);
+    own = store(0, A, B);
+
+    assertSideAfter(50, own);
   }
 
   @Test
@@ -289,6 +298,11 @@ class GuestPartitionsTest {
     @Override
     public boolean takesPart(NodeId node) {
       return !absent.contains(node);
+    }
+
+    @Override
+    public boolean isOutnumbered(NodeId node) {
+      return outnumbered.contains(node);
     }
 
     @Override
