@@ -58,7 +58,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
     this.self = self;
     this.settings = settings;
     probes = new PeerProbes(settings, effects::add);
-    norm = new Norm(settings.late(), 0, 0, false);
+    norm = new Norm(settings.late(), 0, 0, false, false);
     jury = chooseJury();
   }
 
@@ -188,12 +188,14 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
 
   private void judge() {
     long limit = settings.late() + 2 * ofMostJudges(it -> it.control.usual());
+    long lateness = ofMostJudges(it -> it.lateness(now, limit));
     norm =
         new Norm(
             limit,
-            ofMostJudges(it -> it.lateness(now, limit)),
+            lateness,
             ofMostJudges(it -> it.traffic.rate(now)),
-            ofMostJudges(it -> it.control.waited(now)) < settings.round());
+            ofMostJudges(it -> it.control.waited(now)) < settings.round(),
+            isStrained(lateness));
     var seen = new TreeMap<NodeName, Set<Symptom>>();
     boolean allowsAside = settings.allowsAside();
     for (PeerHealth peer : peers.values()) {
@@ -219,6 +221,15 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
         name -> copies == StateCopies.NONE || !peer(name).orElseThrow().mayHoldCopies(now));
     opinion = new Opinion(seen, doubted(), diagnosis.aside(), allowsAside, answering, spared);
     watchedClosely = chooseWatched();
+  }
+
+  private boolean isStrained(long ofJudges) {
+    return switch (copies) {
+      case NONE -> false;
+      case AT_REST ->
+          ofJudges > 0 || peers.values().stream().anyMatch(it -> it.isJoiningOrLeaving(now));
+      case MOVING -> true;
+    };
   }
 
   /** The least value that a majority of the judges stays within. This node is one of them. */

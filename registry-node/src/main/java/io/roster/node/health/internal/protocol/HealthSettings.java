@@ -45,6 +45,11 @@ public record HealthSettings(Set<NodeName> voters, Duration unit, boolean allows
     return 5 * round();
   }
 
+  /** 4 s: how much longer a node must be slow in a strained cluster. */
+  long strain() {
+    return 10 * round();
+  }
+
   /** 800 ms: the most that one pause counts, so that two are not {@link #slow}. */
   long pause() {
     return 2 * round();

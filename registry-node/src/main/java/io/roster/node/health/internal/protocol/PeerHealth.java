@@ -25,8 +25,10 @@ final class PeerHealth {
    * @param limit a reply that takes longer is late
    * @param traffic bytes per second
    * @param isReplying false if this node may be cut off
+   * @param isStrained whether the nodes are busy with states, so that any of them can fall behind
+   *     for a moment. To exclude it would move yet more copies
    */
-  record Norm(long limit, long lateness, long traffic, boolean isReplying) {}
+  record Norm(long limit, long lateness, long traffic, boolean isReplying, boolean isStrained) {}
 
   final Promptness promptness;
   final RoundTrips control;
@@ -65,6 +67,7 @@ final class PeerHealth {
   private long sickAt;
   private int relapses = -1;
   private long disputedFor;
+  private long harmfulFor;
 
   PeerHealth(Member member, HealthSettings times, long now) {
     this.member = member;
@@ -209,7 +212,15 @@ final class PeerHealth {
     long lateness = lateness(now, limit(norm, now));
     disputedFor = isDisputed && lateness == 0 ? disputedFor + times.round() : 0;
     Optional<Symptom> found = harm(norm, now);
-    if (found.isPresent()) {
+    harmfulFor =
+        Math.clamp(
+            harmfulFor + (found.isPresent() ? times.round() : -times.round()), 0, times.strain());
+    boolean mayBeStrain =
+        norm.isStrained
+            && harmfulFor < times.strain()
+            && !outages.isFlapping()
+            && !stalls.isFlapping();
+    if (found.isPresent() && (isAccused() || !mayBeStrain)) {
       if (!isAccused()) {
         relapses = now - sickAt > 2 * times.probationMax() ? 0 : relapses + 1;
         probation = times.probation(relapses);
@@ -235,6 +246,10 @@ final class PeerHealth {
     if (sickAt < now) {
       accusation.clear();
     }
+  }
+
+  boolean isJoiningOrLeaving(long now) {
+    return isUp() && (now < warmAt || member.metadata().leaving());
   }
 
   private boolean isStartingOrStopping(long now) {

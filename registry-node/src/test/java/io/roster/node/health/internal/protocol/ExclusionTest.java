@@ -59,16 +59,20 @@ class ExclusionTest {
     slowDown(29_000);
     assertThat(cluster.everSick).isEmpty();
 
-    slowDown(8_000);
+    slowDown(10_000);
     assertExcluded();
   }
 
   @Test
-  void moving_copies_excuse_no_node_that_has_started() {
+  void while_copies_move_only_a_lasting_fault_excludes_a_node() {
     report(StateCopies.MOVING);
 
-    slowDown(7_000);
+    slowDown(2_500);
+    cluster.heal(2);
+    cluster.run(15_000);
+    assertThat(cluster.everSick).isEmpty();
 
+    slowDown(8_000);
     assertExcluded();
   }
 
