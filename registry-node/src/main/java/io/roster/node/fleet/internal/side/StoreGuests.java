@@ -28,7 +28,7 @@ public final class StoreGuests {
   /** The members can drop a node before its verdict has arrived here. */
   private static final long VERDICT_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** After a short exclusion, this node's member may notice only later that it was dropped. */
+  /** After a short exclusion, a member may notice only later that it was dropped. */
   private static final long NOTICE_NANOS = 2 * SILENCE_NANOS;
 
   private static final long STEP_NANOS_MAX = Duration.ofMillis(500).toNanos();
@@ -58,6 +58,9 @@ public final class StoreGuests {
   /** When each peer has last said that it is a guest of this store. */
   private final Map<NodeId, Long> heard = new HashMap<>();
 
+  /** When each node was last seen excluded, for {@link #NOTICE_NANOS}. */
+  private final Map<NodeId, Long> excluded = new HashMap<>();
+
   /** While this node is a guest: the stores of the other nodes. */
   private final Map<NodeId, NodeTable.Side> views = new HashMap<>();
 
@@ -70,7 +73,7 @@ public final class StoreGuests {
   private long now;
 
   private long updatedNanos;
-  private long excludedNanos = -NOTICE_NANOS;
+
   private long ownVersion;
   private long version;
   private boolean isGuest;
@@ -139,8 +142,8 @@ public final class StoreGuests {
       version += isServed && !hasDiverged ? 0 : 1;
       hasDiverged = false;
     }
-    excludedNanos = cluster.isExcluded(cluster.self()) ? now : excludedNanos;
-    isGuest = own.nodes().isEmpty() && (isGuest || now - excludedNanos < NOTICE_NANOS);
+    noteExclusions();
+    isGuest = own.nodes().isEmpty() && (isGuest || excluded.containsKey(cluster.self()));
     isServed &= isGuest;
     views.keySet().removeIf(peer -> !isGuest || !cluster.takesPart(peer));
     proxy = isGuest ? chooseProxy() : Optional.empty();
@@ -157,9 +160,17 @@ public final class StoreGuests {
     return new NodeTable.Side(version, Set.copyOf(all));
   }
 
+  private void noteExclusions() {
+    Stream.of(Set.of(cluster.self()), members, dropped.keySet(), heard.keySet())
+        .flatMap(Set::stream)
+        .filter(cluster::isExcluded)
+        .forEach(node -> excluded.put(node, now));
+    excluded.values().removeIf(at -> now - at >= NOTICE_NANOS);
+  }
+
   /** A sick member is dropped without its knowledge. One with a broken link leaves by itself. */
   private long graceNanos(NodeId former) {
-    if (cluster.isExcluded(former)) {
+    if (excluded.containsKey(former)) {
       return SILENCE_NANOS;
     }
     return cluster.isOutnumbered(former) ? 0 : VERDICT_NANOS;

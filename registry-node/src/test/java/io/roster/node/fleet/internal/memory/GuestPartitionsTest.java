@@ -146,6 +146,9 @@ class GuestPartitionsTest {
     own = store(0, A, B);
     assertSideAfter(900, store(0, A, B, C));
     excluded.add(C);
+    run(50);
+    excluded.clear(); // the members have dropped it nevertheless
+
     assertSideAfter(4_000, store(0, A, B, C));
     hear(C, own, true);
     millis += 60_000; // this node's own pause
