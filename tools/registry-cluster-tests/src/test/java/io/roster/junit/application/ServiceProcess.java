@@ -65,7 +65,7 @@ final class ServiceProcess implements GenServer<ProcessContext, ServiceProcess.M
       if (tie.kind() != Tie.Kind.LINK) {
         find(tie, self).ifPresent(it -> monitor(tie, it, self));
       } else if (message == Message.TICK) {
-        // With links at the start, two groups could restart each other for ever.
+        // With links at the start, two groups could restart each other endlessly.
         find(tie, self).ifPresent(self::link);
       }
     }

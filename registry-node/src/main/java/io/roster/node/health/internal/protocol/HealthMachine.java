@@ -328,7 +328,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
         counted.sick(), counted.aside(), dead, silentOf(counted.aside()), counted.spared());
   }
 
-  /** Only fresh opinions count, because a node that falls silent hears no later ones. */
+  /** Only fresh opinions count, because an unreachable node receives no later ones. */
   private Set<NodeName> silentOf(Set<NodeName> aside) {
     var fresh = new TreeMap<>(Maps.filterValues(heard, it -> now - it.at <= settings.stall()));
     fresh.put(self, new Heard(opinion, now));

@@ -15,7 +15,7 @@ final class KeptPlaces {
   /** Beyond this, the oldest place is lost. */
   static final int COUNT_MAX = 10_000;
 
-  /** A caller whose waits are too short for an attempt would otherwise be first for ever. */
+  /** A caller whose waits are too short for an attempt would otherwise always be first. */
   static final int UNUSED_TURNS_MAX = 2;
 
   record Place(long ticket, int unusedTurns) {}
