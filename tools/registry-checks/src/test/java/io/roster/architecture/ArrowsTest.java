@@ -226,6 +226,7 @@ class ArrowsTest {
           "locks",
           "toolbox",
           "leases",
+          "logged",
           "fleet",
           "hazelcast",
           "http",

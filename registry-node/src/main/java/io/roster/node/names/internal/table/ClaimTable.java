@@ -257,7 +257,7 @@ public final class ClaimTable {
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
-  void set(String name, @Nullable ClaimRow before, @Nullable ClaimRow row) {
+  public void set(String name, @Nullable ClaimRow before, @Nullable ClaimRow row) {
     observer.changing(name, before, row);
     if (row == null) {
       rows.remove(name);

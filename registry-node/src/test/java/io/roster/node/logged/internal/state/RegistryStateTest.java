@@ -1,0 +1,160 @@
+package io.roster.node.logged.internal.state;
+
+import static io.roster.node.logged.internal.state.StateRig.A;
+import static io.roster.node.logged.internal.state.StateRig.B;
+import static io.roster.node.logged.internal.state.StateRig.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Iterators;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.ReleasedTexts;
+import io.roster.node.log.internal.ReplicatedLog;
+import io.roster.node.logged.internal.format.RegistryCommand.BeginTenure;
+import io.roster.node.logged.internal.format.RegistryCommand.Drop;
+import io.roster.node.logged.internal.format.RegistryCommand.EndLease;
+import io.roster.node.logged.internal.format.RegistryCommand.EndTenure;
+import io.roster.node.logged.internal.format.RegistryCommand.IfTaken;
+import io.roster.node.logged.internal.format.RegistryCommand.MoveLease;
+import io.roster.node.logged.internal.format.RegistryCommand.Register;
+import io.roster.node.logged.internal.format.RegistryCommand.Take;
+import io.roster.node.logged.internal.format.RegistryDecision.Full;
+import io.roster.node.logged.internal.format.RegistryDecision.Granted;
+import io.roster.node.logged.internal.format.RegistryDecision.Refused;
+import io.roster.node.logged.internal.format.RegistryDecision.Taken;
+import io.roster.node.logged.internal.format.RegistryDecision.TooEarly;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RegistryStateTest {
+
+  private static final ProcessName NAME = new ProcessName("n");
+
+  private final StateRig rig = new StateRig(Optional.empty());
+
+  private static Take take(LeaseKey key, long generation, long since) {
+    return new Take(key, NAME, Map.of(), generation, false, since, 0);
+  }
+
+  private static Register register(Pid pid) {
+    return new Register(NAME, pid, Map.of(), IfTaken.FAIL, Optional.empty(), 0);
+  }
+
+  @Test
+  void a_late_end_of_a_tenure_spares_the_next() {
+    long first = rig.view.tenure(B).orElseThrow().number();
+    long second = ((Granted) rig.run(B, new BeginTenure(0))).token();
+    rig.run(B, register(rig.pid(B)));
+
+    rig.run(new EndTenure(B, first));
+    assertThat(rig.table.claim("n")).isPresent();
+
+    rig.run(new EndTenure(B, second));
+    assertThat(rig.table.claim("n")).isEmpty();
+    assertThat(rig.run(B, register(rig.pid(B)))).isInstanceOf(Refused.class);
+  }
+
+  @Test
+  void a_delayed_request_does_not_undo_one_of_a_later_generation() {
+    LeaseKey key = rig.open(10);
+    rig.run(new Drop(key, NAME, 1));
+    rig.restartTwin();
+
+    assertThat(rig.run(take(key, 0, Take.NO_WAIT))).isInstanceOf(Refused.class);
+    assertThat(rig.run(take(key, 2, Take.NO_WAIT))).isInstanceOf(Granted.class);
+    assertThat(rig.run(new Drop(key, NAME, 1))).isInstanceOf(Refused.class);
+  }
+
+  @Test
+  void a_release_cancels_only_the_earlier_waits_of_its_lease() {
+    LeaseKey holder = rig.open(10);
+    LeaseKey waiter = rig.open(10);
+    rig.run(take(holder, 0, Take.NO_WAIT));
+    long early = ((Taken) rig.run(take(waiter, 0, Take.NO_WAIT))).releases();
+    rig.run(new Drop(waiter, NAME, 0));
+    long late = ((Taken) rig.run(take(waiter, 0, Take.NO_WAIT))).releases();
+    rig.run(new Drop(holder, NAME, 0));
+    rig.restartTwin();
+
+    assertThat(rig.run(take(waiter, 0, early))).isEqualTo(new Refused(ReleasedTexts.CANCELLED));
+    assertThat(rig.run(take(waiter, 0, late))).isInstanceOf(Granted.class);
+  }
+
+  @Test
+  void the_exit_of_a_former_process_does_not_end_a_lease() {
+    LeaseKey key = rig.open(10);
+    Pid former = rig.view.lease(key).orElseThrow().pid();
+    rig.run(B, new MoveLease(key, former, rig.pid(B)));
+
+    rig.run(new EndLease(key, EndCause.LOST, "killed", Optional.of(former)));
+
+    assertThat(rig.renew(key)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, 0, 10, 16500",
+    "true, 0, 60, 66000",
+    "true, 90, 60, 99000",
+    "false, 20, 10, 22000"
+  })
+  void after_a_founding_grants_wait_for_the_longest_lease_and_known_leases_renew(
+      boolean isAgain, int longest, int ttl, long waitMillis) {
+    var founded = new StateRig(Optional.of(Duration.ofSeconds(longest)));
+    LeaseKey key = founded.open(ttl);
+    if (isAgain) {
+      founded.pass(ttl * SECOND - 1);
+      founded.found(true);
+    }
+    for (long millis = 0; millis < waitMillis; millis += 500) {
+      assertThat(founded.run(take(key, 0, Take.NO_WAIT))).isInstanceOf(TooEarly.class);
+      assertThat(founded.run(register(founded.pid(A)))).isInstanceOf(TooEarly.class);
+      founded.pass(SECOND / 2);
+      assertThat(founded.renew(key)).isTrue();
+    }
+    assertThat(founded.run(take(key, 0, Take.NO_WAIT))).isInstanceOf(Granted.class);
+  }
+
+  @Test
+  void the_time_is_logged_each_second_only_while_a_lease_runs() {
+    assertThat(rig.state.dueNanos()).isEqualTo(Long.MAX_VALUE);
+    rig.open(2);
+    assertThat(rig.state.dueNanos()).isEqualTo(SECOND);
+    rig.pass(2 * SECOND - 1);
+    assertThat(rig.state.dueNanos()).isEqualTo(2 * SECOND);
+  }
+
+  @Test
+  @Tag("slow")
+  void the_names_of_a_lease_are_limited_and_fill_several_chunks() {
+    LeaseKey key = rig.open(10);
+    for (int i = 0; i < RegistryState.LEASE_NAMES_MAX; i++) {
+      rig.run(new Take(key, new ProcessName("n" + i), Map.of(), 0, false, Take.NO_WAIT, 0));
+    }
+    rig.restartTwin();
+
+    assertThat(rig.run(take(key, 0, Take.NO_WAIT))).isInstanceOf(Full.class);
+    assertThat(rig.state.snapshot())
+        .hasSizeGreaterThan(1)
+        .allMatch(it -> it.size() < ReplicatedLog.ITEM_BYTES_MAX);
+  }
+
+  @Test
+  void only_recent_ends_and_releases_are_kept() {
+    var clocks = new LeaseClocks();
+    for (int i = 0; i <= LeaseClocks.RELEASES_MAX; i++) {
+      clocks.release(new LeaseKey(i, i), NAME);
+      clocks.end(LeaseClocks.forgottenEnd(new LeaseKey(i, i)));
+    }
+
+    assertThat(Iterators.size(clocks.items()))
+        .isEqualTo(LeaseClocks.ENDS_MAX + LeaseClocks.RELEASES_MAX);
+  }
+}

@@ -1,0 +1,105 @@
+package io.roster.node.logged.internal.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.node.common.internal.ProtocolLimits;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.logged.internal.format.RegistryCommand;
+import io.roster.node.logged.internal.format.RegistryCommand.BeginTenure;
+import io.roster.node.logged.internal.format.RegistryCommand.OpenLease;
+import io.roster.node.logged.internal.format.RegistryCommand.RenewLeases;
+import io.roster.node.logged.internal.format.RegistryDecision;
+import io.roster.node.logged.internal.format.RegistryDecision.Done;
+import io.roster.node.logged.internal.format.RegistryDecision.Renewed;
+import io.roster.node.logged.internal.format.RegistryFormat;
+import io.roster.node.names.internal.table.ClaimTable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+
+/** A state with a view, and a twin that starts from a snapshot and must give the same bytes. */
+final class StateRig {
+
+  static final NodeId A = new NodeId(new NodeName("a"), 1);
+  static final NodeId B = new NodeId(new NodeName("b"), 2);
+  static final long SECOND = 1_000_000_000L;
+
+  final RegistryState state;
+  final ClaimTable table = new ClaimTable(1, ProtocolLimits.USUAL);
+  final RegistryData view = new RegistryData(table, new RegistryData.Observer() {});
+  long nowNanos;
+  private RegistryState twin = new RegistryState(Optional.empty());
+  private long serial = 1_000;
+
+  StateRig(Optional<Duration> longestLease) {
+    state = new RegistryState(longestLease);
+    found(false);
+    run(A, new BeginTenure(0));
+    run(B, new BeginTenure(0));
+  }
+
+  void found(boolean isAgain) {
+    state.founded(isAgain);
+    restartTwin();
+  }
+
+  void restartTwin() {
+    twin = new RegistryState(Optional.empty());
+    twin.restore(state.snapshot());
+    assertThat(twin.snapshot()).isEqualTo(state.snapshot());
+  }
+
+  RegistryDecision run(RegistryCommand command) {
+    return run(A, command);
+  }
+
+  RegistryDecision run(NodeId proposer, RegistryCommand command) {
+    ByteString bytes = RegistryFormat.COMMANDS.encode(command);
+    return RegistryFormat.DECISIONS.decode(
+        onBoth((it, changes) -> it.apply(proposer, bytes, changes)));
+  }
+
+  void pass(long nanos) {
+    nowNanos += nanos;
+    onBoth(
+        (it, changes) -> {
+          it.advance(nowNanos, changes);
+          return it.dueNanos();
+        });
+  }
+
+  private <T> T onBoth(BiFunction<RegistryState, Consumer<ByteString>, T> step) {
+    var changes = new ArrayList<ByteString>();
+    var ofTwin = new ArrayList<ByteString>();
+    T result = step.apply(state, changes::add);
+    assertThat(step.apply(twin, ofTwin::add)).isEqualTo(result);
+    assertThat(ofTwin).isEqualTo(changes);
+    changes.forEach(it -> view.apply(RegistryFormat.CHANGES.decode(it)));
+    return result;
+  }
+
+  Pid pid(NodeId node) {
+    return new Pid(node, ++serial);
+  }
+
+  LeaseKey open(int seconds) {
+    Pid pid = pid(A);
+    var key = new LeaseKey(serial, serial);
+    assertThat(run(new OpenLease(key, seconds * SECOND, LeaseOrigin.UNKNOWN, pid)))
+        .isEqualTo(new Done());
+    return key;
+  }
+
+  boolean renew(LeaseKey key) {
+    return run(new RenewLeases(List.of(key))).equals(new Renewed(Map.of()));
+  }
+}
