@@ -36,6 +36,7 @@ import io.roster.node.internal.NodeParts;
 import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopStack;
+import io.roster.node.log.internal.file.DiskFolder;
 import io.roster.node.names.ForwardingNameStore;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -98,7 +99,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             store,
             modules.provided(),
             InstantSource.system(),
-            new FleetStorage(database, arbiter.partitions(), this::storeThread, upgrade));
+            new FleetStorage(database, arbiter.partitions(), this::storeThread, upgrade),
+            options.dataDirectory().map(it -> new DiskFolder(it.resolve("log-" + options.name()))));
     var services = NodeServices.start(ports, modules, options, stops);
 
     // clients

@@ -8,6 +8,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.junit.TestNode.State;
+import io.roster.junit.internal.SimFolder;
 import io.roster.net.client.RosterClient;
 import io.roster.net.internal.module.ModuleSetup;
 import io.roster.net.internal.tracing.Tracings;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +93,7 @@ public final class TestCluster implements AutoCloseable {
   private final Map<TestNode, NodeFleet> fleets = new ConcurrentHashMap<>();
   private final List<OwnSession> sessions = new ArrayList<>();
   private final Set<NodeName> usedNames = new HashSet<>();
+  final Map<NodeName, SimFolder> disks = new HashMap<>();
   private long incarnations;
   private volatile boolean isClosed;
 
@@ -274,7 +277,8 @@ public final class TestCluster implements AutoCloseable {
     var node =
         new TestNode(options, ++incarnations, loop, topology, Tracings.detect(setup.provided()));
     try {
-      NodeServices services = node.start(setup, topology, clock, store.open());
+      NodeServices services =
+          node.start(setup, topology, clock, store.open(), diskOf(options.name()));
       var handle =
           RosterNode.withoutPorts(
               options, services, () -> drainAndLeave(node, services), () -> crash(node));
@@ -286,6 +290,11 @@ public final class TestCluster implements AutoCloseable {
     } catch (Exception e) {
       throw cannotStart(node, e);
     }
+  }
+
+  /** It outlasts its node, but not {@link #restartAll()}. */
+  private SimFolder diskOf(NodeName node) {
+    return disks.computeIfAbsent(node, _ -> new SimFolder());
   }
 
   private RosterNode startModules(TestNode node) {
@@ -335,6 +344,10 @@ public final class TestCluster implements AutoCloseable {
    * all acknowledged work is kept. Without one, all workers are lost.
    */
   public synchronized void restartAll() {
+    restartAll(disks::clear);
+  }
+
+  synchronized void restartAll(Runnable whileDown) {
     awaitIdle();
     List<TestNode> all = topology.nodes();
     StopThread.run(
@@ -343,6 +356,7 @@ public final class TestCluster implements AutoCloseable {
           all.forEach(node -> node.inbox.close());
           all.forEach(node -> remove(node, State.KILLED));
         });
+    whileDown.run();
     startNodes(all.stream().map(node -> node.options).toList());
     runProtocols();
   }
@@ -383,6 +397,7 @@ public final class TestCluster implements AutoCloseable {
     LockHolders.of(node.system).close();
     topology.remove(node, state);
     node.stop();
+    diskOf(node.name()).kill();
   }
 
   /**

@@ -19,6 +19,7 @@ import io.roster.node.fleet.internal.store.Database;
 import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopStack;
+import io.roster.node.log.internal.file.LogFolder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -88,7 +89,11 @@ final class TestNode {
   }
 
   NodeServices start(
-      ModuleSetup modules, Topology topology, TestClock clock, Optional<Database> database) {
+      ModuleSetup modules,
+      Topology topology,
+      TestClock clock,
+      Optional<Database> database,
+      LogFolder disk) {
     database.ifPresent(opened -> stops.push("store", opened));
     Map<Class<?>, Object> provided =
         Map.copyOf(Maps.transformValues(modules.provided(), clock::replaceSystemClock));
@@ -102,7 +107,8 @@ final class TestNode {
             stores,
             provided,
             clock,
-            new FleetStorage(database, stores, _ -> inbox, Optional.empty()));
+            new FleetStorage(database, stores, _ -> inbox, Optional.empty()),
+            Optional.of(disk));
     var services = NodeServices.start(ports, modules, options, stops);
     var clients = services.acceptClients(clientPort, options.clientOwns(), inbox);
     services.fleet().admin().standingWatch().whileOutside(_ -> clients.sendAway(List.of()));

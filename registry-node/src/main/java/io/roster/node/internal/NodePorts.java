@@ -5,9 +5,11 @@ import io.roster.net.membership.Membership;
 import io.roster.net.nodes.Nodes;
 import io.roster.net.transport.Transport;
 import io.roster.node.fleet.internal.FleetStorage;
+import io.roster.node.log.internal.file.LogFolder;
 import io.roster.node.names.internal.NameStore;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What the {@link NodeServices} run on: sockets and Hazelcast in production, memory in a test.
@@ -16,6 +18,7 @@ import java.util.Map;
  *     names are free by then
  * @param provided the objects that modules provide for workers
  * @param clock that of durable timers
+ * @param logFolder where a voter may keep its log
  */
 public record NodePorts(
     ProcessSystem system,
@@ -26,4 +29,5 @@ public record NodePorts(
     NameStore names,
     Map<Class<?>, Object> provided,
     InstantSource clock,
-    FleetStorage storage) {}
+    FleetStorage storage,
+    Optional<LogFolder> logFolder) {}

@@ -42,9 +42,12 @@ import io.roster.node.names.internal.NamesMessage.TransferRequest;
 import io.roster.node.names.internal.NamesMessage.UnregisterAnswer;
 import io.roster.node.names.internal.NamesMessage.UnregisterRequest;
 import io.roster.node.names.internal.NamesMessage.UpdateRequest;
+import io.roster.node.names.internal.StoreAnswer;
+import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.conflict.LockOwners;
+import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.names.internal.gate.NameGate;
 import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.internal.start.StartGate;
@@ -64,6 +67,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -78,6 +82,7 @@ import org.slf4j.Logger;
 final class NamesPart {
   private static final Logger LOG = Loggers.of(NamesPart.class);
   private static final Duration MOVE_DELAY = Duration.ofMillis(500);
+  private static final Duration CATCH_UP = Duration.ofSeconds(1);
   private static final Duration FIRST_SNAPSHOT_WAIT = Duration.ofSeconds(3);
 
   /** The first link protocol whose nodes report a change of metadata to their watchers. */
@@ -113,6 +118,10 @@ final class NamesPart {
   private final StartGate gate;
   private final Optional<QuorumPart> quorum;
   private final Host<NamesInput, NamesEffect> host;
+
+  /** If present, it gets the inputs instead of the host. */
+  private final Optional<NameEngine> engine;
+
   private final HybridClock clock = HybridClock.system();
   private final ExitHook exitHook = this::processExited;
   private final AtomicInteger leaseRegistrations = new AtomicInteger();
@@ -164,12 +173,20 @@ final class NamesPart {
     table.followLocks(LockOwners.of(system), options.loserGrace());
     tenure = Tenure.of(system);
     gate = StartGate.of(system);
+    engine =
+        NameEngine.Choice.of(system)
+            .create()
+            .apply(new NameEngine.Ports(part, replica, this::perform));
     searchPart = Part.start(system, "lookups");
     search =
         new OwnerSearch(
             self,
             new OwnerSearch.Ports(
-                replica::claim, store::submit, membership, tenure.voters(), this::sendIfUp),
+                replica::claim,
+                this::find,
+                membership,
+                engine.isPresent() ? Set.of() : tenure.voters(),
+                this::sendIfUp),
             searchPart);
     var machine =
         tenure.isEnabled() ? new NameGate(self, tenure.voters(), table, part.nowNanos()) : table;
@@ -181,7 +198,7 @@ final class NamesPart {
                     system,
                     transport,
                     tenure,
-                    it -> host.send(new NamesInput.ForGate(it)),
+                    it -> queue(new NamesInput.ForGate(it)),
                     table::localOwners))
             : Optional.empty();
   }
@@ -192,20 +209,20 @@ final class NamesPart {
         .onSilent(
             nodes -> {
               if (quorum.isPresent()) {
-                host.send(
-                    new NamesInput.ForGate(new GateInput.SetAside(nodes.contains(self.name()))));
+                queue(new NamesInput.ForGate(new GateInput.SetAside(nodes.contains(self.name()))));
               }
               lines.send(new LineInput.Aside(nodes));
             });
-    Consumer<NodeId> linkUp = peer -> host.send(new NamesInput.LinkUp(peer));
-    transport.onFrames(
-        Feature.NAMES, quorum.map(it -> it.start(this::receive)).orElse(this::receive));
+    Consumer<NodeId> linkUp = peer -> queue(new NamesInput.LinkUp(peer));
+    Transport.FrameListener frames =
+        quorum.map(it -> it.start(this::receive)).orElse(this::receive);
+    transport.onFrames(Feature.NAMES, engine.map(it -> it.start(frames)).orElse(frames));
     transport.onLinks(
-        Transport.LinkListener.of(linkUp, peer -> host.send(new NamesInput.LinkDown(peer))));
+        Transport.LinkListener.of(linkUp, peer -> queue(new NamesInput.LinkDown(peer))));
     transport.peers().forEach(linkUp);
     membership.subscribe(this::memberEvent);
     replica.workers.onEvents(() -> part.execute(() -> replica.workers.takeEvents(this::onWorker)));
-    store.onRepair(affected -> host.send(new NamesInput.StoreRepaired(affected)));
+    store.onRepair(affected -> queue(new NamesInput.StoreRepaired(affected)));
     long startNanos = part.nowNanos();
     store.yieldWhile(() -> part.nowNanos() - busyUntilNanos < 0 || expectsSnapshot(startNanos));
     system.whenExited(Part.supervisor(system), _ -> close());
@@ -291,7 +308,7 @@ final class NamesPart {
         () -> {
           // Checks again, because the table may have handled the exit meanwhile.
           if (system.onExit(pid, exitHook)) {
-            host.handle(input);
+            handle(input);
           } else {
             registrations.complete(call.id(), new Registration.NotAlive(name, pid));
           }
@@ -340,7 +357,7 @@ final class NamesPart {
     ProcessRuntime.of(system).onEffect();
     var call = removals.add(pid.node(), false);
     if (pid.node().equals(self)) {
-      host.send(new NamesInput.Unregister(call.id(), name, pid));
+      queue(new NamesInput.Unregister(call.id(), name, pid));
     } else if (sendIfUp(pid.node(), new UnregisterRequest(call.id(), name, pid)).isPresent()) {
       removals.abandon(call.id());
     } else {
@@ -368,7 +385,7 @@ final class NamesPart {
         () -> {
           try {
             releaseMany(pid);
-            host.handle(new NamesInput.Exited(pid));
+            handle(new NamesInput.Exited(pid));
           } finally {
             replica.table.unhide(pid);
           }
@@ -379,15 +396,47 @@ final class NamesPart {
   private void releaseMany(Pid pid) {
     NameSet names = table.namesOf(pid);
     if (names.size() > RELEASES_AT_ONCE_MAX) {
-      names.stream().forEach(name -> host.handle(new NamesInput.Unregister(0, name, pid)));
+      names.stream().forEach(name -> handle(new NamesInput.Unregister(0, name, pid)));
     }
+  }
+
+  private void queue(NamesInput input) {
+    part.execute(() -> handle(input));
+  }
+
+  private void handle(NamesInput input) {
+    if (engine.isPresent()) {
+      engine.get().handle(input);
+    } else {
+      host.handle(input);
+    }
+  }
+
+  /** A search reads the table again, which has every name once the engine has caught up. */
+  private void find(StoreOperation find, Consumer<StoreAnswer> done) {
+    engine.ifPresentOrElse(
+        it ->
+            it.catchUp(
+                CATCH_UP,
+                isCurrent ->
+                    done.accept(
+                        isCurrent
+                            ? new StoreAnswer.Released()
+                            : new StoreAnswer.Unavailable("the voters"))),
+        () -> store.submit(find, done));
+  }
+
+  /** Replies queue behind the change that they report. */
+  private void afterChange(Runnable reply) {
+    engine.ifPresentOrElse(
+        it -> it.catchUp(options.registerTimeout(), _ -> reply.run()), () -> part.execute(reply));
   }
 
   private void handleThen(NamesInput input, Runnable next) {
     part.execute(
         () -> {
           try {
-            host.handle(input);
+            handle(input);
           } finally {
             next.run();
           }
@@ -408,10 +457,10 @@ final class NamesPart {
       return;
     }
     if (event instanceof MemberEvent.Up) {
-      host.send(new NamesInput.MemberUp(node));
+      queue(new NamesInput.MemberUp(node));
     } else if (event instanceof MemberEvent.Down) {
       // Queued before lookups change, so a caller that finds a name free can register it.
-      host.send(new NamesInput.MemberDown(node));
+      queue(new NamesInput.MemberDown(node));
       replica.table.hide(node);
       part.execute(() -> replica.table.unhide(node));
       // On the names thread, because dependent stages must not delay gossip.
@@ -448,17 +497,16 @@ final class NamesPart {
       case UnregisterRequest(long id, var name, var pid) ->
           serve(from, pid, () -> unregister(name, pid), held -> new UnregisterAnswer(id, held));
       case NamesMessage.Waiters news -> lines.send(new LineInput.Received(from, news));
-      // Replies queue behind the change that they report.
       case TransferAnswer(long id, var result) ->
-          part.execute(() -> registrations.complete(id, result));
+          afterChange(() -> registrations.complete(id, result));
       case UnregisterAnswer(long id, boolean held) ->
-          part.execute(() -> removals.complete(id, held));
+          afterChange(() -> removals.complete(id, held));
       default -> {
         if (!search.handleRollCall(from, message) && frameSlots.tryAcquire()) {
           part.execute(
               () -> {
                 frameSlots.release();
-                host.handle(new NamesInput.Received(from, message));
+                handle(new NamesInput.Received(from, message));
                 if (message instanceof NamesMessage.Verified reply) {
                   search.onVerified(reply);
                 }
@@ -518,7 +566,7 @@ final class NamesPart {
         now.ifPresent(claim -> clock.observe(claim.since()));
         now.ifPresent(_ -> search.onClaim(name));
         if (lines.ownerChanged(name)) {
-          host.handle(new NamesInput.Flush()); // the next in line must not wait for a batch
+          handle(new NamesInput.Flush()); // the next in line must not wait for a batch
         }
         watches.changed(name, before.map(Claim::owner), now.map(Claim::owner));
         if (before.isPresent() && now.isPresent()) {
@@ -527,7 +575,7 @@ final class NamesPart {
       }
       case NamesEffect.Displaced(Claim claim) -> onDisplaced.accept(claim);
       case NamesEffect.Submit(long ticket, var operation) ->
-          store.submit(operation, answer -> host.send(new NamesInput.Stored(ticket, answer)));
+          store.submit(operation, answer -> queue(new NamesInput.Stored(ticket, answer)));
       case NamesEffect.Scan() -> store.scan(this::onScanned);
       case NamesEffect.Reply(long id, var result) -> {
         // A lease adds its own frames. Other callers should not overtake their change.
@@ -595,6 +643,11 @@ final class NamesPart {
     }
 
     @Override
+    public Optional<NameEngine> engine() {
+      return engine;
+    }
+
+    @Override
     public Replica replica() {
       return replica;
     }
@@ -623,7 +676,7 @@ final class NamesPart {
 
     @Override
     public void send(NamesInput input) {
-      host.send(input);
+      queue(input);
     }
 
     @Override
@@ -631,7 +684,7 @@ final class NamesPart {
       part.execute(
           () -> {
             if (table.hasUnsent()) {
-              host.handle(new NamesInput.Flush());
+              handle(new NamesInput.Flush());
             }
           });
     }

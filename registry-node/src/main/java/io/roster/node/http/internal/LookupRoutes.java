@@ -49,7 +49,12 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
     return List.of(
         new HttpRoute(
             HandlerType.GET, "/v1/names", find, List.of("prefix", "after", "limit"), this::list),
-        new HttpRoute(HandlerType.GET, "/v1/names/{name}", find, List.of(), this::find),
+        new HttpRoute(
+            HandlerType.GET,
+            "/v1/names/{name}",
+            find,
+            directory.hasCurrentNames() ? List.of("consistent") : List.of(),
+            this::find),
         new HttpRoute(HandlerType.GET, "/v1/groups/{group}", find, List.of(), this::group),
         new HttpRoute(HandlerType.GET, WATCH, List.of(Verb.WATCH), List.of("prefix"), this::watch));
   }
@@ -70,10 +75,13 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
 
   private void find(PortRequest request) throws IOException {
     String name = request.allowed(request.segment("name")).value();
+    String consistent = request.query("consistent", "false");
+    if (!consistent.equals("true") && !consistent.equals("false")) {
+      throw Code.BAD_REQUEST.expected("true or false as consistent", consistent);
+    }
     request.respond(
         200,
-        directory
-            .name(name)
+        (consistent.equals("true") ? directory.currentName(name) : directory.name(name))
             .map(Name::of)
             .orElseThrow(() -> Code.NO_SUCH_NAME.because("no such name: " + name)));
   }

@@ -91,6 +91,9 @@ final class LeasePart {
   /** Confined to the part. */
   private final ClientLeases machine;
 
+  /** If present, it gets the inputs instead of the machine, on the part of the names. */
+  private final Optional<LeaseEngine> engine;
+
   /** Whether frames wait for {@link #flush}. Confined to the part. */
   private boolean isFlushDue;
 
@@ -107,11 +110,15 @@ final class LeasePart {
     table = ports.table();
     quorum = ports.quorum();
     budget = NameBudget.of(system);
-    part = table.part().startBeside("leases");
-    machine =
-        new ClientLeases(
-            system.node(), quorum.voters(), new Resources(ports.longestLease()), part.nowNanos());
     directory = new LeaseDirectory(system.node(), budget::countLeases);
+    var resources = new Resources(ports.longestLease());
+    engine =
+        LeaseEngine.Choice.of(system)
+            .create()
+            .apply(new LeaseEngine.Ports(resources, directory, this::perform));
+    part = engine.isPresent() ? table.part() : table.part().startBeside("leases");
+    machine = new ClientLeases(system.node(), quorum.voters(), resources, part.nowNanos());
+
     machine.observe(directory);
     host = new Host<>(machine, part, this::perform);
   }
@@ -121,17 +128,17 @@ final class LeasePart {
     transport.onFrames(Feature.CLIENT, this::receive);
     transport.onLinks(
         Transport.LinkListener.of(
-            peer -> host.send(new ClientLeaseInput.LinkUp(peer, transport.protocol(peer.name()))),
-            peer -> host.send(new ClientLeaseInput.LinkDown(peer))));
+            peer -> queue(new ClientLeaseInput.LinkUp(peer, transport.protocol(peer.name()))),
+            peer -> queue(new ClientLeaseInput.LinkDown(peer))));
     lines.onTurnOfLease(this::onTurn);
     membership.subscribe(this::memberEvent);
     SickNodes sick = SickNodes.of(system);
-    sick.onChange(() -> host.send(new ClientLeaseInput.Aside(sick.aside())));
-    quorum.onRenewal(untilNanos -> host.send(new ClientLeaseInput.Quorum(untilNanos)));
+    sick.onChange(() -> queue(new ClientLeaseInput.Aside(sick.aside())));
+    quorum.onRenewal(untilNanos -> queue(new ClientLeaseInput.Quorum(untilNanos)));
     table.onDisplaced(
         claim -> {
           if (processes.contains(claim.owner()) && !isStopping) {
-            host.send(new ClientLeaseInput.Displaced(claim));
+            queue(new ClientLeaseInput.Displaced(claim));
           }
         });
     system.whenExited(Part.supervisor(system), _ -> close());
@@ -143,10 +150,10 @@ final class LeasePart {
       part.execute(
           () -> {
             pending.complete(ticket, SKIPPED);
-            host.handle(new ClientLeaseInput.Cancel(ticket));
+            handle(new ClientLeaseInput.Cancel(ticket));
           });
     } else {
-      host.send(new ClientLeaseInput.Turn(ticket));
+      queue(new ClientLeaseInput.Turn(ticket));
     }
   }
 
@@ -154,7 +161,7 @@ final class LeasePart {
     NodeId node = event.member().id();
     if (!node.equals(system.node())
         && (event instanceof MemberEvent.Up || event instanceof MemberEvent.Down)) {
-      host.send(new ClientLeaseInput.Member(node, event instanceof MemberEvent.Up));
+      queue(new ClientLeaseInput.Member(node, event instanceof MemberEvent.Up));
     }
   }
 
@@ -169,7 +176,9 @@ final class LeasePart {
   }
 
   CompletableFuture<Map<LeaseKey, List<ProcessName>>> namesOf(List<LeaseKey> keys) {
-    return CompletableFuture.supplyAsync(() -> Maps.toMap(keys, machine::namesOf), part);
+    return CompletableFuture.supplyAsync(
+        () -> Maps.toMap(keys, engine.isPresent() ? engine.get()::namesOf : machine::namesOf),
+        part);
   }
 
   /** {@code onPart} must run its task on {@link #part}. */
@@ -201,7 +210,7 @@ final class LeasePart {
         result.whenComplete(
             (_, cancelled) -> {
               if (cancelled != null) {
-                host.send(new ClientLeaseInput.Cancel(call.id()));
+                queue(new ClientLeaseInput.Cancel(call.id()));
               }
             });
     return result;
@@ -215,7 +224,7 @@ final class LeasePart {
       LongFunction<ClientLeaseInput> input, Executor onPart) {
     var call = pending.add(system.node(), STOPPING);
     ClientLeaseInput request = input.apply(call.id());
-    onPart.execute(() -> host.handle(request));
+    onPart.execute(() -> handle(request));
     if (isClosed) {
       pending.abandon(call.id());
     }
@@ -223,7 +232,7 @@ final class LeasePart {
   }
 
   void endWaits() {
-    host.send(new ClientLeaseInput.EndWaits());
+    queue(new ClientLeaseInput.EndWaits());
   }
 
   /** Blocks for at most {@code timeout}. The leases that have not moved by then fail over. */
@@ -237,7 +246,7 @@ final class LeasePart {
                         || !it.metadata().arbiterReady())
             .map(Member::id)
             .collect(Collectors.toUnmodifiableSet());
-    host.send(new ClientLeaseInput.Leave(unfit));
+    queue(new ClientLeaseInput.Leave(unfit));
     if (!isClosed && !Uninterruptibles.awaitUninterruptibly(left, timeout)) {
       LOG.warn("{}: the leases of clients did not all move within {}", system.node(), timeout);
     }
@@ -248,14 +257,28 @@ final class LeasePart {
   void close() {
     isStopping = true;
     isClosed = true;
-    part.close();
+    if (engine.isEmpty()) {
+      part.close();
+    }
     left.countDown();
     pending.abandonAll();
   }
 
+  private void queue(ClientLeaseInput input) {
+    part.execute(() -> handle(input));
+  }
+
+  private void handle(ClientLeaseInput input) {
+    if (engine.isPresent()) {
+      engine.get().handle(input);
+    } else {
+      host.handle(input);
+    }
+  }
+
   private void receive(NodeId from, Frame frame) {
     try {
-      host.send(LeaseCodec.decode(from, frame.payload()));
+      queue(LeaseCodec.decode(from, frame.payload()));
     } catch (WireException e) {
       LOG.warn("node {}: {}", from, e.getMessage());
     }
@@ -283,8 +306,7 @@ final class LeasePart {
               process,
               metadata,
               mode,
-              (result, holder) ->
-                  host.send(new ClientLeaseInput.Registered(ticket, result, holder)));
+              (result, holder) -> queue(new ClientLeaseInput.Registered(ticket, result, holder)));
       case ClientLeaseEffect.Stop(Pid process, ExitReason reason) ->
           SignalGateway.of(system).terminate(process, reason);
       case ClientLeaseEffect.ToLines(LineInput input) -> lines.send(input);
@@ -343,7 +365,7 @@ final class LeasePart {
           reason -> {
             processes.remove(process);
             if (!isStopping) {
-              host.send(new ClientLeaseInput.Exited(process, reason));
+              queue(new ClientLeaseInput.Exited(process, reason));
             }
           });
       return Optional.of(process);

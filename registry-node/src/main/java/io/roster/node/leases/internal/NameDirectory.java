@@ -15,6 +15,7 @@ import io.roster.core.internal.budget.ByteBudget;
 import io.roster.core.server.CallFailure;
 import io.roster.core.server.CallResult;
 import io.roster.core.time.Ticker;
+import io.roster.net.internal.Waits;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.Membership;
 import io.roster.net.wire.RegistryReply;
@@ -26,6 +27,7 @@ import io.roster.node.names.GlobalNames;
 import io.roster.node.names.NameEvent;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.UpdateListener;
+import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.internal.table.NameSpan;
 import io.roster.node.names.internal.table.Replica;
@@ -69,6 +71,9 @@ public final class NameDirectory {
   /** For a lookup whose caller has stated no timeout. */
   private static final Duration LOOKUP_BUDGET = Duration.ofSeconds(5);
 
+  /** Outlasts an election. */
+  private static final Duration CURRENT_WAIT = Duration.ofSeconds(3);
+
   /** Runs a task when the current change of a name has reached all its watches. */
   final Executor afterChange;
 
@@ -83,6 +88,7 @@ public final class NameDirectory {
   private final Certainty certainty;
   private final Replica replica;
   private final OwnerSearch search;
+  private final Optional<NameEngine> engine;
   private final boolean needsQuorum;
   private final AtomicLong startedWatches = new AtomicLong();
   private final Map<NameFeed, Subscribed> feeds = new ConcurrentHashMap<>();
@@ -107,6 +113,7 @@ public final class NameDirectory {
     membership = ports.membership();
     names = ports.names();
     groups = ports.groups();
+    engine = ports.table().engine();
     replica = ports.table().replica();
     search = OwnerSearch.of(ports.system());
     needsQuorum = ports.quorum().isEnabled();
@@ -132,6 +139,33 @@ public final class NameDirectory {
     return found
         .claim()
         .or(() -> certainty.read(() -> names.claim(checked), doubtOf(checked, found, startNanos)))
+        .map(NameFeed::entry);
+  }
+
+  public boolean hasCurrentNames() {
+    return engine.isPresent();
+  }
+
+  /** Like {@link #name}, but sees every change that was confirmed before this call. Blocks. */
+  public Optional<RegistryReply.Entry> currentName(String name) {
+    ProcessName checked = RegistryInput.name(name);
+    if (!certainty.hasQuorum()) {
+      throw new CannotKnowException(Certainty.NO_QUORUM);
+    }
+    var caughtUp = new CompletableFuture<Boolean>();
+    engine
+        .orElseThrow(() -> new IllegalArgumentException("a consistent lookup needs voters"))
+        .catchUp(CURRENT_WAIT, caughtUp::complete);
+    if (!Waits.await(caughtUp, CURRENT_WAIT, false)) {
+      throw new CannotKnowException(
+          new Failed(Problem.UNAVAILABLE, "the voters have not replied in time"));
+    }
+    return names
+        .claim(checked)
+        .or(
+            () ->
+                certainty.read(
+                    () -> names.claim(checked), () -> certainty.doubts(NameSpan.of(name))))
         .map(NameFeed::entry);
   }
 

@@ -6,6 +6,7 @@ import io.roster.core.machine.Part;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.names.internal.table.Replica;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,9 @@ public interface LeasedNames {
 
   /** Sets the listener for {@link NamesEffect.Displaced}. It runs on the names thread. */
   void onDisplaced(Consumer<Claim> listener);
+
+  /** Empty unless a log decides the names. */
+  Optional<NameEngine> engine();
 
   Replica replica();
 

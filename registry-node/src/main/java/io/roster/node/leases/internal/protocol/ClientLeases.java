@@ -7,6 +7,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.core.machine.Machine;
 import io.roster.core.signal.ExitReason;
+import io.roster.core.time.Timers;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Elsewhere;
 import io.roster.net.wire.RegistryRequest.Acquire;
@@ -44,6 +45,7 @@ import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.recovery.VoterRecovery;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -110,7 +112,14 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     calls = new LeaseCalls(peers, effects::add);
     router = new LeaseRouter(peers, agenda, records, replication, rounds, hosted, calls);
     orphans = new LeaseOrphans(peers, agenda, records, hosted, rounds);
-    waits = new NameWaits(peers, agenda, records, router, resources.lines(), effects::add);
+    waits =
+        new NameWaits(
+            self,
+            agenda::now,
+            this::after,
+            key -> new WaitRoute(key, peers, records, router),
+            resources.lines(),
+            effects::add);
     moves = new LeaseMoves(peers, agenda, hosted, calls, effects::add);
     records.listen(new RecordListener());
   }
@@ -163,6 +172,14 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       wake = Math.min(wake, channel.wakeNanos(agenda.now()));
     }
     return hosted.isEmpty() ? wake : Math.min(wake, pulseNanos);
+  }
+
+  private Timers.Scheduled after(Duration delay, Runnable task) {
+    Agenda.Timer timer = agenda.after(delay.toNanos(), task);
+    return () -> {
+      timer.cancel();
+      return true;
+    };
   }
 
   private void advance(long nowNanos) {

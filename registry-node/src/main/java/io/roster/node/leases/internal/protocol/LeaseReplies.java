@@ -12,12 +12,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The replies that several parts of the protocol give. */
-final class LeaseReplies {
+public final class LeaseReplies {
   /** The receiver cannot serve the lease now. The entry node tries again. */
   static final RegistryReply NOT_HERE = new Elsewhere(Optional.empty());
 
-  static final RegistryReply DONE = new Done();
-  static final Failed NO_QUORUM = unavailable(NameGate.NO_QUORUM);
+  public static final RegistryReply DONE = new Done();
+  public static final Failed NO_QUORUM = unavailable(NameGate.NO_QUORUM);
   static final Failed LEAVING = unavailable("the node is leaving");
   static final Failed UNCONFIRMED = unavailable("the other nodes have not confirmed it in time");
   static final Failed CANCELLED = unavailable(ReleasedTexts.CANCELLED);
@@ -29,19 +29,19 @@ final class LeaseReplies {
     return outcome -> reply.accept(outcome == Outcome.FAILED ? ifFailed : ifConfirmed);
   }
 
-  static Failed unavailable(String why) {
+  public static Failed unavailable(String why) {
     return new Failed(Problem.UNAVAILABLE, why);
   }
 
-  static Failed ended(String reason) {
+  public static Failed ended(String reason) {
     return new Failed(Problem.ENDED, "the lease has ended: " + reason);
   }
 
-  static Failed limit(int count, String things) {
+  public static Failed limit(int count, String things) {
     return new Failed(Problem.FULL, "the limit of %d %s is reached".formatted(count, things));
   }
 
-  static Failed noRoom(String cause) {
+  public static Failed noRoom(String cause) {
     return new Failed(Problem.FULL, cause);
   }
 }

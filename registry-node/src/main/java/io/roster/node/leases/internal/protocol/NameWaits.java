@@ -3,8 +3,10 @@ package io.roster.node.leases.internal.protocol;
 import com.google.common.collect.ImmutableSetMultimap;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.pace.Agenda;
+import io.roster.core.time.Ticker;
+import io.roster.core.time.Timers;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Granted;
 import io.roster.net.wire.RegistryReply.Taken;
@@ -14,13 +16,16 @@ import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,12 +36,25 @@ import org.jspecify.annotations.Nullable;
  * node. Only the host can say that the lease lacks the name and that no earlier copy of the request
  * will get it.
  */
-final class NameWaits {
+public final class NameWaits {
 
-  private final LeasePeers peers;
-  private final Agenda agenda;
-  private final LeaseRecords records;
-  private final LeaseRouter router;
+  /** The way from one wait to what decides about its lease. */
+  public interface Route {
+    /** Fails if the lease has released the name since the first attempt. */
+    void attempt(Acquire request, BooleanSupplier isWanted, Consumer<RegistryReply> reply);
+
+    /** Whether this node knows without asking that the lease lives and lacks the name. */
+    boolean isKnownToLack(ProcessName name);
+
+    default boolean ignoresTurns() {
+      return false;
+    }
+  }
+
+  private final NodeId self;
+  private final Ticker clock;
+  private final Timers timers;
+  private final Function<LeaseKey, Route> routes;
   private final LineTable lines;
   private final Consumer<ClientLeaseEffect> effects;
   private final Map<Long, Wait> byTicket = new LinkedHashMap<>();
@@ -46,22 +64,22 @@ final class NameWaits {
 
   private boolean isLeaving;
 
-  NameWaits(
-      LeasePeers peers,
-      Agenda agenda,
-      LeaseRecords records,
-      LeaseRouter router,
+  public NameWaits(
+      NodeId self,
+      Ticker clock,
+      Timers timers,
+      Function<LeaseKey, Route> routes,
       LineTable lines,
       Consumer<ClientLeaseEffect> effects) {
-    this.peers = peers;
-    this.agenda = agenda;
-    this.records = records;
-    this.router = router;
+    this.self = self;
+    this.clock = clock;
+    this.timers = timers;
+    this.routes = routes;
     this.lines = lines;
     this.effects = effects;
   }
 
-  void start(long ticket, Acquire request) {
+  public void start(long ticket, Acquire request) {
     var wait = new Wait(ticket, request);
     byTicket.put(ticket, wait);
     if (!lines.isOpen(wait.name)) {
@@ -76,7 +94,7 @@ final class NameWaits {
     wait.attempt();
   }
 
-  void turn(long ticket) {
+  public void turn(long ticket) {
     Wait wait = byTicket.get(ticket);
     if (wait != null) {
       wait.takeTurn();
@@ -84,15 +102,15 @@ final class NameWaits {
   }
 
   /** The next attempt of the lease's waits fails, if the release came after their start. */
-  void released(LeaseKey key, ProcessName name) {
+  public void released(LeaseKey key, ProcessName name) {
     List.copyOf(waitsOf(key).get(name)).forEach(Wait::wake);
   }
 
-  void ended(LeaseKey key) {
+  public void ended(LeaseKey key) {
     List.copyOf(waitsOf(key).values()).forEach(Wait::wake);
   }
 
-  void cancel(long ticket) {
+  public void cancel(long ticket) {
     Wait wait = byTicket.get(ticket);
     if (wait != null) {
       wait.finish(LeaseReplies.CANCELLED);
@@ -101,13 +119,17 @@ final class NameWaits {
   }
 
   /** Ends the waits, so that their programs repeat them on another node. */
-  void leave() {
+  public void leave() {
     isLeaving = true;
     byTicket.values().forEach(Wait::wake);
   }
 
   private SetMultimap<ProcessName, Wait> waitsOf(LeaseKey key) {
     return byLease.getOrDefault(key, ImmutableSetMultimap.of());
+  }
+
+  private Timers.Scheduled after(long nanos, Runnable task) {
+    return timers.after(Duration.ofNanos(nanos), task);
   }
 
   private void toLines(LineInput input) {
@@ -120,9 +142,7 @@ final class NameWaits {
     private final long ticket;
     private final Acquire request;
     private final long deadlineNanos;
-
-    /** The version of the lease at the start of the wait. */
-    private long since = LeaseRouter.ALWAYS;
+    private final Route route;
 
     private RegistryReply lastReply = LeaseReplies.CANCELLED;
     private boolean isInLine;
@@ -131,14 +151,15 @@ final class NameWaits {
     private long attemptNanos;
 
     /** Null during an attempt. */
-    private Agenda.@Nullable Timer timer;
+    private Timers.@Nullable Scheduled timer;
 
     Wait(long ticket, Acquire request) {
       this.ticket = ticket;
       this.request = request;
       key = LeaseKey.of(request.lease());
       name = LeasedName.of(request);
-      deadlineNanos = agenda.now() + TimeUnit.MILLISECONDS.toNanos(request.waitMillis());
+      route = routes.apply(key);
+      deadlineNanos = clock.nowNanos() + TimeUnit.MILLISECONDS.toNanos(request.waitMillis());
     }
 
     boolean isOver() {
@@ -154,7 +175,7 @@ final class NameWaits {
 
     /** The leases of a silent host step out until it replies, or each would cost a second. */
     void takeTurn() {
-      if (timer == null && agenda.now() - attemptNanos >= LeaseTimes.SILENCE) {
+      if (timer == null && clock.nowNanos() - attemptNanos >= LeaseTimes.SILENCE) {
         isInLine = false;
         toLines(new LineInput.Quit(ticket, true));
       } else {
@@ -169,52 +190,39 @@ final class NameWaits {
         quit(false);
       } else if (timer != null) {
         timer.cancel();
-        timer = agenda.after(0, this::attempt);
+        timer = after(0, this::attempt);
       }
     }
 
     void attempt() {
       boolean isTurn = hasTurn;
       hasTurn = false;
-      attemptNanos = agenda.now();
+      attemptNanos = clock.nowNanos();
       timer = null;
       isWoken = false;
       if (isLeaving) {
         onReply(LeaseReplies.LEAVING, isTurn);
         return;
       }
-      if (since == LeaseRouter.ALWAYS) {
-        since = records.live(key).map(LeaseRecord::version).orElse(since);
-      }
-      // A host without records must get the request as its holder has sent it.
-      boolean mayTake =
-          isTurn
-              || (!peers.mode().hasFailover()
-                  && records.live(key).filter(it -> it.movedTo == null).isEmpty());
+      boolean mayTake = isTurn || route.ignoresTurns();
       Optional<RegistryReply> refusal =
-          mayTake
-              ? Optional.empty()
-              : lines.ownerIfBehind(name, peers.self, ticket).map(Taken::new);
-      router.route(
+          mayTake ? Optional.empty() : lines.ownerIfBehind(name, self, ticket).map(Taken::new);
+      route.attempt(
           refusal.isEmpty() ? request : outOfTurn(),
-          since,
           () -> !isOver(),
           reply -> onReply(reply instanceof Taken ? refusal.orElse(reply) : reply, isTurn));
     }
 
     /** All waits check at the same moment, so they share a wake-up and their frames. */
-    private Agenda.Timer nextCheck() {
-      long nanos = LeaseTimes.WAIT_CHECK - Math.floorMod(agenda.now(), LeaseTimes.WAIT_CHECK);
-      return agenda.after(Math.min(nanos, deadlineNanos - agenda.now()), this::check);
+    private Timers.Scheduled nextCheck() {
+      long nanos = LeaseTimes.WAIT_CHECK - Math.floorMod(clock.nowNanos(), LeaseTimes.WAIT_CHECK);
+      return after(Math.min(nanos, deadlineNanos - clock.nowNanos()), this::check);
     }
 
     private void check() {
-      var hosted = records.live(key).filter(it -> it.promised.node().equals(peers.self));
       boolean knowsReply =
-          peers.holdsQuorum()
-              && lines.ownerIfBehind(name, peers.self, ticket).isPresent()
-              && hosted.filter(it -> !it.names.containsKey(name)).isPresent();
-      if (knowsReply && agenda.now() < deadlineNanos) {
+          route.isKnownToLack(name) && lines.ownerIfBehind(name, self, ticket).isPresent();
+      if (knowsReply && clock.nowNanos() < deadlineNanos) {
         timer = nextCheck();
       } else {
         attempt();
@@ -235,17 +243,17 @@ final class NameWaits {
       if (isOver()) {
         return;
       }
-      long nanos = deadlineNanos - agenda.now();
+      long nanos = deadlineNanos - clock.nowNanos();
       if (reply instanceof Taken && nanos > 0) {
         lastReply = reply;
         join();
         if (wasTurn) {
           toLines(new LineInput.Missed(ticket));
         }
-        timer = isWoken ? agenda.after(0, this::attempt) : nextCheck();
+        timer = isWoken ? after(0, this::attempt) : nextCheck();
       } else if (reply instanceof Taken && request.waitMillis() == Acquire.SERIES_MILLIS) {
         finish(reply);
-        timer = agenda.after(LeaseTimes.SERIES_GAP, () -> quit(true));
+        timer = after(LeaseTimes.SERIES_GAP, () -> quit(true));
       } else {
         boolean isReleased = ReleasedTexts.isCancelled(reply);
         quit(!isReleased && !(reply instanceof Granted));

@@ -1,6 +1,7 @@
 package io.roster.node.logged.internal.format;
 
 import io.roster.core.identity.Pid;
+import java.util.List;
 import java.util.Map;
 
 /** The reply to a {@link RegistryCommand}. {@link RegistryFormat} has the rules for changing it. */
@@ -13,8 +14,8 @@ public sealed interface RegistryDecision {
   /** {@code releases} counts those of all leases so far. */
   record Taken(Pid owner, long releases) implements RegistryDecision {}
 
-  /** The reason for each lease that has ended, by its position in the command. */
-  record Renewed(Map<Integer, String> ended) implements RegistryDecision {}
+  /** The positions in the command of the leases that have ended, by their reason. */
+  record Renewed(Map<String, List<Integer>> ended) implements RegistryDecision {}
 
   /** The lease had ended before. */
   record Ended(String reason) implements RegistryDecision {}

@@ -58,6 +58,7 @@ import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.table.ClaimRow.Packed;
 import io.roster.node.names.internal.table.ClaimTable;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -75,6 +76,9 @@ import java.util.function.Function;
 public final class RegistryState implements LogState {
 
   static final int LEASE_NAMES_MAX = 10_000;
+
+  /** Keeps the reply to a batch of renewals within the log's limit. */
+  static final int REASONS_MAX = 5;
 
   private static final Duration DEFAULT_LEASE = Duration.ofSeconds(15);
 
@@ -253,10 +257,13 @@ public final class RegistryState implements LogState {
   }
 
   private RegistryDecision renew(List<LeaseKey> keys) {
-    var ended = new TreeMap<Integer, String>();
+    var ended = new TreeMap<String, List<Integer>>();
     for (int i = 0; i < keys.size(); i++) {
       if (ofLease(keys.get(i), this::renew) instanceof Ended(String reason)) {
-        ended.put(i, reason);
+        boolean fits = ended.size() < REASONS_MAX || ended.containsKey(reason);
+        ended
+            .computeIfAbsent(fits ? reason : ReleasedTexts.ORPHANED, _ -> new ArrayList<>())
+            .add(i);
       }
     }
     return new Renewed(ended);

@@ -87,7 +87,7 @@ class RegistryFormatFuzzTest {
           new Done(),
           new Granted(7),
           new Taken(PID, 7),
-          new Renewed(Map.of(7, "r")),
+          new Renewed(Map.of("r", List.of(7))),
           new Ended("r"),
           new Full("c"),
           new TooEarly("c"),

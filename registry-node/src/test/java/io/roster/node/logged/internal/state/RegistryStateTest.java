@@ -5,6 +5,7 @@ import static io.roster.node.logged.internal.state.StateRig.B;
 import static io.roster.node.logged.internal.state.StateRig.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -12,6 +13,7 @@ import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.log.internal.ReplicatedLog;
+import io.roster.node.logged.internal.format.RegistryCommand;
 import io.roster.node.logged.internal.format.RegistryCommand.BeginTenure;
 import io.roster.node.logged.internal.format.RegistryCommand.Drop;
 import io.roster.node.logged.internal.format.RegistryCommand.EndLease;
@@ -20,14 +22,17 @@ import io.roster.node.logged.internal.format.RegistryCommand.IfTaken;
 import io.roster.node.logged.internal.format.RegistryCommand.MoveLease;
 import io.roster.node.logged.internal.format.RegistryCommand.Register;
 import io.roster.node.logged.internal.format.RegistryCommand.Take;
+import io.roster.node.logged.internal.format.RegistryDecision;
 import io.roster.node.logged.internal.format.RegistryDecision.Full;
 import io.roster.node.logged.internal.format.RegistryDecision.Granted;
 import io.roster.node.logged.internal.format.RegistryDecision.Refused;
 import io.roster.node.logged.internal.format.RegistryDecision.Taken;
 import io.roster.node.logged.internal.format.RegistryDecision.TooEarly;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,6 +149,17 @@ class RegistryStateTest {
     assertThat(rig.state.snapshot())
         .hasSizeGreaterThan(1)
         .allMatch(it -> it.size() < ReplicatedLog.ITEM_BYTES_MAX);
+  }
+
+  @Test
+  void a_batch_of_renewals_reports_every_end_but_few_reasons() {
+    List<LeaseKey> keys = Stream.generate(() -> rig.open(10)).limit(20).toList();
+    keys.forEach(it -> rig.run(new EndLease(it, EndCause.LOST, it.shown(), Optional.empty())));
+
+    var reply = (RegistryDecision.Renewed) rig.run(new RegistryCommand.RenewLeases(keys));
+
+    assertThat(reply.ended()).hasSize(RegistryState.REASONS_MAX + 1);
+    assertThat(Iterables.concat(reply.ended().values())).hasSameSizeAs(keys);
   }
 
   @Test

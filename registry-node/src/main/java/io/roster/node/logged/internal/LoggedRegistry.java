@@ -1,0 +1,306 @@
+package io.roster.node.logged.internal;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.process.ProcessSystem;
+import io.roster.core.time.HybridClock;
+import io.roster.net.transport.Transport;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.health.internal.SickNodes;
+import io.roster.node.leases.internal.LeaseEngine;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.log.internal.LogOutcome;
+import io.roster.node.log.internal.LogStatus;
+import io.roster.node.log.internal.LogView;
+import io.roster.node.log.internal.file.LogFolder;
+import io.roster.node.log.internal.host.LogPart;
+import io.roster.node.logged.internal.format.RegistryChange;
+import io.roster.node.logged.internal.format.RegistryFormat;
+import io.roster.node.logged.internal.state.RegistryData;
+import io.roster.node.logged.internal.state.RegistryData.LiveLease;
+import io.roster.node.logged.internal.state.RegistryState;
+import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.NamesMessage;
+import io.roster.node.names.internal.budget.NameBudget;
+import io.roster.node.names.internal.engine.NameEngine;
+import io.roster.node.names.internal.table.ClaimRow.Packed;
+import io.roster.node.names.internal.table.ClaimTable;
+import io.roster.node.names.internal.table.Doubts;
+import io.roster.node.quorum.internal.protocol.GateEffect;
+import io.roster.node.quorum.internal.protocol.GateInput;
+import io.roster.node.quorum.internal.protocol.TenureInput;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The registry of one node on the voters' log: its view of the log, and the engines of its names
+ * and leases. {@code docs/contributors/internals/logged-registry.md} specifies it.
+ */
+public final class LoggedRegistry implements NameEngine {
+
+  /**
+   * For Roster's own tests, until this engine replaces the other. Each node reads it at its start.
+   */
+  public static final String SWITCH = "roster.test.logged";
+
+  /** No name table sends this, because an empty one has the hash zero. */
+  private static final NamesMessage.Digest DIGEST = new NamesMessage.Digest(0, -1, false);
+
+  private static final Duration DIGEST_GAP = Duration.ofSeconds(1);
+
+  private final ProcessSystem system;
+  private final LogPart logPart;
+  private final Set<NodeName> voters;
+  private final CompletableFuture<String> refusal = new CompletableFuture<>();
+  private final EngineParts parts;
+  private final LoggedTenures tenures;
+  private final ShownNames shown;
+  private final LoggedNames names;
+  private final Set<NodeId> members = new HashSet<>();
+
+  /** The members whose link has worked since they came up. */
+  private final Set<NodeId> heard = new HashSet<>();
+
+  /** The leases start after the names. */
+  private Optional<LoggedLeases> leases = Optional.empty();
+
+  private boolean hasServed;
+
+  private LoggedRegistry(
+      ProcessSystem system, Transport transport, LogPart.Setup setup, Ports ports) {
+    this.system = system;
+    voters = setup.voters();
+    var view = new View();
+    logPart = new LogPart(system, transport, setup, ports.part(), view);
+    parts =
+        new EngineParts(
+            system.node(),
+            ports.part(),
+            HybridClock.system(),
+            logPart.log(),
+            new TenureQueue(logPart.log(), ports.part()),
+            new RegistryData(ports.replica().table, view),
+            ports.replica(),
+            ports.effects());
+    tenures =
+        new LoggedTenures(parts, voters.contains(system.node().name()), this::ownTenureChanged);
+    shown = new ShownNames(parts);
+    names = new LoggedNames(parts, shown);
+  }
+
+  /**
+   * Chooses this engine if the node has voters and the switch is on. Call it before the names
+   * start.
+   */
+  public static void install(
+      ProcessSystem system, Transport transport, NodeOptions options, Optional<LogFolder> folder) {
+    if (options.quorumVoters().isEmpty() || !Boolean.getBoolean(SWITCH)) {
+      return;
+    }
+    var setup =
+        new LogPart.Setup(
+            options.cluster(),
+            options.quorumVoters(),
+            folder,
+            () -> new RegistryState(options.longestLease()));
+    var choice =
+        new Choice(
+            ports -> {
+              var registry = new LoggedRegistry(system, transport, setup, ports);
+              var _ =
+                  system.extension(
+                      LeaseEngine.Choice.class,
+                      () -> new LeaseEngine.Choice(registry::startLeases));
+
+              return Optional.of(registry);
+            });
+    var _ = system.extension(Choice.class, () -> choice);
+  }
+
+  @Override
+  public Transport.FrameListener start(Transport.FrameListener next) {
+    SickNodes sick = SickNodes.of(system);
+    sick.onChange(() -> logPart.giveWay(sick.isAside(parts.self().name())));
+    parts.thread().execute(this::announceBudget);
+    return logPart.start(next);
+  }
+
+  private Optional<LeaseEngine> startLeases(LeaseEngine.Ports ports) {
+    var started = new LoggedLeases(parts, ports, names.contests, NameBudget.of(system));
+    parts
+        .thread()
+        .execute(
+            () -> {
+              leases = Optional.of(started);
+              parts.data().leases().forEach(started::changed);
+              started.homes.review();
+            });
+    return Optional.of(started);
+  }
+
+  /** The host adds this node's limit to the digest. */
+  private void announceBudget() {
+    parts.thread().after(DIGEST_GAP, this::announceBudget);
+    parts.effects().accept(new NamesEffect.Send(List.copyOf(members), DIGEST));
+  }
+
+  @Override
+  public void handle(NamesInput input) {
+    switch (input) {
+      case NamesInput.Register it -> names.register(it);
+      case NamesInput.Unregister(long request, var name, Pid pid) ->
+          names.unregister(request, name, pid);
+      case NamesInput.Exited(Pid pid) -> names.exited(pid);
+      case NamesInput.Received(NodeId from, NamesMessage.Verify(var question)) ->
+          names.contests.asked(from, question);
+      case NamesInput.Received(_, NamesMessage.Verified(var question, _)) ->
+          names.contests.confirmed(question);
+      case NamesInput.Received(NodeId from, NamesMessage.Digest digest) -> digested(from, digest);
+      case NamesInput.ForGate(GateInput.Held held) -> tenures.renewed(held);
+      case NamesInput.ForGate(GateInput.Lost _) -> tenures.lost();
+      case NamesInput.MemberUp(NodeId node) -> {
+        members.add(node);
+        shown.show(node);
+      }
+      case NamesInput.MemberDown(NodeId node) -> {
+        members.remove(node);
+        heard.remove(node);
+        parts.replica().table.complete.remove(node);
+        shown.memberDown(node);
+      }
+      default -> {} // for the name table and its store
+    }
+  }
+
+  @Override
+  public void catchUp(Duration timeout, Consumer<Boolean> then) {
+    parts
+        .thread()
+        .execute(
+            () ->
+                parts.log().barrier(timeout, it -> then.accept(it instanceof LogOutcome.Applied)));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> leave() {
+    return logPart.stop();
+  }
+
+  @Override
+  public CompletableFuture<String> refusal() {
+    return refusal.copy();
+  }
+
+  private void digested(NodeId from, NamesMessage.Digest digest) {
+    if (digest.hash() == DIGEST.hash()) {
+      if (members.contains(from) && heard.add(from)) {
+        reviewReadiness();
+      }
+    } else {
+      parts
+          .effects()
+          .accept(
+              new NamesEffect.OfGate(new GateEffect.ToTenure(new TenureInput.PlainDigest(from))));
+      // One forgotten node must not stop a cluster that already runs on the log.
+      if (!hasServed && voters.contains(from.name())) {
+        refusal.complete(
+            "voter "
+                + from.name()
+                + " runs without a log. To upgrade a cluster with voters, run roster export --freeze"
+                + " if it has the memory store, stop all nodes, wait for the longest time to live in"
+                + " use, start the new version, and import");
+      }
+    }
+  }
+
+  private void ownTenureChanged() {
+    hasServed |= tenures.own().isPresent();
+    leases
+        .map(it -> it.homes)
+        .ifPresent(tenures.own().isPresent() ? LeaseHomes::review : LeaseHomes::tenureLost);
+    reviewReadiness();
+  }
+
+  /** A rolling restart stops the next voter when this one is ready, so it must vote by then. */
+  private void reviewReadiness() {
+    LogStatus status = parts.log().status();
+    ClaimTable table = parts.replica().table;
+    table.doubts.setReach(status.leader().isPresent() ? Doubts.Reach.ALL : Doubts.Reach.MINORITY);
+    boolean lacksSeat =
+        status.voters().stream()
+            .anyMatch(
+                it -> it.name().equals(parts.self().name()) && it.role() != LogStatus.Role.VOTING);
+    if (tenures.own().isPresent() && !lacksSeat) {
+      table.complete.addAll(heard);
+    }
+  }
+
+  private final class View implements LogView, RegistryData.Observer {
+
+    @Override
+    public void restore(List<ByteString> chunks, boolean isNewLog) {
+      if (isNewLog && tenures.own().isPresent()) {
+        tenures.lost(); // the new log may lack names of this node
+      }
+      parts.data().restore(chunks);
+      tenuresChanged();
+    }
+
+    @Override
+    public void apply(ByteString bytes) {
+      RegistryChange change = RegistryFormat.CHANGES.decode(bytes);
+      parts.data().apply(change);
+      if (change instanceof RegistryChange.TenureSet
+          || change instanceof RegistryChange.TenureEnded) {
+        tenuresChanged();
+      }
+    }
+
+    private void tenuresChanged() {
+      tenures.review();
+      shown.review();
+      leases.ifPresent(it -> it.homes.review());
+    }
+
+    @Override
+    public void statusChanged(LogStatus status) {
+      reviewReadiness();
+    }
+
+    @Override
+    public void nameChanged(ProcessName name, @Nullable Packed before, @Nullable Packed now) {
+      shown.changed(name, before, now);
+      if (now != null) {
+        tenures.granted(now.owner());
+      }
+      if (before != null && (now == null || now.epoch() != before.epoch())) {
+        names.contests.ownerChanged(name);
+      }
+    }
+
+    @Override
+    public void leaseSet(LiveLease lease) {
+      leases.ifPresent(it -> it.changed(lease));
+    }
+
+    @Override
+    public void leaseReleased(LeaseKey key, ProcessName name) {
+      leases.ifPresent(it -> it.waits.released(key, name));
+    }
+
+    @Override
+    public void leaseEnded(RegistryChange.LeaseEnded end) {
+      leases.ifPresent(it -> it.ended(end));
+    }
+  }
+}

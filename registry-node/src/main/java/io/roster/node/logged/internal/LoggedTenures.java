@@ -1,0 +1,157 @@
+package io.roster.node.logged.internal;
+
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.Pid;
+import io.roster.node.logged.internal.format.RegistryCommand.BeginTenure;
+import io.roster.node.logged.internal.format.RegistryCommand.EndTenure;
+import io.roster.node.logged.internal.format.RegistryDecision.Granted;
+import io.roster.node.logged.internal.format.RegistryFormat;
+import io.roster.node.logged.internal.state.RegistryData.NodeTenure;
+import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.table.Doubts;
+import io.roster.node.quorum.internal.protocol.GateEffect;
+import io.roster.node.quorum.internal.protocol.GateInput;
+import io.roster.node.quorum.internal.protocol.TenureInput;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Logs the start of this node's tenures, and the end of those of others. */
+final class LoggedTenures {
+
+  private final EngineParts parts;
+  private final boolean isVoter;
+  private final Runnable onChange;
+
+  /** When this node first saw each tenure in the log. */
+  private final Map<EndTenure, Long> seenNanos = new HashMap<>();
+
+  private final Set<EndTenure> ending = new HashSet<>();
+  private GateInput.@Nullable Held held;
+  private @Nullable NodeTenure own;
+  private boolean isBeginning;
+  private int losses;
+  private int extensions;
+
+  /** {@code onChange} runs when {@link #own} begins or ends. */
+  LoggedTenures(EngineParts parts, boolean isVoter, Runnable onChange) {
+    this.parts = parts;
+    this.isVoter = isVoter;
+    this.onChange = onChange;
+  }
+
+  /** Present from the reply to its start until its loss. */
+  Optional<NodeTenure> own() {
+    return Optional.ofNullable(own);
+  }
+
+  void renewed(GateInput.Held next) {
+    held = next;
+    parts.queue().holdUntil(next.untilNanos(), own != null);
+    if (own == null) {
+      begin();
+      return;
+    }
+    Doubts doubts = parts.replica().table.doubts;
+    doubts.renewed(next.untilNanos(), next.otherHolders());
+    next.otherHolders().forEach(doubts::caughtUp);
+    extend(own.owners().size() / TenureTiming.OWNERS_PER_EXTENSION);
+    if (isVoter) {
+      endOmitted(next);
+    }
+  }
+
+  /** After a failure, the next renewal tries again. */
+  private void begin() {
+    if (isBeginning || !parts.queue().holdsQuorum()) {
+      return;
+    }
+    isBeginning = true;
+    int lossesBefore = losses;
+    ByteString command = RegistryFormat.COMMANDS.encode(new BeginTenure(parts.clock().next()));
+    parts
+        .log()
+        .propose(
+            command,
+            TenureQueue.TIMEOUT,
+            outcome -> {
+              isBeginning = false;
+              if (losses == lossesBefore
+                  && TenureQueue.decisionOf(outcome) instanceof Granted(long number)) {
+                own = logged(number).orElse(null);
+                renewed(requireNonNull(held));
+                onChange.run();
+              }
+            });
+  }
+
+  private Optional<NodeTenure> logged(long number) {
+    return parts.data().tenure(parts.self()).filter(it -> it.number() == number);
+  }
+
+  /**
+   * A round that is sent after a tenure has begun omits its node only when its owners have ended.
+   */
+  private void endOmitted(GateInput.Held round) {
+    long sentNanos = round.untilNanos() - TenureTiming.HOLD.toNanos();
+    seenNanos.forEach(
+        (end, nanos) -> {
+          if (nanos < sentNanos && !round.otherHolders().contains(end.node()) && ending.add(end)) {
+            parts.queue().insist(end, () -> true, _ -> ending.remove(end));
+          }
+        });
+  }
+
+  private void extend(int needed) {
+    if (needed != extensions) {
+      extensions = needed;
+      toQuorum(
+          new GateEffect.ToTenure(
+              new TenureInput.Extend(Math.min(needed, TenureTiming.EXTENSIONS_MAX))));
+    }
+  }
+
+  /** Call it after the log has changed a tenure. */
+  void review() {
+    Set<EndTenure> others =
+        parts.data().tenures().stream()
+            .filter(it -> !it.node().equals(parts.self()))
+            .map(it -> new EndTenure(it.node(), it.number()))
+            .collect(Collectors.toSet());
+    seenNanos.keySet().retainAll(others);
+    others.forEach(it -> seenNanos.putIfAbsent(it, parts.thread().nowNanos()));
+    if (own != null) {
+      // After a pause, the log can be ahead of the quorum's thread.
+      logged(own.number()).ifPresentOrElse(it -> own = it, this::lost);
+    }
+  }
+
+  /** Ends the owners. Their names stay in the log until the tenure ends there. */
+  void lost() {
+    own().ifPresent(it -> toQuorum(new GateEffect.EndOwners(Set.copyOf(it.owners().keySet()))));
+    own = null;
+    held = null;
+    losses++;
+    parts.replica().table.doubts.quorumLost();
+    parts.queue().close();
+    onChange.run();
+  }
+
+  /** A command of a lost tenure can still be applied. */
+  void granted(Pid owner) {
+    if (own == null && owner.node().equals(parts.self())) {
+      toQuorum(new GateEffect.EndOwners(Set.of(owner)));
+    }
+  }
+
+  private void toQuorum(GateEffect effect) {
+    parts.effects().accept(new NamesEffect.OfGate(effect));
+  }
+}

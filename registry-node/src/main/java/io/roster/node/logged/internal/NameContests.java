@@ -1,0 +1,185 @@
+package io.roster.node.logged.internal;
+
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
+import io.roster.core.time.Timers;
+import io.roster.node.logged.internal.format.RegistryCommand;
+import io.roster.node.logged.internal.format.RegistryDecision;
+import io.roster.node.logged.internal.format.RegistryDecision.Refused;
+import io.roster.node.logged.internal.format.RegistryDecision.Taken;
+import io.roster.node.logged.internal.format.RegistryDecision.TooEarly;
+import io.roster.node.names.claim.RegistrationId;
+import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.NamesMessage.Registered;
+import io.roster.node.names.internal.NamesMessage.Verified;
+import io.roster.node.names.internal.NamesMessage.Verify;
+import io.roster.node.names.internal.table.ClaimRow.Packed;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Proposes a command that wants a name, until it has a result for its caller.
+ *
+ * <p>A monitor can fire before the log has the owner's exit. So a name counts as taken by a process
+ * only when that process's node confirms it. Otherwise the command is repeated when the name
+ * changes, at the latest at the end of that node's tenure.
+ */
+final class NameContests {
+
+  private static final long FIRST_CHECK_NANOS = 5_000_000L;
+  private static final long CHECK_NANOS_MAX = 250_000_000L;
+
+  private final EngineParts parts;
+  private final Predicate<ProcessName> isReleasing;
+  private final Table<ProcessName, Long, Contest> waiting = HashBasedTable.create();
+  private long questions;
+
+  NameContests(EngineParts parts, Predicate<ProcessName> isReleasing) {
+    this.parts = parts;
+    this.isReleasing = isReleasing;
+  }
+
+  /** What a caller asks for. */
+  interface Bid {
+    /** The next attempt, or empty if the caller has given up. */
+    Optional<RegistryCommand> command();
+
+    /** Whether to check that this owner still runs. */
+    boolean doubts(Taken taken);
+
+    void decided(RegistryDecision decision);
+  }
+
+  void start(ProcessName name, long deadlineNanos, Bid bid) {
+    new Contest(name, deadlineNanos, bid).propose();
+  }
+
+  void ownerChanged(ProcessName name) {
+    if (waiting.containsRow(name)) {
+      List.copyOf(waiting.row(name).values()).forEach(Contest::propose);
+    }
+  }
+
+  /** A question is the claim, and then the asker's number in the form of a registration. */
+  void asked(NodeId by, List<Registered> question) {
+    if (question.size() == 2 && holds(question.getFirst())) {
+      parts
+          .effects()
+          .accept(new NamesEffect.Send(List.of(by), new Verified(question, List.of(true, false))));
+    }
+  }
+
+  private boolean holds(Registered claim) {
+    return parts.queue().isOpen()
+        && claim.id().node().equals(parts.self())
+        && !isReleasing.test(claim.name())
+        && parts
+            .replica()
+            .table
+            .claim(claim.name().value())
+            .filter(it -> it.id().equals(claim.id()))
+            .isPresent();
+  }
+
+  void confirmed(List<Registered> question) {
+    if (question.size() == 2 && question.getLast().id().node().equals(parts.self())) {
+      Optional.ofNullable(waiting.get(question.getLast().name(), question.getLast().id().number()))
+          .ifPresent(it -> it.finish(it.last));
+    }
+  }
+
+  private final class Contest {
+    private final ProcessName name;
+    private final long deadlineNanos;
+    private final Bid bid;
+    private RegistryDecision last = new Refused("the request was cancelled");
+    private Timers.Scheduled timer = () -> false;
+    private long question;
+
+    Contest(ProcessName name, long deadlineNanos, Bid bid) {
+      this.name = name;
+      this.deadlineNanos = deadlineNanos;
+      this.bid = bid;
+    }
+
+    void propose() {
+      stopWaiting();
+      bid.command()
+          .filter(_ -> parts.thread().nowNanos() < deadlineNanos)
+          .ifPresentOrElse(
+              it -> parts.queue().submit(it, deadlineNanos, this::decided), this::giveUp);
+    }
+
+    private void decided(RegistryDecision decision) {
+      last = decision;
+      if (decision instanceof TooEarly) {
+        timer = parts.thread().after(Duration.ofNanos(CHECK_NANOS_MAX), this::propose);
+      } else if (decision instanceof Taken taken && bid.doubts(taken)) {
+        verify(taken.owner());
+      } else {
+        finish(decision);
+      }
+    }
+
+    private void verify(Pid owner) {
+      Packed row = parts.data().row(name);
+      if (row == null || !row.owner().equals(owner)) {
+        propose();
+      } else if (row.token() != 0) {
+        finish(last);
+      } else {
+        question = ++questions;
+        waiting.put(name, question, this);
+        ask(new Registered(name, row.winner().orElseThrow().id()), FIRST_CHECK_NANOS);
+      }
+    }
+
+    private void ask(Registered claim, long delayNanos) {
+      long leftNanos = deadlineNanos - parts.thread().nowNanos();
+      if (holds(claim)) {
+        finish(last);
+      } else if (leftNanos <= 0 || !parts.queue().isOpen()) {
+        propose();
+      } else {
+        if (!claim.id().node().equals(parts.self())) {
+          var number = new Registered(name, new RegistrationId(parts.self(), question));
+          parts
+              .effects()
+              .accept(
+                  new NamesEffect.Send(
+                      List.of(claim.id().node()), new Verify(List.of(claim, number))));
+        }
+        timer =
+            parts
+                .thread()
+                .after(
+                    Duration.ofNanos(Math.min(delayNanos, leftNanos)),
+                    () -> ask(claim, Math.min(2 * delayNanos, CHECK_NANOS_MAX)));
+      }
+    }
+
+    private void giveUp() {
+      finish(
+          switch (last) {
+            case Taken(Pid owner, _) -> new Refused("waited for node " + owner.nodeName());
+            case TooEarly(String cause) -> new Refused(cause);
+            default -> last;
+          });
+    }
+
+    void finish(RegistryDecision decision) {
+      stopWaiting();
+      bid.decided(decision);
+    }
+
+    private void stopWaiting() {
+      timer.cancel();
+      waiting.remove(name, question);
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package io.roster.node.logged.internal;
+
+import com.google.common.collect.Lists;
+import io.roster.core.time.Timers;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryRequest;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.protocol.LeaseReplies;
+import io.roster.node.logged.internal.format.RegistryCommand.RenewLeases;
+import io.roster.node.logged.internal.format.RegistryDecision;
+import io.roster.node.logged.internal.format.RegistryDecision.Renewed;
+import io.roster.node.logged.internal.format.RegistryDecision.Unknown;
+import io.roster.node.logged.internal.format.RegistryFormat;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Logs renewals together. They pass the node's other commands, and need no home. {@code
+ * RegistryService} limits their number.
+ */
+final class RenewalBatches {
+
+  static final int BATCH_MAX = 256;
+
+  private static final long HOLD_NANOS = RegistryRequest.Renew.HOLD.toNanos();
+
+  /** How far batches may be ahead of one in each hold, so that a quiet node holds no renewal. */
+  private static final long CREDIT_NANOS = 10 * HOLD_NANOS;
+
+  private static final long HOLD_TTL_NANOS_MIN = 10_000_000_000L;
+
+  /** A second renewal within this time may be a repeat, and is not held. */
+  private static final long REPEAT_NANOS = 500_000_000L;
+
+  private final EngineParts parts;
+  private final Set<LeaseKey> recent = new HashSet<>();
+  private List<Renewal> batch = new ArrayList<>();
+  private Timers.Scheduled timer = () -> false;
+  private long timerNanos = Long.MAX_VALUE;
+  private long recentUntilNanos = Long.MIN_VALUE;
+  private long paceNanos = Long.MIN_VALUE;
+
+  private record Renewal(LeaseKey key, Consumer<RegistryReply> reply) {}
+
+  RenewalBatches(EngineParts parts) {
+    this.parts = parts;
+  }
+
+  void add(LeaseKey key, Consumer<RegistryReply> reply) {
+    long now = parts.thread().nowNanos();
+    if (now >= recentUntilNanos) {
+      recent.clear();
+      recentUntilNanos = now + REPEAT_NANOS;
+    }
+    boolean isRoutine =
+        parts.data().lease(key).filter(it -> it.ttlNanos() >= HOLD_TTL_NANOS_MIN).isPresent()
+            && recent.add(key);
+    long dueNanos = isRoutine ? Math.max(now, paceNanos) : now;
+    batch.add(new Renewal(key, reply));
+    if (dueNanos < timerNanos) {
+      timer.cancel();
+      timerNanos = dueNanos;
+      timer = parts.thread().after(Duration.ofNanos(dueNanos - now), this::flush);
+    }
+  }
+
+  private void flush() {
+    long now = parts.thread().nowNanos();
+    paceNanos = Math.clamp(paceNanos, now - CREDIT_NANOS, now) + HOLD_NANOS;
+    timerNanos = Long.MAX_VALUE;
+    List<Renewal> all = batch;
+    batch = new ArrayList<>();
+    Lists.partition(all, BATCH_MAX).forEach(this::propose);
+  }
+
+  private void propose(List<Renewal> renewals) {
+    var command = new RenewLeases(Lists.transform(renewals, Renewal::key));
+    parts
+        .log()
+        .propose(
+            RegistryFormat.COMMANDS.encode(command),
+            TenureTiming.HOLD,
+            outcome -> {
+              RegistryDecision decision = TenureQueue.decisionOf(outcome);
+              for (int i = 0; i < renewals.size(); i++) {
+                renewals.get(i).reply.accept(replyTo(i, decision));
+              }
+            });
+  }
+
+  private static RegistryReply replyTo(int position, RegistryDecision decision) {
+    return switch (decision) {
+      case Renewed(var ended) ->
+          ended.entrySet().stream()
+              .filter(it -> it.getValue().contains(position))
+              .findAny()
+              .<RegistryReply>map(it -> LeaseReplies.ended(it.getKey()))
+              .orElse(LeaseReplies.DONE);
+      case Unknown(String cause) -> LeaseReplies.unavailable(cause);
+      default -> LoggedLeases.replyOf(decision);
+    };
+  }
+}

@@ -1,0 +1,41 @@
+package io.roster.node.names.internal.engine;
+
+import io.roster.core.machine.Part;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.transport.Transport;
+import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.table.Replica;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Decides names in place of the name table and the name store. It runs on the names thread. */
+public interface NameEngine {
+
+  /** The engine writes the rows of {@code replica}. */
+  record Ports(Part part, Replica replica, Consumer<NamesEffect> effects) {}
+
+  /** An extension of the process system, to be installed before the names start. */
+  record Choice(Function<Ports, Optional<NameEngine>> create) {
+    public static Choice of(ProcessSystem system) {
+      return system.extension(Choice.class, () -> new Choice(_ -> Optional.empty()));
+    }
+  }
+
+  /** Returns a listener that passes other frames to {@code next}. The starting thread calls it. */
+  Transport.FrameListener start(Transport.FrameListener next);
+
+  void handle(NamesInput input);
+
+  /** Gives up this node's part in decisions, while it still has links. Thread-safe. */
+  CompletableFuture<Boolean> leave();
+
+  /** Completes with the reason if this node must stop. */
+  CompletableFuture<String> refusal();
+
+  /** Reports true when lookups show all that was confirmed before this call. Thread-safe. */
+  void catchUp(Duration timeout, Consumer<Boolean> then);
+}

@@ -1,0 +1,4 @@
+package io.roster.junit;
+
+@OnTheLog
+class LoggedClientLeasesTest extends ClientLeasesTest {}

@@ -1,0 +1,203 @@
+package io.roster.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.signal.ExitReason;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Done;
+import io.roster.net.wire.RegistryReply.Entry;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Granted;
+import io.roster.net.wire.RegistryReply.Opened;
+import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.net.wire.RegistryReply.Taken;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryRequest.Release;
+import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.net.wire.RegistryRequest.Revoke;
+import io.roster.node.RosterNode;
+import io.roster.node.leases.internal.CannotKnowException;
+import io.roster.node.leases.internal.NameDirectory;
+import io.roster.node.leases.internal.RegistryService;
+import io.roster.node.locks.LockResult;
+import io.roster.node.logged.internal.LoggedRegistry;
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.LeasedNames;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What was confirmed stays. The holders use no client, which would give up during an outage. */
+@OnTheLog
+@Timeout(180)
+class LoggedOutagesTest {
+
+  private static final List<String> VOTERS = List.of("a", "b", "c");
+  private static final Duration TTL = Duration.ofMinutes(2);
+  private static final Map<String, String> LATEST = Map.of("address", "second");
+
+  @AutoClose private final TestCluster cluster = TestCluster.start(TestCluster.optionsOf(3, true));
+  private final String holder = open();
+
+  private RegistryService service() {
+    return RegistryService.of(cluster.node().system());
+  }
+
+  private String open() {
+    return ((Opened) service().open(TTL.toMillis()).join()).lease();
+  }
+
+  private RegistryReply ask(OfLease request) {
+    return service().submit(request).join();
+  }
+
+  private RegistryReply put(String lease, String name, Map<String, String> metadata) {
+    return ask(new Acquire(lease, name, false, metadata, 0, 0));
+  }
+
+  private RegistryReply lock(String lease) {
+    return ask(new Acquire(lease, "job", true, Map.of(), 0, 0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"leave", "kill", "power cut"})
+  void names_locks_metadata_and_ends_survive_a_full_stop(String stop) {
+    String closed = open();
+    assertThat(
+            List.of(
+                put(closed, "closed", LATEST),
+                put(holder, "released", LATEST),
+                put(holder, "web", Map.of()),
+                put(holder, "web", LATEST)))
+        .hasOnlyElementsOfType(Granted.class);
+    assertThat(List.of(ask(new Revoke(closed)), ask(new Release(holder, "released", false, 0))))
+        .containsOnly(new Done());
+    var grant = (Granted) lock(holder);
+
+    if (stop.equals("power cut")) {
+      cluster.restartAll(() -> cluster.disks.values().forEach(it -> it.powerCut(new Random(1))));
+    } else {
+      VOTERS.forEach(stop.equals("kill") ? cluster::kill : cluster::leave);
+      cluster.advance(TTL.multipliedBy(2));
+      VOTERS.forEach(cluster::addNode);
+    }
+
+    String rival = open();
+    assertThat(lock(rival)).isInstanceOf(Taken.class);
+    assertThat(ask(new Renew(holder))).isEqualTo(new Done());
+    assertThat(lock(holder)).isEqualTo(grant);
+    assertThat(ask(new Renew(closed)))
+        .isEqualTo(new Failed(Problem.ENDED, "the lease has ended: its holder closed it"));
+    assertThat(cluster.node().names().claims())
+        .singleElement()
+        .extracting(Claim::metadata)
+        .isEqualTo(LATEST);
+    assertThat(
+            cluster
+                .node(cluster.nodeOf("web"))
+                .system()
+                .isAlive(cluster.node().names().whereis("web").orElseThrow()))
+        .isTrue();
+    ask(new Revoke(holder));
+    assertThat(((Granted) lock(rival)).token()).isGreaterThan(grant.token());
+  }
+
+  @Test
+  void a_grant_that_one_voter_missed_survives_the_crash_of_the_others() {
+    cluster.split("c");
+    var grant = (Granted) lock(holder);
+    cluster.kill("a");
+    cluster.kill("b");
+    cluster.addNode("b");
+
+    assertThat(lock(open())).isInstanceOf(Taken.class);
+    assertThat(lock(holder)).isEqualTo(grant);
+  }
+
+  @Test
+  void repeated_elections_keep_no_dead_holder_alive() {
+    assertThat(lock(holder)).isInstanceOf(Granted.class);
+    // Each step takes at least 12 s.
+    for (int i = 0; i < 7; i++) {
+      cluster.kill(VOTERS.get(i % 3));
+      cluster.addNode(VOTERS.get(i % 3));
+    }
+
+    assertThat(lock(open())).isInstanceOf(Granted.class);
+  }
+
+  @Test
+  void after_the_loss_of_two_disks_known_leases_renew_while_grants_wait() {
+    var grant = (Granted) lock(holder);
+    for (String voter : List.of("a", "b")) {
+      cluster.kill(voter);
+      cluster.disks.remove(new NodeName(voter));
+    }
+    List.of("a", "b").forEach(cluster::addNode);
+    cluster.advance(TTL.dividedBy(2));
+
+    assertThat(put(open(), "new", LATEST).toString()).contains("UNAVAILABLE", "founded a new log");
+    assertThat(ask(new Renew(holder))).isEqualTo(new Done());
+    cluster.advance(TTL.dividedBy(2));
+    assertThat(put(open(), "new", LATEST)).isInstanceOf(Granted.class);
+    assertThat(lock(holder)).isEqualTo(grant);
+  }
+
+  @Test
+  void a_lease_gets_a_new_process_if_the_stop_of_another_node_ends_its_own() {
+    put(holder, "web", LATEST);
+    RosterNode node = cluster.node();
+    Pid first = node.names().whereis("web").orElseThrow();
+
+    node.system().exit(first, new ExitReason.NodeLeaving(new NodeName("b")));
+    cluster.settle();
+
+    assertThat(node.names().whereis("web").orElseThrow()).isNotEqualTo(first);
+    assertThat(ask(new Renew(holder))).isEqualTo(new Done());
+  }
+
+  @Test
+  void a_current_lookup_sees_a_confirmed_update_or_fails() {
+    put(holder, "web", LATEST);
+    NameDirectory c = RegistryService.of(cluster.node("c").system()).directory();
+    assertThat(c.currentName("web").map(Entry::metadata)).contains(LATEST);
+    assertThat(c.currentName("other")).isEmpty();
+
+    // It still holds the quorum, and cannot know that the others have stopped.
+    List.of("a", "b").forEach(it -> cluster.find(it).inbox.close());
+
+    assertThatExceptionOfType(CannotKnowException.class).isThrownBy(() -> c.currentName("web"));
+  }
+
+  @Test
+  void a_new_node_refuses_voters_without_a_log_but_not_the_other_way_round() {
+    System.setProperty(LoggedRegistry.SWITCH, "false");
+    try (var old = TestCluster.start(TestCluster.optionsOf(3, true))) {
+      cluster.addNode("old");
+      System.setProperty(LoggedRegistry.SWITCH, "true");
+      old.leave("c");
+
+      assertThat(refusalOf(old.addNode("c")))
+          .isCompletedWithValueMatching(it -> it.contains("stop all nodes"));
+      assertThat(refusalOf(cluster.node())).isNotDone();
+      assertThat(old.node("a").locks().tryLock("job")).isInstanceOf(LockResult.Acquired.class);
+    } finally {
+      System.setProperty(LoggedRegistry.SWITCH, "true");
+    }
+  }
+
+  private static CompletableFuture<String> refusalOf(RosterNode node) {
+    return LeasedNames.of(node.system()).engine().orElseThrow().refusal();
+  }
+}

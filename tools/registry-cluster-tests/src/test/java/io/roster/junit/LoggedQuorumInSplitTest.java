@@ -1,0 +1,4 @@
+package io.roster.junit;
+
+@OnTheLog
+class LoggedQuorumInSplitTest extends QuorumInSplitTest {}

@@ -1,0 +1,4 @@
+package io.roster.junit;
+
+@OnTheLog
+class LoggedQuorumWorkersTest extends QuorumWorkersTest {}

@@ -1,0 +1,6 @@
+package io.roster.junit.voters;
+
+import io.roster.junit.OnTheLog;
+
+@OnTheLog
+class LoggedVotersNamesTest extends VotersNamesTest {}
