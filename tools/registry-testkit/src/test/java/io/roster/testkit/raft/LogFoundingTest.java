@@ -13,10 +13,12 @@ import io.roster.node.log.internal.message.Lineage;
 import io.roster.node.log.internal.message.LogMessage.Fetch;
 import io.roster.node.log.internal.message.LogMessage.Invite;
 import io.roster.node.log.internal.message.LogMessage.Pledge;
+import io.roster.node.log.internal.message.LogMessage.Status;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.wire.LogCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -207,6 +209,37 @@ class LogFoundingTest {
       growing.recover();
     }
     assertThat(growing.foundings).containsExactly(false);
+  }
+
+  @Test
+  void a_paused_leader_of_a_replaced_log_takes_no_view_back() {
+    cluster.hasDisks = false;
+    cluster.started().leader().part.giveWay(true);
+    cluster.settle();
+    var former = cluster.leader();
+    var resume = former.pause();
+    var hear = cluster.stall(it -> it.to().equals(former) && it.is(Status.class));
+    cluster.followers().forEach(cluster::restart);
+    cluster.commit(1);
+    int restores = cluster.outsider().view.restores;
+
+    resume.run();
+    cluster.runMillis(1000);
+    hear.run();
+    cluster.recover();
+
+    assertThat(cluster.outsider().view.restores).isEqualTo(restores);
+  }
+
+  @Test
+  void a_founding_succeeds_although_the_newest_copy_takes_long_to_apply() {
+    cluster.started().node("c").loadTime = Duration.ofSeconds(5);
+
+    cluster.start("a");
+    cluster.start("b");
+    cluster.recover();
+
+    assertThat(cluster.foundings).containsExactly(false, true);
   }
 
   private static SimFolder folderWith(byte[] log) throws IOException {

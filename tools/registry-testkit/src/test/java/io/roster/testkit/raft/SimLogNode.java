@@ -11,6 +11,7 @@ import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
 import io.roster.node.log.internal.LogOutcome;
+import io.roster.node.log.internal.LogState;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.file.LogFolder;
 import io.roster.node.log.internal.host.LogPart;
@@ -43,6 +44,7 @@ final class SimLogNode implements Transport {
   Status status = Status.unusable(List.of(), "");
 
   Duration syncTime = Duration.ZERO;
+  Duration loadTime = Duration.ZERO;
   Runnable beforeSync = () -> {};
   Runnable afterRewrite = () -> {};
   double fill;
@@ -65,12 +67,17 @@ final class SimLogNode implements Transport {
             "sim",
             cluster.named,
             Optional.of(folder).filter(_ -> cluster.hasDisks),
-            () -> new Ledger(cluster),
+            this::newState,
             voterThread,
             cluster.simulation.fork(),
             cluster.snapshotEntries);
     part = new LogPart(context, this, viewThread, view);
     frames = part.start((_, _) -> {});
+  }
+
+  private LogState newState() {
+    voterThread.spend(loadTime);
+    return new Ledger(cluster);
   }
 
   private void sync() {

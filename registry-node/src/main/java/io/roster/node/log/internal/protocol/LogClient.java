@@ -8,6 +8,7 @@ import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.LogView;
 import io.roster.node.log.internal.ReplicatedLog;
+import io.roster.node.log.internal.message.Lineage;
 import io.roster.node.log.internal.message.LogImage;
 import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Behind;
@@ -47,7 +48,7 @@ public final class LogClient implements ReplicatedLog {
   /** For the current batch, until the view has its changes. */
   private @Nullable Receipt receipt;
 
-  private long log;
+  private Lineage lineage = Lineage.NONE;
   private long position;
   private long unacknowledgedBytes;
   private long followedNanos;
@@ -74,7 +75,7 @@ public final class LogClient implements ReplicatedLog {
     this.view = view;
     present = new PresentVoters(scheduler);
     proposals = new Proposals(self);
-    status = present.summary(voters);
+    status = present.summary(voters, Optional.empty());
   }
 
   @Override
@@ -103,7 +104,7 @@ public final class LogClient implements ReplicatedLog {
 
   public void receive(NodeId from, LogMessage message) {
     switch (message) {
-      case Changes changes when changes.log() == log -> apply(changes);
+      case Changes changes when changes.log() == lineage.log() -> apply(changes);
       case Status voter -> {
         present.heard(from.name(), voter);
         chooseSource();
@@ -134,12 +135,13 @@ public final class LogClient implements ReplicatedLog {
   }
 
   private void chooseSource() {
-    Source best = present.source().map(Source::of).orElse(null);
+    Optional<Status> voter = present.source(lineage, voters.size());
+    Source best = voter.map(Source::of).orElse(null);
     if (!Objects.equals(best, source)) {
       source = best;
       subscribe();
     }
-    LogStatus next = present.summary(voters);
+    LogStatus next = present.summary(voters, voter);
     if (!next.equals(status)) {
       status = next;
       view.statusChanged(next);
@@ -157,7 +159,7 @@ public final class LogClient implements ReplicatedLog {
     if (download != null) {
       download.ask();
     } else if (source != null) {
-      sender.send(source.name, new Follow(log, position, hasGap));
+      sender.send(source.name, new Follow(lineage.log(), position, hasGap));
     }
     followedNanos = scheduler.nowNanos();
     unacknowledgedBytes = 0;
@@ -166,11 +168,11 @@ public final class LogClient implements ReplicatedLog {
 
   private void restore(LogSnapshot snapshot) {
     LogImage image = AppliedLog.imageOf(snapshot);
-    boolean isNewLog = snapshot.lineage().log() != log;
+    boolean isNewLog = !snapshot.lineage().equals(lineage);
     download = null;
     if (isNewLog || image.position() > position) {
       view.restore(image.chunks(), isNewLog);
-      log = snapshot.lineage().log();
+      lineage = snapshot.lineage();
       position = image.position();
       receipt = null;
     }
@@ -212,7 +214,7 @@ public final class LogClient implements ReplicatedLog {
 
   private void submit(boolean repeats) {
     Source to = source;
-    if (to != null && to.log == log && (proposals.startNext() || repeats)) {
+    if (to != null && to.log == lineage.log() && (proposals.startNext() || repeats)) {
       receipt = null;
       submittedNanos = scheduler.nowNanos();
       proposals.current().ifPresent(batch -> sender.send(to.name, batch));

@@ -3,11 +3,13 @@ package io.roster.node.log.internal.protocol;
 import io.roster.core.identity.NodeName;
 import io.roster.core.time.Ticker;
 import io.roster.node.log.internal.LogStatus;
+import io.roster.node.log.internal.message.Lineage;
 import io.roster.node.log.internal.message.LogMessage.Status;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -62,9 +64,19 @@ public final class PresentVoters {
     return of(id.name()).flatMap(Status::disk).filter(it -> it.id().equals(id)).isPresent();
   }
 
-  /** The newest leader, or else a voter that follows it. */
-  Optional<Status> source() {
+  /**
+   * The newest leader, or else a voter that follows it. It has the log of most voters, or else the
+   * view's log, or a descendant. So a leader that returns from a pause revives no replaced log.
+   */
+  Optional<Status> source(Lineage viewed, int named) {
+    var logs = all().stream().map(Status::lineage).filter(it -> !it.isEmpty()).toList();
+    Lineage current =
+        logs.stream()
+            .filter(it -> 2 * Collections.frequency(logs, it) > named)
+            .findFirst()
+            .orElse(viewed);
     return all().stream()
+        .filter(it -> it.lineage().includes(current))
         .filter(it -> it.leader().isPresent() && it.disk().isPresent())
         .max(
             Comparator.comparingInt((Status it) -> it.lineage().ids().size())
@@ -73,21 +85,21 @@ public final class PresentVoters {
                 .thenComparing(it -> !it.givesWay()));
   }
 
-  LogStatus summary(List<NodeName> named) {
-    var lags = source().map(Status::lags).orElse(Map.of());
+  LogStatus summary(List<NodeName> named, Optional<Status> source) {
+    var lags = source.map(Status::lags).orElse(Map.of());
     var seats = new ArrayList<LogStatus.Seat>();
     for (NodeName name : named) {
-      var role = of(name).map(this::role).orElse(LogStatus.Role.ABSENT);
+      var role = of(name).map(it -> role(it, source)).orElse(LogStatus.Role.ABSENT);
       String trouble = of(name).map(Status::trouble).orElse("");
       seats.add(new LogStatus.Seat(name, role, lags.getOrDefault(name, 0L), trouble));
     }
-    return new LogStatus(source().flatMap(Status::leader), List.copyOf(seats));
+    return new LogStatus(source.flatMap(Status::leader), List.copyOf(seats));
   }
 
-  private LogStatus.Role role(Status voter) {
+  private static LogStatus.Role role(Status voter, Optional<Status> source) {
     Predicate<VoterDisk> votes =
         own -> {
-          VoterDisk newest = source().flatMap(Status::disk).orElse(own);
+          VoterDisk newest = source.flatMap(Status::disk).orElse(own);
           return own.isSeatedIn(newest.lineage())
               && !own.hasRetired(own.lineage())
               && newest.committed().voting().contains(own.id());

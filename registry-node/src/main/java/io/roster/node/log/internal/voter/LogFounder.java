@@ -50,7 +50,7 @@ final class LogFounder {
   private @Nullable Attempt attempt;
   private @Nullable SnapshotDownload download;
 
-  /** All entries applied, for the chair of the current pledge. */
+  /** All entries applied. That can take longer than an attempt, so the next one reuses it. */
   private @Nullable LogSnapshot complete;
 
   private record Attempt(long id, FoundingPlan plan, List<VoterDisk> missing) {}
@@ -168,14 +168,19 @@ final class LogFounder {
   }
 
   private LogSnapshot complete() {
-    if (complete == null) {
+    VoterDisk disk = store.disk();
+    if (complete == null
+        || complete.index() != disk.lastIndex()
+        || complete.term() != disk.lastTerm()) {
       var applied = new AppliedLog(context.states().get(), store.snapshot());
       for (LogEntry entry : store.entries()) {
         if (entry.getOperation() instanceof ByteString step) {
           applied.apply(step, _ -> {}, _ -> {});
         }
       }
-      complete = store.snapshot().withImage(applied.image());
+      complete =
+          new LogSnapshot(
+              disk.lineage(), disk.lastIndex(), disk.lastTerm(), disk.latest(), applied.image());
     }
     return complete;
   }
@@ -195,6 +200,7 @@ final class LogFounder {
   private void adopt(LogSnapshot snapshot) {
     boolean isFoundedAgain = !isFree() && snapshot.lineage().ids().size() > 1;
     store.adopt(snapshot);
+    complete = null;
     if (isFoundedAgain) {
       LOG.warn(
           "{}: the voters' log had no majority left, so they founded it again from its newest copy. Its last changes may be lost",
@@ -216,6 +222,5 @@ final class LogFounder {
     plan = Optional.empty();
     attempt = null;
     download = null;
-    complete = null;
   }
 }
