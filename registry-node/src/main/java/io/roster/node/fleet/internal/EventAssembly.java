@@ -78,6 +78,7 @@ final class EventAssembly {
             base.side,
             base.node::onMessage,
             base.partitions::onMessage,
+            base.guestLane,
             loop,
             delivery.envelopes,
             base.names,
@@ -100,6 +101,7 @@ final class EventAssembly {
     ports.transport().onFrames(Feature.FLEET, frames::onFrame);
     ports.transport().onLinks(Transport.LinkListener.of(peers::onLinkUp, peers::onLinkDown));
     ports.transport().onLinks(Transport.LinkListener.of(_ -> {}, base.partitions::onLinkDown));
+    ports.transport().onLinks(Transport.LinkListener.of(_ -> {}, base.guestLane::onLinkDown));
     ports.publications().listen(delivery.topics::onPublished);
     base.store.start();
     base.upgrade.ifPresent(Upgrade::start);

@@ -132,6 +132,7 @@ final class FleetAssembly {
     return List.of(
         ShardLoop.onlyIf(mayJoin, () -> events.peers.tick(loop.nowNanos())),
         ShardLoop.onlyIf(base.memory::isPresent, base.partitions::tick),
+        base.guestLane::tick,
         base.store::tick,
         () -> loop.hurryIf(base.node.tick()),
         () -> loop.hurryIf(base.names.tick()),

@@ -69,8 +69,9 @@ record GuestHost(ShardAssembly base, SickNodes sick) implements GuestPartitions.
   /** States must not delay the control lane. */
   @Override
   public boolean send(NodeId to, GuestMessage message) {
-    Lane lane = message instanceof GuestMessage.View ? Lane.control() : Lane.data(0);
-    return base.links.offer(to, lane, message) instanceof Sent.Queued;
+    return message instanceof GuestMessage.View
+        ? base.links.offer(to, Lane.control(), message) instanceof Sent.Queued
+        : base.guestLane.send(to, message);
   }
 
   @Override

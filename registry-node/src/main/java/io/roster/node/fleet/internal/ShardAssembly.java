@@ -8,8 +8,10 @@ import io.roster.core.internal.process.SignalGateway;
 import io.roster.core.internal.report.FailureLog;
 import io.roster.core.machine.Part;
 import io.roster.net.membership.Membership;
+import io.roster.net.transport.Lane;
 import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
+import io.roster.node.fleet.internal.host.GuestLane;
 import io.roster.node.fleet.internal.host.ShardLinks;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.host.cluster.SideGossip;
@@ -76,6 +78,7 @@ final class ShardAssembly {
   final NameReports names;
   final RunningWorkers running;
   final CallProbes probes;
+  final GuestLane guestLane;
   final GuestPartitions partitions;
   final Optional<MemoryStore> memory;
   final HeapWatch heap;
@@ -124,6 +127,7 @@ final class ShardAssembly {
     // Sending to other nodes
     identity = new StoreIdentity(self, storage.database(), refusal::complete);
     links = new ShardLinks(self, ports.transport(), above::onOwnTraffic);
+    guestLane = new GuestLane((to, traffic) -> links.offer(to, Lane.data(0), traffic));
     names = new NameReports(system, ports.workerNames(), part, links, above::onOwnStart);
     running = new RunningWorkers(self.name(), part, links, meters, failures);
     probes = new CallProbes(self.name(), SignalGateway.of(system), log, links::send);

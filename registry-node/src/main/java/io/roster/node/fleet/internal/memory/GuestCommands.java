@@ -20,7 +20,7 @@ final class GuestCommands {
   /** Further commands are unavailable, and their senders repeat them. */
   static final int PENDING_MAX = 10_000;
 
-  /** A link that is overloaded drops an outcome. */
+  /** An overloaded proxy drops an outcome. */
   static final long TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
   private record Pending(NodeId proxy, long sinceNanos, Consumer<MemoryOutcome> done) {}

@@ -52,6 +52,9 @@ public final class GuestPartitions implements MemoryPartitions {
       new Route(Optional.empty(), Set.of(), Set.of(), NodeTable.Side.NONE);
   private long toldNanos;
 
+  /** A guest's own member no longer knows the heaps of the others. */
+  private volatile long membersBytesMax = Long.MAX_VALUE;
+
   public GuestPartitions(MemoryPartitions own, Host host) {
     this.own = own;
     this.host = host;
@@ -158,7 +161,10 @@ public final class GuestPartitions implements MemoryPartitions {
 
   @Override
   public long bytesMax() {
-    return own.bytesMax();
+    if (route.proxy.isEmpty()) {
+      membersBytesMax = own.bytesMax();
+    }
+    return Math.min(membersBytesMax, own.bytesMax());
   }
 
   @Override

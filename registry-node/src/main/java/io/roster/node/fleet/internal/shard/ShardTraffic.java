@@ -24,6 +24,7 @@ public sealed interface ShardTraffic
         ShardTraffic.StartFailed,
         ShardTraffic.Frozen,
         ShardTraffic.DueIds,
+        ShardTraffic.Piece,
         ShardTraffic.NewKept {
 
   /**
@@ -95,6 +96,9 @@ public sealed interface ShardTraffic
    */
   record DueIds(Set<String> types, boolean areSenders, List<Due> ids, long untilMillis)
       implements ShardTraffic {}
+
+  /** A part of an encoded {@link GuestMessage} that is too large for one frame. */
+  record Piece(int offset, boolean isLast, ByteString bytes) implements ShardTraffic {}
 
   /** The sender has stored a state for this worker to merge. */
   record NewKept(ProcessName worker) implements ShardTraffic {}

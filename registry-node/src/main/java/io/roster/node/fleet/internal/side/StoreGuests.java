@@ -61,8 +61,7 @@ public final class StoreGuests {
   /** When each node was last seen excluded, for {@link #NOTICE_NANOS}. */
   private final Map<NodeId, Long> excluded = new HashMap<>();
 
-  /** While this node is a guest: the stores of the other nodes. */
-  private final Map<NodeId, NodeTable.Side> views = new HashMap<>();
+  private final ProxyChoice choice = new ProxyChoice();
 
   /** Of the store that this node has used last. */
   private Set<NodeId> members = Set.of();
@@ -78,8 +77,8 @@ public final class StoreGuests {
   private long version;
   private boolean isGuest;
 
-  /** Whether a proxy has replied to this guest. */
-  private boolean isServed;
+  /** Whether this guest's own member has begun a merge. */
+  private boolean isMerging;
 
   /**
    * Whether this node's own copies are from another side, so that their merge may change states.
@@ -110,7 +109,7 @@ public final class StoreGuests {
 
   /** A peer is a guest of a store with these members. */
   public void onGuest(NodeId peer, Set<NodeId> itsMembers) {
-    views.put(peer, NodeTable.Side.NONE);
+    choice.onGuest(peer);
     if (!Collections.disjoint(itsMembers, members)) {
       heard.put(peer, now);
     }
@@ -121,10 +120,7 @@ public final class StoreGuests {
     if (heard.remove(peer) != null) {
       dropped.put(peer, now);
     }
-    NodeTable.Side before = views.put(peer, store);
-    if (before != null && before.version() != store.version() && proxy.equals(Optional.of(peer))) {
-      members = Set.of(); // its side has merged into another
-    }
+    choice.onView(peer, store, now);
   }
 
   /**
@@ -137,16 +133,14 @@ public final class StoreGuests {
     long real = cluster.nowNanos();
     now += Math.min(real - updatedNanos, STEP_NANOS_MAX);
     updatedNanos = real;
-    if (own.version() != ownVersion) {
-      ownVersion = own.version();
-      version += isServed && !hasDiverged ? 0 : 1;
-      hasDiverged = false;
-    }
+    noteMerge(own);
     noteExclusions();
     isGuest = own.nodes().isEmpty() && (isGuest || excluded.containsKey(cluster.self()));
-    isServed &= isGuest;
-    views.keySet().removeIf(peer -> !isGuest || !cluster.takesPart(peer));
-    proxy = isGuest ? chooseProxy() : Optional.empty();
+    isMerging &= isGuest;
+    if (!isGuest) {
+      choice.reset(now);
+    }
+    proxy = isGuest ? choice.choose(proxy, members, this::canServe) : Optional.empty();
     proxy.ifPresent(this::follow);
     if (!own.nodes().isEmpty()) {
       setMembers(own.nodes());
@@ -158,6 +152,19 @@ public final class StoreGuests {
       Stream.of(members, guests(), dropped.keySet()).forEach(all::addAll);
     }
     return new NodeTable.Side(version, Set.copyOf(all));
+  }
+
+  /** A merge ends this node's shards, unless it joins the store in which they already are. */
+  private void noteMerge(NodeTable.Side own) {
+    isMerging |= own.version() != ownVersion;
+    ownVersion = own.version();
+    boolean joinsProxy =
+        proxy.filter(it -> own.nodes().isEmpty() || own.nodes().contains(it)).isPresent();
+    if (isMerging && (hasDiverged || !joinsProxy || choice.hasMerged(proxy.orElseThrow()))) {
+      version++;
+      isMerging = false;
+      hasDiverged = false;
+    }
   }
 
   private void noteExclusions() {
@@ -180,32 +187,17 @@ public final class StoreGuests {
     return now - since.getValue() >= nanos || !cluster.takesPart(since.getKey());
   }
 
-  /** Prefers the current one, and then a member of the same store, even before it has replied. */
-  private Optional<NodeId> chooseProxy() {
-    return Stream.of(proxy.stream(), members.stream().sorted(), views.keySet().stream().sorted())
-        .flatMap(nodes -> nodes)
-        .filter(this::canServe)
-        .findFirst();
-  }
-
   private boolean canServe(NodeId peer) {
-    NodeTable.Side view = views.get(peer);
-    return cluster.isLinked(peer)
-        && cluster.takesPart(peer)
-        && !cluster.isExcluded(peer)
-        && (view == null || view.nodes().contains(peer));
+    return cluster.isLinked(peer) && cluster.takesPart(peer) && !cluster.isExcluded(peer);
   }
 
   private void follow(NodeId peer) {
-    NodeTable.Side view = views.get(peer);
-    if (view != null) {
-      if (!members.contains(peer)) {
-        version++;
-        hasDiverged = true;
-      }
-      isServed = true;
-      setMembers(view.nodes());
+    if (!members.contains(peer) || choice.hasMerged(peer)) {
+      version++;
+      hasDiverged |= !members.isEmpty();
+      choice.onOtherStore();
     }
+    choice.membersOf(peer).ifPresent(this::setMembers);
   }
 
   private void setMembers(Set<NodeId> next) {

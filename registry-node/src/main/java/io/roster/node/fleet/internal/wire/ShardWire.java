@@ -76,6 +76,8 @@ public final class ShardWire {
       case ShardTraffic.NewKept(var worker) -> frame.setKept(worker.value());
       case ShardTraffic.Frozen(String store, long stamp, boolean isOn, boolean isSaved) ->
           frame.getFreezeBuilder().setStore(store).setStamp(stamp).setOn(isOn).setSaved(isSaved);
+      case ShardTraffic.Piece(int offset, boolean isLast, var bytes) ->
+          frame.getStorePieceBuilder().setOffset(offset).setLast(isLast).setValue(bytes);
       case GuestMessage.View(var store, boolean isGuest) -> {
         var view = frame.getStoreViewBuilder().setVersion(store.version()).setGuest(isGuest);
         new TreeSet<>(store.nodes()).forEach(node -> view.addMembers(IdentityWire.toProto(node)));
@@ -147,6 +149,10 @@ public final class ShardWire {
       case FREEZE -> {
         var it = frame.getFreeze();
         yield new ShardTraffic.Frozen(it.getStore(), it.getStamp(), it.getOn(), it.getSaved());
+      }
+      case STORE_PIECE -> {
+        var it = frame.getStorePiece();
+        yield new ShardTraffic.Piece(it.getOffset(), it.getLast(), it.getValue());
       }
       case STORE_VIEW -> read(frame.getStoreView());
       case STORE_COMMAND -> {

@@ -37,7 +37,7 @@ class GuestPartitionsTest {
   private NodeTable.Side own = store(0, A, B, C);
   private boolean hasQuorum = true;
   private long millis;
-  private final GuestPartitions partitions = new GuestPartitions(new Own(), new Ports());
+  private GuestPartitions partitions = new GuestPartitions(new Own(), new Ports());
 
   @BeforeEach
   void start() {
@@ -93,9 +93,55 @@ class GuestPartitionsTest {
     becomeGuest();
     hear(B, store(0, B, C), false);
 
+    hear(B, store(0), false);
+    hear(C, store(0), false);
     hear(B, store(1, B, C), false);
 
     assertSideAfter(50, store(1, A, B, C));
+  }
+
+  @Test
+  void a_guest_gives_up_its_shards_when_it_merges_into_another_side_than_its_proxy_has() {
+    becomeGuest();
+    hear(B, store(0, B), false);
+    own = store(1);
+    assertSideAfter(2_000, store(0, A, B));
+
+    own = store(1, A, C);
+
+    assertSideAfter(2_000, own);
+  }
+
+  @Test
+  void a_node_that_has_started_as_a_guest_keeps_its_shards_in_its_merge() {
+    partitions = new GuestPartitions(new Own(), new Ports());
+    becomeGuest();
+    hear(B, store(0, B, C), false);
+    NodeTable.Side before = partitions.sideWithGuests();
+
+    own = store(1, A, B, C);
+
+    assertSideAfter(50, before);
+  }
+
+  @Test
+  void a_guest_leaves_a_proxy_that_is_silent_while_another_member_replies() {
+    becomeGuest();
+    run(1_000);
+
+    hear(C, store(0, B, C), false);
+
+    submit();
+    assertThat(receivers.getLast()).isEqualTo(C);
+  }
+
+  @Test
+  void a_guest_keeps_to_the_smallest_heap_of_the_members() {
+    long before = partitions.bytesMax();
+
+    becomeGuest();
+
+    assertThat(partitions.bytesMax()).isEqualTo(before);
   }
 
   @Test
@@ -278,7 +324,7 @@ class GuestPartitionsTest {
 
     @Override
     public long bytesMax() {
-      return Long.MAX_VALUE;
+      return own.nodes().contains(B) ? 1_000 : 2_000;
     }
   }
 

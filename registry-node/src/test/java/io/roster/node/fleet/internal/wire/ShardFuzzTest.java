@@ -59,6 +59,7 @@ class ShardFuzzTest {
           new ShardTraffic.DueIds(Set.of("cart"), true, List.of(new Due(1, CART.value())), 9),
           new ShardTraffic.Refusal(CART, 9, Activation.unreachable(CART)),
           new ShardMessage.Resend(),
+          new ShardTraffic.Piece(9, true, ADD.value()),
           new GuestMessage.View(
               new NodeTable.Side(3, Set.of(OWNERSHIP.owner().orElseThrow())), true),
           new GuestMessage.Command(7, 60, ADD.value()),

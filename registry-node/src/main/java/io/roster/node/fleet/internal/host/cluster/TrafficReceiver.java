@@ -2,6 +2,7 @@ package io.roster.node.fleet.internal.host.cluster;
 
 import io.roster.core.identity.NodeId;
 import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.host.GuestLane;
 import io.roster.node.fleet.internal.host.ShardLoop;
 import io.roster.node.fleet.internal.host.limit.Freeze;
 import io.roster.node.fleet.internal.host.report.NameReports;
@@ -21,6 +22,7 @@ public record TrafficReceiver(
     WorkingSide side,
     BiConsumer<NodeId, ShardMessage> onMessage,
     BiConsumer<NodeId, GuestMessage> onGuestMessage,
+    GuestLane guestLane,
     ShardLoop loop,
     Envelopes envelopes,
     NameReports names,
@@ -49,6 +51,8 @@ public record TrafficReceiver(
       case ShardTraffic.DueIds _ when !from.equals(loop.self()) && !side.heeds(from) -> {}
       case ShardTraffic.DueIds due -> loop.execute(() -> onDue.accept(due));
       case ShardTraffic.Frozen frozen -> freeze.onFrozen(from, frozen);
+      case ShardTraffic.Piece piece ->
+          guestLane.onPiece(from, piece).ifPresent(whole -> onTraffic(from, whole));
       case GuestMessage message -> loop.part().execute(() -> onGuestMessage.accept(from, message));
       case ShardMessage.Resend message ->
           loop.execute(
