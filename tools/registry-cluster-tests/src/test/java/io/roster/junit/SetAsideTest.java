@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,8 @@ class SetAsideTest {
       worker.cast(words.add("during"));
       String target = fleet.placeOf(type.nameOf(id)).orElseThrow().value();
       List<String> before = places(fleet, type);
+      BooleanSupplier hasChanged = () -> !places(fleet, type).equals(before);
+      stopAtGate(cluster.find("c").inbox, hasChanged);
 
       // A change of the cluster returns only after the move.
       var change =
@@ -116,7 +119,7 @@ class SetAsideTest {
                 }
               },
               Thread::startVirtualThread);
-      until(() -> !places(fleet, type).equals(before));
+      until(hasChanged::getAsBoolean);
       worker.cast(words.add("after"));
       gate.open();
       change.join();
@@ -179,6 +182,19 @@ class SetAsideTest {
       assertThat(jobs.awaitResults(cluster, "ada", 1)).containsExactly("x");
 
       assertThat(jobs.attempts).hasSize(1);
+    }
+  }
+
+  /** Holds the cluster's thread, or a change could reach its time limit before the gate opens. */
+  private void stopAtGate(ClusterLoop.Inbox inbox, BooleanSupplier when) {
+    if (!when.getAsBoolean()) {
+      inbox.after(Duration.ofMillis(100), () -> stopAtGate(inbox, when));
+      return;
+    }
+    try {
+      gate.pass();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
