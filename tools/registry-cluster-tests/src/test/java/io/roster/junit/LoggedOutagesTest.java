@@ -3,6 +3,7 @@ package io.roster.junit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.google.common.collect.Lists;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.signal.ExitReason;
@@ -27,11 +28,13 @@ import io.roster.node.locks.LockResult;
 import io.roster.node.logged.internal.LoggedRegistry;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.LeasedNames;
+import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -165,6 +168,31 @@ class LoggedOutagesTest {
 
     assertThat(node.names().whereis("web").orElseThrow()).isNotEqualTo(first);
     assertThat(ask(new Renew(holder))).isEqualTo(new Done());
+  }
+
+  @Test
+  void a_renewal_needs_a_leader_but_no_tenure() {
+    var left = Tenure.of(cluster.node("c").system()).leave();
+    cluster.settle();
+    assertThat(left).isDone();
+
+    assertThat(RegistryService.of(cluster.node("c").system()).submit(new Renew(holder)).join())
+        .isEqualTo(new Done());
+  }
+
+  @Test
+  void the_other_nodes_share_more_leases_of_a_crashed_home_than_they_move_at_once() {
+    Stream.generate(() -> service().open(TTL.toMillis()))
+        .limit(999)
+        .toList()
+        .forEach(CompletableFuture::join);
+
+    cluster.kill("a");
+
+    List<Long> shares =
+        Lists.transform(cluster.nodes(), it -> RegistryService.of(it.system()).leases().hosted());
+    assertThat(shares).allMatch(it -> it > 300);
+    assertThat(shares.getFirst() + shares.getLast()).isEqualTo(1_000);
   }
 
   @Test

@@ -112,7 +112,9 @@ final class LoggedLeases implements LeaseEngine {
   private void serve(OfLease request, Consumer<RegistryReply> reply) {
     var key = LeaseKey.of(request.lease());
     switch (request) {
-      case Renew _ when !parts.queue().holdsQuorum() -> reply.accept(LeaseReplies.NO_QUORUM);
+      // After a restart, the log's time runs before the voters grant tenures.
+      case Renew _ when !parts.queue().holdsQuorum() && parts.log().status().leader().isEmpty() ->
+          reply.accept(LeaseReplies.NO_QUORUM);
       case Renew _ -> renewals.add(key, reply);
       case Acquire it -> new Attempts(key).attempt(it, () -> true, reply);
       case Release it -> submit(new Drop(key, LeasedName.of(it), it.generation()), reply);
