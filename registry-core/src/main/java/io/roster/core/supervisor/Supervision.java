@@ -527,7 +527,7 @@ record Supervision(
     child.pid().ifPresent(children::removePid);
     child.failedToRestart();
     child.restarting();
-    if (NodeCondition.neededQuorum(reason)) {
+    if (NodeCondition.of(self.system()).neededQuorum(reason)) {
       awaitQuorum(child);
       return;
     }

@@ -10,6 +10,9 @@ import io.roster.core.identity.Pid;
 import io.roster.core.process.PlainProcess;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessContext;
+import io.roster.core.server.GenServer;
+import io.roster.core.server.Init;
+import io.roster.core.server.Next;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.supervisor.ChildInfo;
 import io.roster.core.supervisor.ChildSpec;
@@ -120,6 +123,36 @@ class ClusterSupervisionTest {
 
       assertThat(group.children()).map(ChildInfo::status).containsExactly(RUNNING, RUNNING);
       assertThat(c.names().whereis("named")).isPresent();
+    }
+  }
+
+  @Test
+  void a_restart_that_needs_a_lock_waits_for_the_quorum() {
+    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true))) {
+      RosterNode c = cluster.node("c");
+      ChildSpec locking = ChildSpec.worker("locking", () -> new Locking(c));
+      SupervisorRef group = c.system().start(Supervisor.oneForAll(child("plain"), locking));
+      cluster.split("c");
+
+      c.system().exit(pidOf(group), ExitReason.killed());
+      cluster.advance(Duration.ofSeconds(10));
+      cluster.heal();
+      cluster.advance(Duration.ofSeconds(1));
+
+      assertThat(group.children()).map(ChildInfo::status).containsExactly(RUNNING, RUNNING);
+    }
+  }
+
+  private record Locking(RosterNode node) implements GenServer<String, String> {
+    @Override
+    public Init<String> init(ProcessContext self) {
+      node.locks().lock("lock", TIMEOUT).orElseThrow();
+      return Init.ok("");
+    }
+
+    @Override
+    public Next<String> handle(String message, String state) {
+      return Next.proceed(state);
     }
   }
 

@@ -1,7 +1,6 @@
 package io.roster.core.internal.supervisor;
 
 import io.roster.core.process.ProcessSystem;
-import io.roster.core.process.StartName.NameNotTaken;
 import io.roster.core.signal.ExitReason;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -32,13 +31,18 @@ public final class NodeCondition {
     hasQuorum = isHeld;
   }
 
-  /** Reads the text, because that is all that a supervisor passes on of its child's failure. */
-  public static boolean neededQuorum(ExitReason failedStart) {
-    return (failedStart instanceof ExitReason.Crashed crashed
-            && crashed.detail() instanceof NameNotTaken(var name, String why)
-            && why.contains(NO_QUORUM))
-        || (failedStart instanceof ExitReason.Shutdown(String detail)
-            && detail.contains(NO_QUORUM));
+  /**
+   * Whether a start has failed for lack of this node's quorum. It reads the text, because that is
+   * all that an exception or a supervisor passes on of a refusal.
+   */
+  public boolean neededQuorum(ExitReason failure) {
+    String text =
+        switch (failure) {
+          case ExitReason.Crashed crashed -> crashed.summary();
+          case ExitReason.Shutdown(String detail) -> detail;
+          default -> "";
+        };
+    return !hasQuorum.getAsBoolean() && text.contains(NO_QUORUM);
   }
 
   /** The reason for which this node ends its own processes now, if any. */
