@@ -45,7 +45,7 @@ import io.roster.node.internal.StopStack;
 import io.roster.node.internal.StopThread;
 import io.roster.node.locks.Locks;
 import io.roster.node.names.GlobalNames;
-import io.roster.node.names.internal.LeasedNames;
+import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.quorum.Quorum;
 import io.roster.worker.RosterModule;

@@ -33,7 +33,7 @@ import io.roster.node.locks.Locks;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.logged.internal.LoggedRegistry;
 import io.roster.node.names.GlobalNames;
-import io.roster.node.names.internal.LeasedNames;
+import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.names.internal.table.Replica;
 import io.roster.node.quorum.internal.Tenure;
 import io.roster.node.toolbox.Toolbox;

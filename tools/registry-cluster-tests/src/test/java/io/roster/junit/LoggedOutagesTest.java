@@ -27,7 +27,7 @@ import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.locks.LockResult;
 import io.roster.node.logged.internal.LoggedRegistry;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.LeasedNames;
+import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.List;

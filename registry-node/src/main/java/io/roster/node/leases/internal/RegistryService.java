@@ -22,7 +22,7 @@ import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.names.GlobalNames;
-import io.roster.node.names.internal.LeasedNames;
+import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.ArrayList;

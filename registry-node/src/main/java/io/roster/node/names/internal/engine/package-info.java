@@ -1,4 +1,4 @@
-/** The seam between a node's names and what decides them. */
+/** The seams of a node's names: to what decides them, and to the leases. */
 @NullMarked
 package io.roster.node.names.internal.engine;
 

@@ -1,4 +1,4 @@
-package io.roster.node.names.internal;
+package io.roster.node.names.internal.engine;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
@@ -6,7 +6,8 @@ import io.roster.core.machine.Part;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.engine.NameEngine;
+import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.table.Replica;
 import java.util.Map;
 import java.util.Optional;
