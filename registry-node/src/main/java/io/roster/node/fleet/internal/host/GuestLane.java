@@ -28,6 +28,9 @@ public final class GuestLane {
   /** While so much waits for a peer, further messages are refused. */
   static final int WAITING_BYTES_MAX = 32 << 20;
 
+  /** A larger message is dropped on arrival. The largest row has less than half of this. */
+  static final int MESSAGE_BYTES_MAX = 256 << 20;
+
   private static final int PIECE_BYTES_MAX = 256 << 10;
   private static final int PIECE_HEADER_BYTES = 32;
 
@@ -107,6 +110,10 @@ public final class GuestLane {
       return Optional.empty();
     }
     ByteString all = start.concat(piece.bytes());
+    if (all.size() > MESSAGE_BYTES_MAX) {
+      LOG.warn("workers: dropped a message of over {} bytes from {}", MESSAGE_BYTES_MAX, from);
+      return Optional.empty();
+    }
     if (!piece.isLast()) {
       received.put(from, all);
       return Optional.empty();

@@ -50,6 +50,18 @@ class GuestLaneTest {
     assertThat(lane.send(PEER, row(1))).isFalse();
   }
 
+  @Test
+  void a_message_above_the_limit_is_dropped() {
+    ByteString message = ShardWire.encode(row(1 << 20));
+    int offset = 0;
+    // Protobuf would read these copies as one valid message.
+    for (; offset + message.size() <= GuestLane.MESSAGE_BYTES_MAX; offset += message.size()) {
+      assertThat(lane.onPiece(PEER, new ShardTraffic.Piece(offset, false, message))).isEmpty();
+    }
+
+    assertThat(lane.onPiece(PEER, new ShardTraffic.Piece(offset, true, message))).isEmpty();
+  }
+
   private static GuestMessage row(int bytes) {
     return new GuestMessage.Outcome(bytes, ByteString.copyFrom(new byte[bytes]));
   }
