@@ -155,7 +155,8 @@ final class ShardAssembly {
     store = newStoreHost();
     BooleanSupplier isDrained = () -> node.isEmpty() && membership.self().metadata().leaving();
     outage = new OutageWatch(store, side, shards, isDrained, loop);
-    freeze = new Freeze(side, shards, node::hasPendingRequests, links, membership, identity.id());
+    BooleanSupplier isUnsettled = () -> node.hasPendingRequests() || partitions.awaitsGuest();
+    freeze = new Freeze(side, shards, isUnsettled, links, membership, identity.id());
     holds = new ImportHolds(directory);
     limits = new NodeLimits(side, freeze, store, idLimits, outage, new RowLimits(heap::bytesMax));
   }

@@ -96,6 +96,13 @@ public final class GuestPartitions implements MemoryPartitions {
     return route.side;
   }
 
+  /** Whether the side has a former member that may use other copies, instead of being a guest. */
+  public boolean awaitsGuest() {
+    Route last = route;
+    return last.side.nodes().stream()
+        .anyMatch(it -> !last.guests.contains(it) && !side().nodes().contains(it));
+  }
+
   /** The members whose copies are in use at this moment. */
   public Set<NodeId> holders() {
     Route last = route;
@@ -142,6 +149,7 @@ public final class GuestPartitions implements MemoryPartitions {
 
   public void onLinkDown(NodeId peer) {
     commands.abandon(peer::equals);
+    host.execute(() -> guests.onLinkDown(peer));
   }
 
   @Override

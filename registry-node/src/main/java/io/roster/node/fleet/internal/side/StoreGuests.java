@@ -61,6 +61,9 @@ public final class StoreGuests {
   /** When each node was last seen excluded, for {@link #NOTICE_NANOS}. */
   private final Map<NodeId, Long> excluded = new HashMap<>();
 
+  /** When each peer has last lost its link, for {@link #SILENCE_NANOS}. */
+  private final Map<NodeId, Long> unlinked = new HashMap<>();
+
   private final ProxyChoice choice = new ProxyChoice();
 
   /** Of the store that this node has used last. */
@@ -115,6 +118,13 @@ public final class StoreGuests {
     }
   }
 
+  /** Without a verdict, that peer is on another side if the members drop it now. */
+  public void onLinkDown(NodeId peer) {
+    if (members.contains(peer) || dropped.containsKey(peer)) {
+      unlinked.put(peer, now);
+    }
+  }
+
   /** A peer is no guest, and has this store. */
   public void onMember(NodeId peer, NodeTable.Side store) {
     if (heard.remove(peer) != null) {
@@ -135,6 +145,7 @@ public final class StoreGuests {
     updatedNanos = real;
     noteMerge(own);
     noteExclusions();
+    unlinked.values().removeIf(at -> now - at >= SILENCE_NANOS);
     isGuest = own.nodes().isEmpty() && (isGuest || excluded.containsKey(cluster.self()));
     isMerging &= isGuest;
     if (!isGuest) {
@@ -180,7 +191,7 @@ public final class StoreGuests {
     if (excluded.containsKey(former)) {
       return SILENCE_NANOS;
     }
-    return cluster.isOutnumbered(former) ? 0 : VERDICT_NANOS;
+    return cluster.isOutnumbered(former) || unlinked.containsKey(former) ? 0 : VERDICT_NANOS;
   }
 
   private boolean hasLapsed(Map.Entry<NodeId, Long> since, long nanos) {

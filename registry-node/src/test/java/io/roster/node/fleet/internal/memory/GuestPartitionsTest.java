@@ -212,6 +212,26 @@ class GuestPartitionsTest {
   }
 
   @Test
+  void a_peer_is_on_another_side_even_if_its_link_is_back_before_the_next_tick() {
+    partitions.onLinkDown(C);
+    own = store(0, A, B);
+
+    assertSideAfter(50, own);
+  }
+
+  @Test
+  void a_dropped_peer_is_awaited_until_it_says_that_it_is_a_guest() {
+    assertThat(partitions.awaitsGuest()).isFalse();
+    own = store(0, A, B);
+    run(50);
+    assertThat(partitions.awaitsGuest()).isTrue();
+
+    hear(C, own, true);
+
+    assertThat(partitions.awaitsGuest()).isFalse();
+  }
+
+  @Test
   void neither_a_dead_guest_nor_that_of_another_store_is_on_the_side() {
     hear(C, own, true);
     own = store(0, A, B);

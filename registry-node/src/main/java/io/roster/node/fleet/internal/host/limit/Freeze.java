@@ -35,7 +35,7 @@ public final class Freeze {
 
   private final WorkingSide side;
   private final LocalShards shards;
-  private final BooleanSupplier hasPendingRequests;
+  private final BooleanSupplier isUnsettled;
   private final ShardLinks links;
   private final Membership membership;
   private final Map<NodeId, ShardTraffic.Frozen> others = new ConcurrentHashMap<>();
@@ -47,13 +47,13 @@ public final class Freeze {
   public Freeze(
       WorkingSide side,
       LocalShards shards,
-      BooleanSupplier hasPendingRequests,
+      BooleanSupplier isUnsettled,
       ShardLinks links,
       Membership membership,
       String storeId) {
     this.side = side;
     this.shards = shards;
-    this.hasPendingRequests = hasPendingRequests;
+    this.isUnsettled = isUnsettled;
     this.links = links;
     this.membership = membership;
     own = new ShardTraffic.Frozen(storeId, 0, false, true);
@@ -146,7 +146,7 @@ public final class Freeze {
       saving = new ArrayList<>(shards.activations().map(Activation::save).toList());
     }
     saving.removeIf(BooleanSupplier::getAsBoolean);
-    if (saving.isEmpty() && !hasPendingRequests.getAsBoolean() && sharesStore()) {
+    if (saving.isEmpty() && !isUnsettled.getAsBoolean() && sharesStore()) {
       publish(new ShardTraffic.Frozen(own.store(), own.stamp(), own.isOn(), true));
     }
   }
