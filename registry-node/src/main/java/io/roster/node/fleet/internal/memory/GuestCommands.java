@@ -20,6 +20,12 @@ final class GuestCommands {
   /** Further commands are unavailable, and their senders repeat them. */
   static final int PENDING_MAX = 10_000;
 
+  /** While a proxy runs so much for its guests, further commands are unavailable too. */
+  static final long RUNNING_BYTES_MAX = 32 << 20;
+
+  /** The heap of a running command, beside its encoded form. */
+  private static final long COMMAND_BYTES = 1 << 10;
+
   /** An overloaded proxy drops an outcome. */
   static final long TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -29,6 +35,7 @@ final class GuestCommands {
   private final GuestPartitions.Host host;
   private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
   private final AtomicLong ids = new AtomicLong();
+  private final AtomicLong runningBytes = new AtomicLong();
 
   GuestCommands(MemoryPartitions own, GuestPartitions.Host host) {
     this.own = own;
@@ -87,12 +94,19 @@ final class GuestCommands {
       reply.accept(withoutQuorum(Result.UNAVAILABLE));
     } else if (asked.partition() < 0 || asked.partition() >= MemoryPartitions.COUNT) {
       reply.accept(PartitionCalls.failure(Result.UNAVAILABLE, "no partition " + asked.partition()));
+    } else if (runningBytes.get() >= RUNNING_BYTES_MAX) {
+      reply.accept(PartitionCalls.failure(Result.UNAVAILABLE, "node " + host.self() + " is busy"));
     } else {
       try {
+        var request = new Request(asked.partition(), MemoryCommand.parseFrom(asked.command()));
+        long bytes = COMMAND_BYTES + asked.command().size();
+        runningBytes.addAndGet(bytes);
         own.submit(
-            new Request(asked.partition(), MemoryCommand.parseFrom(asked.command())),
-            outcome ->
-                reply.accept(host.mayAcknowledge() ? outcome : withoutQuorum(Result.UNKNOWN)));
+            request,
+            outcome -> {
+              runningBytes.addAndGet(-bytes);
+              reply.accept(host.mayAcknowledge() ? outcome : withoutQuorum(Result.UNKNOWN));
+            });
       } catch (InvalidProtocolBufferException e) {
         reply.accept(PartitionCalls.failure(Result.UNAVAILABLE, "invalid command: " + e));
       }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.node.fleet.internal.shard.GuestMessage;
@@ -269,6 +270,22 @@ class GuestPartitionsTest {
     assertRefused(-1, ByteString.EMPTY);
     assertRefused(MemoryPartitions.COUNT, ByteString.EMPTY);
     assertRefused(0, ByteString.copyFrom(new byte[] {-1}));
+  }
+
+  @Test
+  void a_proxy_refuses_commands_while_it_runs_too_many_bytes()
+      throws InvalidProtocolBufferException {
+    var padding = ByteString.copyFrom(new byte[(int) GuestCommands.RUNNING_BYTES_MAX]);
+    var field = UnknownFieldSet.Field.newBuilder().addLengthDelimited(padding).build();
+    ByteString large = UnknownFieldSet.newBuilder().addField(999, field).build().toByteString();
+    partitions.onMessage(C, new GuestMessage.Command(1, 0, large));
+    Consumer<MemoryOutcome> running = submitted.removeFirst();
+
+    assertRefused(0, ByteString.EMPTY);
+
+    running.accept(DONE);
+    partitions.onMessage(C, new GuestMessage.Command(3, 0, ByteString.EMPTY));
+    assertThat(submitted).hasSize(1);
   }
 
   private void assertRefused(int partition, ByteString command)
