@@ -167,8 +167,12 @@
             <configuration>
               <compileSourceRoots>
                 <compileSourceRoot>${project.basedir}/src/test/java</compileSourceRoot>
-                <compileSourceRoot>${project.basedir}/../integrations/registry-junit/src/main/java/io/roster/junit/internal</compileSourceRoot>
+                <compileSourceRoot>${project.basedir}/../integrations/registry-junit/src/main/java</compileSourceRoot>
               </compileSourceRoots>
+              <!-- With the package's folder as a root, the compiler would miss its classes and compile in every build. -->
+              <testExcludes>
+                <testExclude>io/roster/junit/*.java</testExclude>
+              </testExcludes>
             </configuration>
           </execution>
         </executions>
