@@ -776,6 +776,29 @@
       </build>
     </profile>
     <profile>
+      <!-- With "full": only its tests. .ci/run lints a copy of the tree beside them. -->
+      <id>no-lints</id>
+      <properties>
+        <roster.lints>false</roster.lints>
+        <checkstyle.skip>true</checkstyle.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration combine.self="override">
+                <parameters>true</parameters>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+
+    <profile>
       <!-- Only the jars. A step that is merely skipped would still download its plugin and the libraries of the tests. -->
       <id>skip-tests</id>
       <activation>
