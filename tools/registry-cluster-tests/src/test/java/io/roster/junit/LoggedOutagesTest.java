@@ -24,10 +24,7 @@ import io.roster.node.RosterNode;
 import io.roster.node.leases.internal.CannotKnowException;
 import io.roster.node.leases.internal.NameDirectory;
 import io.roster.node.leases.internal.RegistryService;
-import io.roster.node.locks.LockResult;
-import io.roster.node.logged.internal.LoggedRegistry;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +39,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What was confirmed stays. The holders use no client, which would give up during an outage. */
-@OnTheLog
 @Timeout(180)
 class LoggedOutagesTest {
 
@@ -206,26 +202,5 @@ class LoggedOutagesTest {
     List.of("a", "b").forEach(it -> cluster.find(it).inbox.close());
 
     assertThatExceptionOfType(CannotKnowException.class).isThrownBy(() -> c.currentName("web"));
-  }
-
-  @Test
-  void a_new_node_refuses_voters_without_a_log_but_not_the_other_way_round() {
-    System.setProperty(LoggedRegistry.SWITCH, "false");
-    try (var old = TestCluster.start(TestCluster.optionsOf(3, true))) {
-      cluster.addNode("old");
-      System.setProperty(LoggedRegistry.SWITCH, "true");
-      old.leave("c");
-
-      assertThat(refusalOf(old.addNode("c")))
-          .isCompletedWithValueMatching(it -> it.contains("stop all nodes"));
-      assertThat(refusalOf(cluster.node())).isNotDone();
-      assertThat(old.node("a").locks().tryLock("job")).isInstanceOf(LockResult.Acquired.class);
-    } finally {
-      System.setProperty(LoggedRegistry.SWITCH, "true");
-    }
-  }
-
-  private static CompletableFuture<String> refusalOf(RosterNode node) {
-    return LeasedNames.of(node.system()).engine().orElseThrow().refusal();
   }
 }

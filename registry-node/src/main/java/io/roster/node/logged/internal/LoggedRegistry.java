@@ -48,11 +48,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoggedRegistry implements NameEngine {
 
-  /**
-   * For Roster's own tests, until this engine replaces the other. Each node reads it at its start.
-   */
-  public static final String SWITCH = "roster.test.logged";
-
   /** No name table sends this, because an empty one has the hash zero. */
   private static final NamesMessage.Digest DIGEST = new NamesMessage.Digest(0, -1, false);
 
@@ -98,13 +93,10 @@ public final class LoggedRegistry implements NameEngine {
     names = new LoggedNames(parts, shown);
   }
 
-  /**
-   * Chooses this engine if the node has voters and the switch is on. Call it before the names
-   * start.
-   */
+  /** Chooses this engine if the node has voters. Call it before the names start. */
   public static void install(
       ProcessSystem system, Transport transport, NodeOptions options, Optional<LogFolder> folder) {
-    if (options.quorumVoters().isEmpty() || !Boolean.getBoolean(SWITCH)) {
+    if (options.quorumVoters().isEmpty()) {
       return;
     }
     var setup =

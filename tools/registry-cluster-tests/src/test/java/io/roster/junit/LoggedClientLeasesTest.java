@@ -1,4 +1,0 @@
-package io.roster.junit;
-
-@OnTheLog
-class LoggedClientLeasesTest extends ClientLeasesTest {}

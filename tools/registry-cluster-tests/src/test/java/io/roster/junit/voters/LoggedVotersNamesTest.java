@@ -1,6 +1,0 @@
-package io.roster.junit.voters;
-
-import io.roster.junit.OnTheLog;
-
-@OnTheLog
-class LoggedVotersNamesTest extends VotersNamesTest {}
