@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +54,7 @@ public final class LoggedRegistry implements NameEngine {
 
   private static final Duration DIGEST_GAP = Duration.ofSeconds(1);
 
-  private final ProcessSystem system;
+  private final NameBudget budget;
   private final LogPart logPart;
   private final Set<NodeName> voters;
   private final CompletableFuture<String> refusal = new CompletableFuture<>();
@@ -71,24 +72,31 @@ public final class LoggedRegistry implements NameEngine {
 
   private boolean hasServed;
 
-  private LoggedRegistry(
-      ProcessSystem system, Transport transport, LogPart.Setup setup, Ports ports) {
-    this.system = system;
+  /** What the engine takes from its node, which may be simulated. */
+  public record Setup(
+      NodeId self,
+      Set<NodeName> voters,
+      HybridClock clock,
+      NameBudget budget,
+      Function<LogView, LogPart> log) {}
+
+  public LoggedRegistry(Setup setup, Ports ports) {
+    budget = setup.budget();
     voters = setup.voters();
     var view = new View();
-    logPart = new LogPart(system, transport, setup, ports.part(), view);
+    logPart = setup.log().apply(view);
     parts =
         new EngineParts(
-            system.node(),
+            setup.self(),
             ports.part(),
-            HybridClock.system(),
+            setup.clock(),
             logPart.log(),
             new TenureQueue(logPart.log(), ports.part()),
             new RegistryData(ports.replica().table, view),
             ports.replica(),
             ports.effects());
     tenures =
-        new LoggedTenures(parts, voters.contains(system.node().name()), this::ownTenureChanged);
+        new LoggedTenures(parts, voters.contains(setup.self().name()), this::ownTenureChanged);
     shown = new ShownNames(parts);
     names = new LoggedNames(parts, shown);
   }
@@ -108,7 +116,17 @@ public final class LoggedRegistry implements NameEngine {
     var choice =
         new Choice(
             ports -> {
-              var registry = new LoggedRegistry(system, transport, setup, ports);
+              var registry =
+                  new LoggedRegistry(
+                      new Setup(
+                          system.node(),
+                          setup.voters(),
+                          HybridClock.system(),
+                          NameBudget.of(system),
+                          view -> new LogPart(system, transport, setup, ports.part(), view)),
+                      ports);
+              SickNodes sick = SickNodes.of(system);
+              sick.onChange(() -> registry.logPart.giveWay(sick.isAside(system.node().name())));
               var _ =
                   system.extension(
                       LeaseEngine.Choice.class,
@@ -121,14 +139,12 @@ public final class LoggedRegistry implements NameEngine {
 
   @Override
   public Transport.FrameListener start(Transport.FrameListener next) {
-    SickNodes sick = SickNodes.of(system);
-    sick.onChange(() -> logPart.giveWay(sick.isAside(parts.self().name())));
     parts.thread().execute(this::announceBudget);
     return logPart.start(next);
   }
 
-  private Optional<LeaseEngine> startLeases(LeaseEngine.Ports ports) {
-    var started = new LoggedLeases(parts, ports, names.contests, NameBudget.of(system));
+  public Optional<LeaseEngine> startLeases(LeaseEngine.Ports ports) {
+    var started = new LoggedLeases(parts, ports, names.contests, budget);
     parts
         .thread()
         .execute(

@@ -72,7 +72,7 @@ public final class NameBudget implements ClaimTable.Observer {
 
   private record Limit(NodeName node, long bytes, long heardNanos) {}
 
-  NameBudget(NodeId self, Ticker ticker, long heapBytes) {
+  public NameBudget(NodeId self, Ticker ticker, long heapBytes) {
     this.self = self;
     this.ticker = ticker;
     double room = Math.max(HEAP_SHARE * heapBytes - EMPTY_NODE_BYTES, heapBytes / 4.0);

@@ -1,6 +1,6 @@
 package io.roster.node.names.internal.engine;
 
-import io.roster.core.machine.Part;
+import io.roster.core.machine.Scheduler;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.transport.Transport;
 import io.roster.node.names.internal.NamesEffect;
@@ -16,7 +16,7 @@ import java.util.function.Function;
 public interface NameEngine {
 
   /** The engine writes the rows of {@code replica}. */
-  record Ports(Part part, Replica replica, Consumer<NamesEffect> effects) {}
+  record Ports(Scheduler part, Replica replica, Consumer<NamesEffect> effects) {}
 
   /** An extension of the process system, to be installed before the names start. */
   record Choice(Function<Ports, Optional<NameEngine>> create) {

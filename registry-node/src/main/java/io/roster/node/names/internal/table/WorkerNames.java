@@ -75,7 +75,7 @@ public final class WorkerNames {
   private final Queue<Event> events = new ConcurrentLinkedQueue<>();
   private volatile Runnable onEvents = () -> {};
 
-  private WorkerNames(NodeId self) {
+  public WorkerNames(NodeId self) {
     own = new Source(self);
   }
 
