@@ -4,6 +4,7 @@ import com.google.common.base.Ascii;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.locks.internal.LockHolder;
@@ -12,7 +13,6 @@ import io.roster.node.locks.internal.LockHolders.Owned;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.budget.NameBudget;
-import io.roster.node.names.internal.gate.NameGate;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.names.internal.turns.LineHost;
 import io.roster.node.names.internal.turns.LineInput;
@@ -121,7 +121,7 @@ public final class Locks {
   private LockResult<HeldLock> acquire(Owned wanted, Duration timeout, long startNanos)
       throws InterruptedException {
     if (!tenure.isHeld()) {
-      return new LockResult.Unavailable<>(NameGate.NO_QUORUM);
+      return new LockResult.Unavailable<>(NodeCondition.NO_QUORUM);
     }
     LockHolder holder = held.find(wanted);
     if (holder != null && !held.isClosed() && holder.reenter()) {
@@ -214,7 +214,7 @@ public final class Locks {
           left > 0;
           left = deadline - System.nanoTime()) {
         if (!tenure.isHeld()) {
-          return new LockResult.Unavailable<>(NameGate.NO_QUORUM);
+          return new LockResult.Unavailable<>(NodeCondition.NO_QUORUM);
         }
         if (held.refuses(wanted)) {
           return new LockResult.Unavailable<>(STOPPING);

@@ -8,6 +8,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.internal.process.ProcessRuntime;
+import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.machine.Host;
 import io.roster.core.machine.Part;
 import io.roster.core.naming.Registration;
@@ -48,7 +49,6 @@ import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.conflict.LockOwners;
 import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.names.internal.engine.NameEngine;
-import io.roster.node.names.internal.gate.NameGate;
 import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.names.internal.table.NameSet;
@@ -61,13 +61,11 @@ import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.internal.QuorumPart;
 import io.roster.node.quorum.internal.Tenure;
-import io.roster.node.quorum.internal.protocol.GateInput;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -181,16 +179,9 @@ final class NamesPart {
     search =
         new OwnerSearch(
             self,
-            new OwnerSearch.Ports(
-                replica::claim,
-                this::find,
-                membership,
-                engine.isPresent() ? Set.of() : tenure.voters(),
-                this::sendIfUp),
+            new OwnerSearch.Ports(replica::claim, this::find, membership, this::sendIfUp),
             searchPart);
-    var machine =
-        tenure.isEnabled() ? new NameGate(self, tenure.voters(), table, part.nowNanos()) : table;
-    host = new Host<>(machine, part, this::perform);
+    host = new Host<>(table, part, this::perform);
     quorum =
         tenure.isEnabled()
             ? Optional.of(
@@ -198,21 +189,16 @@ final class NamesPart {
                     system,
                     transport,
                     tenure,
-                    it -> queue(new NamesInput.ForGate(it)),
+                    new QuorumPart.Listener(
+                        (until, holders) -> queue(new NamesInput.QuorumHeld(until, holders)),
+                        () -> queue(new NamesInput.QuorumLost())),
                     table::localOwners))
             : Optional.empty();
   }
 
   void start() {
     lines.start();
-    SickNodes.of(system)
-        .onSilent(
-            nodes -> {
-              if (quorum.isPresent()) {
-                queue(new NamesInput.ForGate(new GateInput.SetAside(nodes.contains(self.name()))));
-              }
-              lines.send(new LineInput.Aside(nodes));
-            });
+    SickNodes.of(system).onSilent(nodes -> lines.send(new LineInput.Aside(nodes)));
     Consumer<NodeId> linkUp = peer -> queue(new NamesInput.LinkUp(peer));
     Transport.FrameListener frames =
         quorum.map(it -> it.start(this::receive)).orElse(this::receive);
@@ -272,7 +258,7 @@ final class NamesPart {
           new Registration.Refused(name, "node " + self.name() + " is stopping"));
     }
     if (!tenure.isHeld()) {
-      return completedFuture(new Registration.Refused(name, NameGate.NO_QUORUM));
+      return completedFuture(new Registration.Refused(name, NodeCondition.NO_QUORUM));
     }
     Optional<String> obstacle =
         mode instanceof Mode.Update ? obstacleToUpdate(name) : Optional.empty();
@@ -502,7 +488,7 @@ final class NamesPart {
       case UnregisterAnswer(long id, boolean held) ->
           afterChange(() -> removals.complete(id, held));
       default -> {
-        if (!search.handleRollCall(from, message) && frameSlots.tryAcquire()) {
+        if (frameSlots.tryAcquire()) {
           part.execute(
               () -> {
                 frameSlots.release();
@@ -590,7 +576,8 @@ final class NamesPart {
         }
         removals.complete(id, held);
       }
-      case NamesEffect.OfGate(var ofGate) -> quorum.orElseThrow().performForGate(ofGate, writes);
+      case NamesEffect.ToTenure(var input) -> quorum.orElseThrow().send(input);
+      case NamesEffect.EndOwners(var owners) -> owners.forEach(tenure::end);
       case NamesEffect.StopLoser(var lost, var winner) -> stopLoser(lost, winner);
       case NamesEffect.Resolved(var lost, var winner) ->
           record(new Conflict(lost.name(), lost, winner, HybridClock.millis(clock.next())));

@@ -83,7 +83,6 @@ class HouseRulesTest {
               "io.roster.node.names.claim",
               "io.roster.node.names.internal",
               "io.roster.node.names.internal.conflict",
-              "io.roster.node.names.internal.gate",
               "io.roster.node.names.internal.table",
               "io.roster.node.quorum.internal.protocol")
           .should()

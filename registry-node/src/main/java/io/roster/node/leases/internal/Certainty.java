@@ -115,7 +115,6 @@ final class Certainty {
         || (!isLost
             && clock.nowNanos() - caughtUpNanos >= 0
             && doubts.isInformed(clock.nowNanos())
-            && (doubts.reach() == Doubts.Reach.ALL || !sick.isAside(self))
             && quorum.isHeld());
   }
 
@@ -130,7 +129,6 @@ final class Certainty {
   /** Whether the name may have an owner that a search, begun at {@code startNanos}, has missed. */
   boolean doubtsMiss(ProcessName name, OwnerSearch.Result miss, long startNanos) {
     return doubts(NameSpan.of(name.value()))
-        || miss.silentNode().filter(quorum::mayHold).isPresent()
         // The majority goes on registering while a node that is cut off still has its lease.
         || (!miss.isConfirmed() && !doubts.isRenewedSince(startNanos));
   }

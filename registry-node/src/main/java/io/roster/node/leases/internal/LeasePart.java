@@ -47,7 +47,6 @@ import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.names.internal.turns.LineHost;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
-import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +76,6 @@ final class LeasePart {
   private final Membership membership;
   private final LineHost lines;
   private final LeasedNames table;
-  private final Tenure quorum;
   private final NameBudget budget;
   final Part part;
   private final Host<ClientLeaseInput, ClientLeaseEffect> host;
@@ -108,16 +106,15 @@ final class LeasePart {
     membership = ports.membership();
     lines = LineHost.of(system);
     table = ports.table();
-    quorum = ports.quorum();
     budget = NameBudget.of(system);
     directory = new LeaseDirectory(system.node(), budget::countLeases);
-    var resources = new Resources(ports.longestLease());
+    var resources = new Resources();
     engine =
         LeaseEngine.Choice.of(system)
             .create()
             .apply(new LeaseEngine.Ports(resources, directory, this::perform));
     part = engine.isPresent() ? table.part() : table.part().startBeside("leases");
-    machine = new ClientLeases(system.node(), quorum.voters(), resources, part.nowNanos());
+    machine = new ClientLeases(system.node(), resources, part.nowNanos());
 
     machine.observe(directory);
     host = new Host<>(machine, part, this::perform);
@@ -134,7 +131,6 @@ final class LeasePart {
     membership.subscribe(this::memberEvent);
     SickNodes sick = SickNodes.of(system);
     sick.onChange(() -> queue(new ClientLeaseInput.Aside(sick.aside())));
-    quorum.onRenewal(untilNanos -> queue(new ClientLeaseInput.Quorum(untilNanos)));
     table.onDisplaced(
         claim -> {
           if (processes.contains(claim.owner()) && !isStopping) {
@@ -335,16 +331,6 @@ final class LeasePart {
   }
 
   private final class Resources implements LeaseResources {
-    private final Optional<Duration> longestLease;
-
-    Resources(Optional<Duration> longestLease) {
-      this.longestLease = longestLease;
-    }
-
-    @Override
-    public Optional<Duration> longestLease() {
-      return longestLease;
-    }
 
     @Override
     public LineTable lines() {

@@ -197,7 +197,7 @@ public final class NameDirectory {
         .orElseGet(
             () ->
                 certainty.hasQuorum()
-                    ? search.findWithQuorum(name, Optional.empty(), timeout)
+                    ? search.find(name, Optional.empty(), timeout)
                     : completedFuture(OwnerSearch.Result.UNKNOWN));
   }
 
@@ -225,7 +225,7 @@ public final class NameDirectory {
       return completedFuture(miss(name, OwnerSearch.Result.UNKNOWN));
     }
     return search
-        .findWithQuorum(name, gone, timeout)
+        .find(name, gone, timeout)
         .thenApply(
             found ->
                 found

@@ -29,9 +29,6 @@ import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.names.internal.table.ClaimRow.Packed;
 import io.roster.node.names.internal.table.ClaimTable;
-import io.roster.node.names.internal.table.Doubts;
-import io.roster.node.quorum.internal.protocol.GateEffect;
-import io.roster.node.quorum.internal.protocol.GateInput;
 import io.roster.node.quorum.internal.protocol.TenureInput;
 import java.time.Duration;
 import java.util.HashSet;
@@ -174,8 +171,8 @@ public final class LoggedRegistry implements NameEngine {
       case NamesInput.Received(_, NamesMessage.Verified(var question, _)) ->
           names.contests.confirmed(question);
       case NamesInput.Received(NodeId from, NamesMessage.Digest digest) -> digested(from, digest);
-      case NamesInput.ForGate(GateInput.Held held) -> tenures.renewed(held);
-      case NamesInput.ForGate(GateInput.Lost _) -> tenures.lost();
+      case NamesInput.QuorumHeld held -> tenures.renewed(held);
+      case NamesInput.QuorumLost() -> tenures.lost();
       case NamesInput.MemberUp(NodeId node) -> {
         members.add(node);
         shown.show(node);
@@ -215,10 +212,7 @@ public final class LoggedRegistry implements NameEngine {
         reviewReadiness();
       }
     } else {
-      parts
-          .effects()
-          .accept(
-              new NamesEffect.OfGate(new GateEffect.ToTenure(new TenureInput.PlainDigest(from))));
+      parts.effects().accept(new NamesEffect.ToTenure(new TenureInput.PlainDigest(from)));
       // One forgotten node must not stop a cluster that already runs on the log.
       if (!hasServed && voters.contains(from.name())) {
         refusal.complete(
@@ -243,7 +237,7 @@ public final class LoggedRegistry implements NameEngine {
   private void reviewReadiness() {
     LogStatus status = parts.log().status();
     ClaimTable table = parts.replica().table;
-    table.doubts.setReach(status.leader().isPresent() ? Doubts.Reach.ALL : Doubts.Reach.MINORITY);
+    table.doubts.setHasLeader(status.leader().isPresent());
     boolean lacksSeat =
         status.voters().stream()
             .anyMatch(

@@ -10,9 +10,7 @@ import io.roster.node.logged.internal.format.RegistryDecision.Granted;
 import io.roster.node.logged.internal.format.RegistryFormat;
 import io.roster.node.logged.internal.state.RegistryData.NodeTenure;
 import io.roster.node.names.internal.NamesEffect;
-import io.roster.node.names.internal.table.Doubts;
-import io.roster.node.quorum.internal.protocol.GateEffect;
-import io.roster.node.quorum.internal.protocol.GateInput;
+import io.roster.node.names.internal.NamesInput;
 import io.roster.node.quorum.internal.protocol.TenureInput;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.HashMap;
@@ -34,7 +32,7 @@ final class LoggedTenures {
   private final Map<EndTenure, Long> seenNanos = new HashMap<>();
 
   private final Set<EndTenure> ending = new HashSet<>();
-  private GateInput.@Nullable Held held;
+  private NamesInput.@Nullable QuorumHeld held;
   private @Nullable NodeTenure own;
   private boolean isBeginning;
   private int losses;
@@ -52,16 +50,14 @@ final class LoggedTenures {
     return Optional.ofNullable(own);
   }
 
-  void renewed(GateInput.Held next) {
+  void renewed(NamesInput.QuorumHeld next) {
     held = next;
     parts.queue().holdUntil(next.untilNanos(), own != null);
     if (own == null) {
       begin();
       return;
     }
-    Doubts doubts = parts.replica().table.doubts;
-    doubts.renewed(next.untilNanos(), next.otherHolders());
-    next.otherHolders().forEach(doubts::caughtUp);
+    parts.replica().table.doubts.renewed(next.untilNanos(), next.otherHolders());
     extend(own.owners().size() / TenureTiming.OWNERS_PER_EXTENSION);
     if (isVoter) {
       endOmitted(next);
@@ -99,7 +95,7 @@ final class LoggedTenures {
   /**
    * A round that is sent after a tenure has begun omits its node only when its owners have ended.
    */
-  private void endOmitted(GateInput.Held round) {
+  private void endOmitted(NamesInput.QuorumHeld round) {
     long sentNanos = round.untilNanos() - TenureTiming.HOLD.toNanos();
     seenNanos.forEach(
         (end, nanos) -> {
@@ -113,7 +109,7 @@ final class LoggedTenures {
     if (needed != extensions) {
       extensions = needed;
       toQuorum(
-          new GateEffect.ToTenure(
+          new NamesEffect.ToTenure(
               new TenureInput.Extend(Math.min(needed, TenureTiming.EXTENSIONS_MAX))));
     }
   }
@@ -135,7 +131,7 @@ final class LoggedTenures {
 
   /** Ends the owners. Their names stay in the log until the tenure ends there. */
   void lost() {
-    own().ifPresent(it -> toQuorum(new GateEffect.EndOwners(Set.copyOf(it.owners().keySet()))));
+    own().ifPresent(it -> toQuorum(new NamesEffect.EndOwners(Set.copyOf(it.owners().keySet()))));
     own = null;
     held = null;
     losses++;
@@ -147,11 +143,11 @@ final class LoggedTenures {
   /** A command of a lost tenure can still be applied. */
   void granted(Pid owner) {
     if (own == null && owner.node().equals(parts.self())) {
-      toQuorum(new GateEffect.EndOwners(Set.of(owner)));
+      toQuorum(new NamesEffect.EndOwners(Set.of(owner)));
     }
   }
 
-  private void toQuorum(GateEffect effect) {
-    parts.effects().accept(new NamesEffect.OfGate(effect));
+  private void toQuorum(NamesEffect effect) {
+    parts.effects().accept(effect);
   }
 }

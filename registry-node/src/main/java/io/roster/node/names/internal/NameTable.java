@@ -131,60 +131,12 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return table().reservations.of(name.value());
   }
 
-  /** Whether {@code process} is a former process of a lease. */
-  public boolean isRetired(Pid process) {
-    return table().reservations.isRetired(process);
-  }
-
-  /** The claim that wins among those of processes. */
-  public Optional<Claim> winner(ProcessName name) {
-    return state.index.winner(name);
-  }
-
-  /** The local process that holds {@code name} and has not been replaced, even if it is losing. */
-  public Optional<Pid> localOwner(ProcessName name) {
-    return state.own.claim(name).filter(claim -> !state.index.isReplaced(claim)).map(Claim::owner);
-  }
-
   public NameSet namesOf(Pid local) {
     return state.own.namesOf(local);
   }
 
-  /** Whether the table has exactly the claims of {@code node} that the digest stands for. */
-  public boolean matches(NodeId node, NamesMessage.Digest digest) {
-    return node.equals(state.self)
-        ? state.own.digest(false).sequence() == digest.sequence()
-        : state.peers.stream(node).filter(it -> it.matches(digest)).isPresent();
-  }
-
-  /** Whether the table has the claims of {@code peer}, and a link for their changes. */
-  public boolean follows(NodeId peer) {
-    return state.peers.isReachable(peer) && table().isComplete(peer);
-  }
-
   public boolean hasUnsent() {
     return state.own.hasUnsent();
-  }
-
-  /** Adds a digest to the next tick. */
-  public void sendDigest(List<NodeId> peers) {
-    state.outbox.send(
-        peers.stream().filter(state.peers::isReachable).toList(), state.own.digest(false));
-  }
-
-  /** Reports each claim before it leaves the table, unless another of its node replaces it. */
-  public void onRemoval(Consumer<Claim> listener) {
-    state.index.onRemoval(listener);
-  }
-
-  /** A registration replaces such a claim in the store without asking the claim's node. */
-  public void skipVerifying(Predicate<Claim> hasEnded) {
-    registrations.hasEnded = hasEnded;
-  }
-
-  /** Such a local lock has had no later holder, whatever epoch the store has. */
-  public void keepLocks(Predicate<Claim> isUnbroken) {
-    store.isUnbroken = isUnbroken;
   }
 
   /** See {@link AwaitedNames}. */
@@ -195,10 +147,6 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
   /** An owner that still runs {@code grace} after the loss of a lock has survived that loss. */
   public void followLocks(LockOwners owners, Duration grace) {
     state.claimants.followLocks(owners, grace);
-  }
-
-  public int localOwnerCount() {
-    return state.own.ownerCount();
   }
 
   /** The local processes that have a claim. Thread-safe. */
@@ -276,7 +224,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         repairNanos = repairs.isEmpty() ? state.nowNanos + REPAIR_NANOS : repairNanos;
         repairs.add(affected);
       }
-      case NamesInput.ForGate _ -> throw new IllegalStateException("invariant: no gate: " + input);
+      case NamesInput.QuorumHeld _, NamesInput.QuorumLost _ -> {} // for the log
       case NamesInput.Scanned(var held) -> store.scanned(held);
       case NamesInput.FromLeases news -> fromLeases(news);
     }
@@ -297,7 +245,6 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
       case NamesInput.Stands(Pid pid, var standing) -> reservations.set(pid, standing);
       case NamesInput.Merged(NodeId peer, boolean isMerged) ->
           reservations.setMerged(peer, isMerged);
-      case NamesInput.ReservationsLoaded _, NamesInput.Recovering _ -> {}
     }
   }
 

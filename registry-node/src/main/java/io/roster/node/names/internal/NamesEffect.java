@@ -1,12 +1,14 @@
 package io.roster.node.names.internal;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.quorum.internal.protocol.GateEffect;
+import io.roster.node.quorum.internal.protocol.TenureInput;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** An effect of a {@link NameTable}. */
 public sealed interface NamesEffect {
@@ -27,8 +29,10 @@ public sealed interface NamesEffect {
 
   record Reply(long request, Registration registration) implements NamesEffect {}
 
-  /** An effect of the quorum's gate, which wraps the table. */
-  record OfGate(GateEffect effect) implements NamesEffect {}
+  record ToTenure(TenureInput input) implements NamesEffect {}
+
+  /** These processes must end with the lost quorum, even if the table has no claim of theirs. */
+  record EndOwners(Set<Pid> owners) implements NamesEffect {}
 
   record Unregistered(long request, boolean held) implements NamesEffect {}
 

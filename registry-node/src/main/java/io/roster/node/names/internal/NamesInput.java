@@ -5,10 +5,9 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.table.Reservations;
-import io.roster.node.quorum.internal.protocol.GateInput;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** An input of a {@link NameTable}. */
@@ -49,8 +48,10 @@ public sealed interface NamesInput {
 
   record Scanned(List<StoredName.Held> held) implements NamesInput {}
 
-  /** An input of the quorum's gate, which wraps the table. */
-  record ForGate(GateInput input) implements NamesInput {}
+  /** The quorum lease has begun, or its end or the other possible holders have changed. */
+  record QuorumHeld(long untilNanos, Set<NodeId> otherHolders) implements NamesInput {}
+
+  record QuorumLost() implements NamesInput {}
 
   /** What the leases of clients tell the table. See {@code Reservations}. */
   sealed interface FromLeases extends NamesInput {}
@@ -65,12 +66,6 @@ public sealed interface NamesInput {
 
   /** Whether this node and {@code peer} have exchanged their records since their link came up. */
   record Merged(NodeId peer, boolean isMerged) implements FromLeases {}
-
-  /** This node has received the reservations from before its start, so its vote counts. */
-  record ReservationsLoaded() implements FromLeases {}
-
-  /** Why a voter does not reply yet, for the refusals of registrations. */
-  record Recovering(Optional<String> obstacle) implements FromLeases {}
 
   /** What a registration does if the name is taken. */
   sealed interface Mode {

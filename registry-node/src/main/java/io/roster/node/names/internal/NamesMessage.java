@@ -17,30 +17,15 @@ public sealed interface NamesMessage {
    * receiver replies with its own digest. The host adds {@code limitBytes} for its {@code
    * NameBudget}.
    */
-  record Digest(
-      long sequence, long hash, boolean answer, long limitBytes, Optional<Checkpoint> checkpoint)
-      implements NamesMessage {
+  record Digest(long sequence, long hash, boolean answer, long limitBytes) implements NamesMessage {
     public Digest(long sequence, long hash, boolean answer) {
-      this(sequence, hash, answer, 0, Optional.empty());
-    }
-
-    public Digest with(Checkpoint added) {
-      return new Digest(sequence, hash, answer, limitBytes, Optional.of(added));
+      this(sequence, hash, answer, 0);
     }
 
     public Digest withLimit(long bytes) {
-      return new Digest(sequence, hash, answer, bytes, checkpoint);
+      return new Digest(sequence, hash, answer, bytes);
     }
   }
-
-  /**
-   * Tells the quorum's gates that each running owner of the sender has a claim in the digest.
-   *
-   * @param settled the sender's registrations up to this ticket are over
-   * @param latest none has a higher ticket
-   * @param handovers grows when a claim has ended before its reservation
-   */
-  record Checkpoint(long settled, long latest, long handovers) {}
 
   /**
    * Requests the changes after {@code sequence}, or a snapshot if it is negative. During a snapshot

@@ -111,7 +111,7 @@ final class PeerStream {
     }
   }
 
-  boolean matches(NamesMessage.Digest digest) {
+  private boolean matches(NamesMessage.Digest digest) {
     return digest.sequence() == applied && digest.hash() == hash && !lacksParts;
   }
 
@@ -158,9 +158,7 @@ final class PeerStream {
   }
 
   private void onComplete() {
-    if (state.index.table.complete.add(peer)) {
-      state.index.table.doubts.caughtUp(peer);
-    }
+    state.index.table.complete.add(peer);
   }
 
   void snapshot(NamesMessage.Snapshot part) {

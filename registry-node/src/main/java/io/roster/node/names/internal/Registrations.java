@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Runs the registrations of local processes, one at a time per name.
@@ -42,8 +41,6 @@ final class Registrations {
 
   /** Names whose next attempt can start. The queue avoids deep recursion. */
   private final ArrayDeque<ProcessName> ready = new ArrayDeque<>();
-
-  Predicate<Claim> hasEnded = _ -> false;
 
   Registrations(TableState state, StoreSync store) {
     this.state = state;
@@ -399,10 +396,6 @@ final class Registrations {
       case StoreAnswer.Granted(Claim claim) -> {
         state.hold(claim);
         finish(attempt, attempt.registered());
-      }
-      case StoreAnswer.Taken(Claim holder) when hasEnded.test(holder) -> {
-        attempt.phase = Phase.QUEUED;
-        retryWithout(attempt, holder);
       }
       case StoreAnswer.Taken(Claim holder) -> {
         attempt.phase = Phase.QUEUED;

@@ -70,8 +70,6 @@ final class StoreSync {
   private long pausedUntilNanos;
   private boolean paused;
 
-  Predicate<Claim> isUnbroken = _ -> false;
-
   StoreSync(TableState state) {
     lastScanNanos = state.nowNanos;
     this.state = state;
@@ -292,9 +290,7 @@ final class StoreSync {
     var current = state.own.claim(claim.name()).orElseThrow();
     switch (answer) {
       case StoreAnswer.Granted(Claim stored) -> {
-        if (stored.epoch() > current.epoch()
-            && Claim.isLock(claim.name())
-            && !isUnbroken.test(current)) {
+        if (stored.epoch() > current.epoch() && Claim.isLock(claim.name())) {
           // Another process has held the lock since, so this token is stale.
           Optional<Claim> rival =
               state.index.winner(claim.name()).filter(it -> !it.equals(current));

@@ -25,21 +25,9 @@ public final class NamesCodec {
   public static ByteString encode(NamesMessage message) {
     var frame = NamesFrame.newBuilder().setScope(SCOPE);
     switch (message) {
-      case NamesMessage.Digest(
-              long sequence,
-              long hash,
-              boolean answer,
-              long limit,
-              var checkpoint) -> {
+      case NamesMessage.Digest(long sequence, long hash, boolean answer, long limit) -> {
         var digest = frame.getDigestBuilder().setSequence(sequence).setHash(hash).setAnswer(answer);
         digest.setLimitBytes(limit);
-        checkpoint.ifPresent(
-            it ->
-                digest
-                    .getCheckpointBuilder()
-                    .setSettled(it.settled())
-                    .setLatest(it.latest())
-                    .setHandovers(it.handovers()));
       }
       case NamesMessage.Want(long sequence, boolean takesColumns) ->
           frame.getWantBuilder().setSequence(sequence).setTakesColumns(takesColumns);
@@ -150,19 +138,8 @@ public final class NamesCodec {
     return switch (frame.getMessageCase()) {
       case DIGEST -> {
         var digest = frame.getDigest();
-        var checkpoint =
-            Optional.of(digest.getCheckpoint())
-                .filter(_ -> digest.hasCheckpoint())
-                .map(
-                    it ->
-                        new NamesMessage.Checkpoint(
-                            it.getSettled(), it.getLatest(), it.getHandovers()));
         yield new NamesMessage.Digest(
-            digest.getSequence(),
-            digest.getHash(),
-            digest.getAnswer(),
-            digest.getLimitBytes(),
-            checkpoint);
+            digest.getSequence(), digest.getHash(), digest.getAnswer(), digest.getLimitBytes());
       }
       case WANT ->
           new NamesMessage.Want(frame.getWant().getSequence(), frame.getWant().getTakesColumns());

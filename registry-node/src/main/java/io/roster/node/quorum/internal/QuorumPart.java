@@ -11,9 +11,6 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.WireException;
-import io.roster.node.common.internal.SharedWrites;
-import io.roster.node.quorum.internal.protocol.GateEffect;
-import io.roster.node.quorum.internal.protocol.GateInput;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
 import io.roster.node.quorum.internal.protocol.TenureEffect;
 import io.roster.node.quorum.internal.protocol.TenureInput;
@@ -21,7 +18,9 @@ import io.roster.node.quorum.internal.protocol.TenureMachine;
 import io.roster.node.quorum.internal.protocol.TenureStatus;
 import io.roster.node.quorum.wire.QuorumCodec;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -35,7 +34,7 @@ public final class QuorumPart {
 
   private final ProcessSystem system;
   private final Transport transport;
-  private final Consumer<GateInput> gate;
+  private final Listener listener;
   private final Supplier<List<Pid>> owners;
   private final Tenure tenure;
   private final Part part;
@@ -44,21 +43,23 @@ public final class QuorumPart {
   private volatile long heldUntilNanos = Long.MIN_VALUE;
   private volatile boolean isLeaving;
 
+  /** Gets {@link TenureEffect.Held} and {@link TenureEffect.Lost}, and must keep their order. */
+  public record Listener(BiConsumer<Long, Set<NodeId>> onHeld, Runnable onLost) {}
+
   /**
    * Creates the part of a node whose quorum is enabled.
    *
-   * @param gate queues an input on the names thread
    * @param owners lists the local owners of names, on any thread
    */
   public QuorumPart(
       ProcessSystem system,
       Transport transport,
       Tenure tenure,
-      Consumer<GateInput> gate,
+      Listener listener,
       Supplier<List<Pid>> owners) {
     this.system = system;
     this.transport = transport;
-    this.gate = gate;
+    this.listener = listener;
     this.owners = owners;
     this.tenure = tenure;
     part = Part.start(system, "quorum");
@@ -85,15 +86,8 @@ public final class QuorumPart {
     };
   }
 
-  /** Performs an effect of the gate, on the names thread. */
-  public void performForGate(GateEffect effect, SharedWrites writes) {
-    switch (effect) {
-      case GateEffect.Send(var to, var message) -> {
-        var _ = writes.send(to, frame(to, message));
-      }
-      case GateEffect.ToTenure(var input) -> host.send(input);
-      case GateEffect.EndOwners(var pids) -> pids.forEach(tenure::end);
-    }
+  public void send(TenureInput input) {
+    host.send(input);
   }
 
   private CompletableFuture<Boolean> leave() {
@@ -118,7 +112,14 @@ public final class QuorumPart {
       case TenureEffect.Send(var to, var message) -> {
         var _ = transport.sendOrBreak(to.name(), Lane.control(), frame(to, message));
       }
-      case TenureEffect.ToGate(var input) -> toGate(input);
+      case TenureEffect.Held(long untilNanos, var otherHolders) -> {
+        heldUntilNanos = untilNanos;
+        listener.onHeld.accept(untilNanos, otherHolders);
+      }
+      case TenureEffect.Lost() -> {
+        tenure.ending.beginGrace();
+        listener.onLost.run();
+      }
       case TenureEffect.Publish(var status) -> {
         log(tenure.status(), status);
         tenure.publish(status);
@@ -127,17 +128,6 @@ public final class QuorumPart {
       case TenureEffect.KillOwners() -> tenure.ending.endGrace();
       case TenureEffect.Left() -> left.complete(true);
     }
-  }
-
-  private void toGate(GateInput input) {
-    if (input instanceof GateInput.Held held) {
-      heldUntilNanos = held.untilNanos();
-      tenure.renewalListeners.forEach(listener -> listener.accept(held.untilNanos()));
-    } else if (input instanceof GateInput.Lost) {
-      tenure.renewalListeners.forEach(listener -> listener.accept(Long.MIN_VALUE));
-      tenure.ending.beginGrace();
-    }
-    gate.accept(input);
   }
 
   private void endOwners() {

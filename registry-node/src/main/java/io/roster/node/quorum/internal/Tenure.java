@@ -15,7 +15,6 @@ import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -38,7 +37,6 @@ import java.util.function.Supplier;
  */
 public final class Tenure {
   final EndingOwners ending;
-  final List<LongConsumer> renewalListeners = new CopyOnWriteArrayList<>();
 
   private final ProcessSystem system;
   private final SortedSet<NodeName> voters;
@@ -102,14 +100,6 @@ public final class Tenure {
   public Runnable onChange(Runnable listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);
-  }
-
-  /**
-   * Calls {@code listener} with the end of the lease after each renewal, and with {@link
-   * Long#MIN_VALUE} at its loss, before the owners are warned. It must not block.
-   */
-  public void onRenewal(LongConsumer listener) {
-    renewalListeners.add(listener);
   }
 
   /**

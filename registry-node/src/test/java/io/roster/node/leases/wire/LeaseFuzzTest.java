@@ -78,7 +78,7 @@ class LeaseFuzzTest {
               new End(KEY, "why", true, List.of(VERSION), Optional.of(EndCause.LOST)),
               new Promised(KEY, TERM),
               new Query(KEY),
-              new Synced(Optional.of(true)),
+              new Synced(),
               new Merged(),
               new Mark(4),
               new Seen(4),

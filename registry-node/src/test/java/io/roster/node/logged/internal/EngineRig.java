@@ -18,11 +18,11 @@ import io.roster.node.logged.internal.format.RegistryFormat;
 import io.roster.node.logged.internal.state.RegistryData;
 import io.roster.node.logged.internal.state.RegistryState;
 import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.table.ClaimRow;
 import io.roster.node.names.internal.table.ClaimTable;
 import io.roster.node.names.internal.table.Replica;
 import io.roster.node.names.internal.table.WorkerNames;
-import io.roster.node.quorum.internal.protocol.GateInput;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -77,7 +77,7 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
   /** A majority grants the round that was sent at this time. */
   void renew(long sentNanos, NodeId... holders) {
     tenures.renewed(
-        new GateInput.Held(sentNanos + TenureTiming.HOLD.toNanos(), Set.of(holders), Set.of()));
+        new NamesInput.QuorumHeld(sentNanos + TenureTiming.HOLD.toNanos(), Set.of(holders)));
   }
 
   ByteString apply(NodeId proposer, RegistryCommand command) {

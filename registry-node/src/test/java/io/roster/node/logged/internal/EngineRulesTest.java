@@ -25,7 +25,6 @@ import io.roster.node.logged.internal.format.RegistryDecision;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesMessage;
-import io.roster.node.quorum.internal.protocol.GateEffect;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,8 +112,7 @@ class EngineRulesTest {
     own();
     rig.apply(OTHER, new EndTenure(SELF, rig.tenures.own().orElseThrow().number()));
 
-    assertThat(rig.effects)
-        .contains(new NamesEffect.OfGate(new GateEffect.EndOwners(Set.of(LOCAL))));
+    assertThat(rig.effects).contains(new NamesEffect.EndOwners(Set.of(LOCAL)));
   }
 
   @Test

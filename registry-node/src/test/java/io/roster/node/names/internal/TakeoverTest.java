@@ -61,7 +61,7 @@ class TakeoverTest {
     table.handle(new NamesInput.Unreserve(reserved), 0);
     table.tick(TimeUnit.SECONDS.toNanos(1));
 
-    assertThat(table.winner(NAME)).contains(next);
+    assertThat(table.table().claim(NAME.value())).contains(next);
   }
 
   private Claim register(Mode mode) {
@@ -70,7 +70,7 @@ class TakeoverTest {
     var submit = (NamesEffect.Submit) table.handle(request, 0).getFirst();
     StoreAnswer answer = submit.operation().apply(Optional.empty()).answer();
     table.handle(new NamesInput.Stored(submit.ticket(), answer), 0);
-    return table.winner(NAME).orElseThrow();
+    return table.table().claim(NAME.value()).orElseThrow();
   }
 
   private static Claim transfer(Claim claim, NodeId to) {

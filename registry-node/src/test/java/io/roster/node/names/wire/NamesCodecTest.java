@@ -36,7 +36,6 @@ class NamesCodecTest {
   static Stream<NamesMessage> messages() {
     return Stream.of(
         new NamesMessage.Digest(7, -1, true).withLimit(1L << 40),
-        new NamesMessage.Digest(7, -1, false).with(new NamesMessage.Checkpoint(1, 2, 3)),
         new NamesMessage.Want(-1),
         new NamesMessage.Want(9, false),
         new NamesMessage.Delta(

@@ -5,41 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
-import io.roster.core.identity.Pid;
-import io.roster.core.identity.ProcessName;
 import io.roster.fuzz.Fuzz;
 import io.roster.net.wire.WireException;
 import io.roster.node.names.internal.NamesMessage;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
-import io.roster.node.quorum.internal.protocol.QuorumMessage.Ownership;
-import io.roster.node.quorum.internal.protocol.QuorumMessage.Question;
 import io.roster.node.quorum.wire.QuorumCodec.Addressed;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class QuorumFuzzTest {
   private static final NodeId NODE = new NodeId(new NodeName("a"), 7);
-  private static final Question QUESTION = new Question(new ProcessName("n"), 3);
   private static final List<Addressed> SAMPLES =
       Stream.of(
               new QuorumMessage.Hello(Set.of(NODE.name())),
-              new QuorumMessage.Renew(-5, 2, true),
-              new QuorumMessage.Grant(5, Set.of(NODE), Set.of(NODE)),
-              new QuorumMessage.Grant(5, Set.of(NODE), Set.of()),
-              new QuorumMessage.Leave(),
-              new QuorumMessage.Ask(List.of(QUESTION)),
-              new QuorumMessage.Tell(
-                  List.of(
-                      new Ownership(QUESTION, Optional.empty(), 7, Optional.empty()),
-                      new Ownership(QUESTION, Optional.empty(), 0, Optional.of(Set.of())),
-                      new Ownership(
-                          QUESTION, Optional.of(new Pid(NODE, 2)), 0, Optional.of(Set.of(NODE)))),
-                  3))
+              new QuorumMessage.Renew(-5, 2),
+              new QuorumMessage.Grant(5, Set.of(NODE)),
+              new QuorumMessage.Leave())
           .map(message -> new Addressed(9, message))
           .toList();
 

@@ -45,7 +45,7 @@ class OwnNamesTest {
     cluster.runFor(20);
     assertThat(b.published).isEmpty();
     assertThat(cluster.store.scan("a")).isEmpty();
-    assertThat(a.table.localOwnerCount()).isZero();
+    assertThat(a.table.localOwners()).isEmpty();
   }
 
   @Test
@@ -61,7 +61,7 @@ class OwnNamesTest {
 
     assertThat(b.published).containsOnlyKeys(X);
     assertThat(a.table.localOwners()).containsExactly(next);
-    assertThat(a.table.localOwner(X)).contains(next);
+    assertThat(a.table.table().owner(X.value())).isEqualTo(next);
   }
 
   @Test
@@ -139,7 +139,7 @@ class OwnNamesTest {
     Pid successor = b.spawn();
     b.register(X, successor, new Mode.Replace());
     cluster.runFor(50);
-    assertThat(a.table.localOwner(X)).isEmpty();
+    assertThat(a.table.table().owner(X.value())).isEqualTo(successor);
 
     b.kill(successor);
     cluster.runFor(20);

@@ -160,7 +160,10 @@ final class SimNameNode {
           granted.put(pid, name);
         }
       }
-      case NamesEffect.Unregistered _, NamesEffect.Displaced _, NamesEffect.OfGate _ -> {}
+      case NamesEffect.Unregistered _,
+          NamesEffect.Displaced _,
+          NamesEffect.ToTenure _,
+          NamesEffect.EndOwners _ -> {}
       case NamesEffect.StopLoser(var lost, var winner) -> {
         assertThat(winners.put(lost.id(), winner)).as("notified twice").isNull();
         losers.add(lost.owner());

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 
 /**
  * The terms of a lease that still matter, each with the number of its last known change. A former
- * term matters while its process may claim names. Without a quorum it also matters if it has made
- * changes, because a heal must tell a released name from one that only the other side knows.
+ * term matters while its process may claim names. It also matters if it has made changes, because a
+ * heal must tell a released name from one that only the other side knows.
  */
 public final class LeaseHistory {
   /** An older release counts the terms before the first as known only at exactly this length. */
@@ -102,15 +102,13 @@ public final class LeaseHistory {
   /**
    * Drops the terms that no longer matter, and then the oldest above the limit.
    *
-   * @param isLinear whether a later record replaces an earlier one, as with a quorum
    * @param hasNames whether a term has granted a name that the lease still has
    */
-  public void prune(boolean isLinear, Predicate<LeaseTerm> hasNames, ProtocolLimits limits) {
+  public void prune(Predicate<LeaseTerm> hasNames, ProtocolLimits limits) {
     int termsMax = limits.of(TERMS_MAX, 8);
-    int termsMin = !isLinear && isCut() ? termsMax : 0;
-    for (int i = isLinear ? 0 : 1; i < versions.size() && versions.size() > termsMin; ) {
-      if (mayClaim(i)
-          || (!isLinear && (hasChanges(versions, i) || hasNames.test(versions.get(i).term())))) {
+    int termsMin = isCut() ? termsMax : 0;
+    for (int i = 1; i < versions.size() && versions.size() > termsMin; ) {
+      if (mayClaim(i) || hasChanges(versions, i) || hasNames.test(versions.get(i).term())) {
         i++;
       } else {
         versions.remove(i);

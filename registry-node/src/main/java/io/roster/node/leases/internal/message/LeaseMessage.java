@@ -23,7 +23,7 @@ public sealed interface LeaseMessage {
    * @param history the last change of each term, oldest first
    * @param lost the name whose loss ends the lease at its next renewal, or empty
    * @param isHosted whether the sender hosts the lease, and it has not expired there
-   * @param idleNanos see {@code LeaseRecord.idleNanos}
+   * @param idleNanos always -1, which released nodes read as unknown
    * @param origin empty from an older node
    */
   record Copy(
@@ -51,8 +51,8 @@ public sealed interface LeaseMessage {
   /**
    * The lease has ended.
    *
-   * @param isFinal false only without a quorum, for an expiry that the holder does not know of. A
-   *     host on the other side of a split then keeps the lease
+   * @param isFinal false for an expiry that the holder does not know of. A host on the other side
+   *     of a split then keeps the lease
    * @param code empty from an older node, which sends only the {@code reason} in words
    */
   record End(
@@ -73,12 +73,8 @@ public sealed interface LeaseMessage {
   /** Asks for the {@link Copy} or {@link End} of a lease. */
   record Query(LeaseKey key) implements LeaseMessage {}
 
-  /**
-   * The sender has sent all its records.
-   *
-   * @param isRecovering whether it may lack some that it has acknowledged; empty from an older node
-   */
-  record Synced(Optional<Boolean> isRecovering) implements LeaseMessage {}
+  /** The sender has sent all its records. */
+  record Synced() implements LeaseMessage {}
 
   /** The reply to {@link Synced}. It follows the replies to those records. */
   record Merged() implements LeaseMessage {}
@@ -104,7 +100,7 @@ public sealed interface LeaseMessage {
   /** The reply to a {@link Call} or an {@link Offer}. */
   record Answer(long id, RegistryReply reply) implements LeaseMessage {}
 
-  /** A change of no name. It records that the holder is alive, and its generation. */
+  /** A change of no name. It records the holder's generation. */
   record Touch(LeaseKey key, long generation, LeaseVersion version) implements LeaseMessage {}
 
   /**

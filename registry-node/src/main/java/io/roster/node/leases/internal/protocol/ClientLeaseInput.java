@@ -43,9 +43,6 @@ public sealed interface ClientLeaseInput {
   /** The nodes that a majority has found sick, which may include this one. */
   record Aside(Set<NodeName> nodes) implements ClientLeaseInput {}
 
-  /** The end of this node's quorum lease, or {@link Long#MIN_VALUE} when it is lost. */
-  record Quorum(long untilNanos) implements ClientLeaseInput {}
-
   /** The result of a {@link ClientLeaseEffect.Register}, and the claim that holds the name. */
   record Registered(long ticket, Registration result, Optional<Claim> holder)
       implements ClientLeaseInput {}

@@ -42,7 +42,6 @@ import io.roster.node.leases.internal.message.LeaseMessage.Want;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseSummary;
 import io.roster.node.leases.internal.message.LeaseTerm;
-import io.roster.node.leases.internal.recovery.VoterRecovery;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
 import java.time.Duration;
@@ -53,7 +52,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The protocol of clients' leases on one node.
+ * The protocol of clients' leases on one node of a cluster without voters.
  *
  * <ol>
  *   <li>Every node has a record of every lease ({@link LeaseRecords}). The records reserve the
@@ -76,7 +75,6 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   private final Agenda agenda;
   private final LeasePeers peers;
   private final LeaseRecords records;
-  private final VoterRecovery recovery;
   private final LeaseRounds rounds;
   private final HostedLeases hosted;
   private final LeaseReplication replication;
@@ -89,29 +87,22 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   private long sessions;
   private long pulseNanos;
 
-  /** {@code voters} is empty without a quorum. */
-  public ClientLeases(NodeId self, Set<NodeName> voters, LeaseResources resources, long nowNanos) {
-    this(self, voters, resources, nowNanos, ProtocolLimits.USUAL);
+  public ClientLeases(NodeId self, LeaseResources resources, long nowNanos) {
+    this(self, resources, nowNanos, ProtocolLimits.USUAL);
   }
 
-  public ClientLeases(
-      NodeId self,
-      Set<NodeName> voters,
-      LeaseResources resources,
-      long nowNanos,
-      ProtocolLimits limits) {
+  public ClientLeases(NodeId self, LeaseResources resources, long nowNanos, ProtocolLimits limits) {
     agenda = new Agenda(nowNanos);
     pulseNanos = nowNanos;
-    peers = new LeasePeers(self, voters, agenda, limits);
-    records = new LeaseRecords(peers, agenda, effects::add);
-    recovery = new VoterRecovery(self.name(), voters, resources.longestLease(), nowNanos);
-    rounds = new LeaseRounds(peers, agenda, this::tryRecover);
+    peers = new LeasePeers(self, agenda, limits);
+    records = new LeaseRecords(peers, effects::add);
+    rounds = new LeaseRounds(peers, agenda);
     table = new NameRequests(effects::add, rounds, limits);
     hosted = new HostedLeases(peers, agenda, records, rounds, table, resources, effects::add);
     replication = new LeaseReplication(peers, agenda, records, hosted::isRunning);
     calls = new LeaseCalls(peers, effects::add);
     router = new LeaseRouter(peers, agenda, records, replication, rounds, hosted, calls);
-    orphans = new LeaseOrphans(peers, agenda, records, hosted, rounds);
+    orphans = new LeaseOrphans(peers, agenda, records);
     waits =
         new NameWaits(
             self,
@@ -183,8 +174,8 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   }
 
   private void advance(long nowNanos) {
-    if (!hosted.isEmpty() && !peers.mode().isLinear() && nowNanos - pulseNanos > LeaseTimes.PAUSE) {
-      // Rule PAUSED: renewals need no round here, so nothing else would reveal an adoption.
+    if (!hosted.isEmpty() && nowNanos - pulseNanos > LeaseTimes.PAUSE) {
+      // Rule PAUSED: renewals need no round, so nothing else would reveal an adoption.
       hosted.paused();
       router.paused();
     }
@@ -218,8 +209,6 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
         peers.channel(peer).ifPresent(replication::linkLost);
         peers.linkDown(peer);
         records.linkLost(peer);
-        recovery.unlinked(peer.name());
-        reportRecovery();
         setMerged(peer, false);
         calls.abandonAll(peer);
         orphans.reviewAll();
@@ -229,14 +218,6 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
         orphans.reviewAll();
       }
       case ClientLeaseInput.Aside(Set<NodeName> nodes) -> peers.setAside(nodes);
-      case ClientLeaseInput.Quorum(long untilNanos) -> {
-        peers.holdsQuorumUntil(untilNanos);
-        if (untilNanos == Long.MIN_VALUE) {
-          hosted.resignAll();
-          rounds.failAll();
-        }
-        rounds.review();
-      }
       case ClientLeaseInput.Registered result -> table.completed(result);
       case ClientLeaseInput.Displaced(Claim claim) ->
           hosted
@@ -255,7 +236,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   }
 
   private Consumer<RegistryReply> replyTo(long ticket) {
-    return reply -> effects.add(new ClientLeaseEffect.Reply(ticket, recovery.explain(reply)));
+    return reply -> effects.add(new ClientLeaseEffect.Reply(ticket, reply));
   }
 
   private void startSession(LeaseChannel channel) {
@@ -263,7 +244,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
         ++sessions,
         () -> {
           replication.sync(channel);
-          channel.add(new Synced(Optional.of(recovery.isRecovering(peers.self.name()))));
+          channel.add(new Synced());
           if (channel.isSynced) {
             channel.add(new Merged());
           }
@@ -314,8 +295,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       case End end -> replication.ended(from, end);
       case Promised(LeaseKey key, LeaseTerm term) -> replication.promised(from, key, term);
       case Query(LeaseKey key) -> replication.queried(from, key);
-      case Synced(var isRecovering) ->
-          channel.downloads.whenIdle(() -> synced(channel, isRecovering.orElse(false)));
+      case Synced() -> channel.downloads.whenIdle(() -> synced(channel));
       case Merged() -> channel.downloads.whenIdle(() -> merged(from));
       case Mark(long round) -> rounds.marked(channel, round);
       case Seen(long round) -> rounds.seen(channel, round);
@@ -333,30 +313,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     }
   }
 
-  private boolean tryRecover() {
-    if (!peers.hasReachableRecords() || !recovery.tryFinish(agenda.now())) {
-      return false;
-    }
-    effects.add(new ClientLeaseEffect.ToNames(new NamesInput.ReservationsLoaded()));
-    reportRecovery();
-    if (recovery.waitsForRecords()) {
-      for (LeaseChannel channel : peers.channels()) {
-        if (recovery.isRecovering(channel.peer.name())) {
-          replication.sync(channel); // with what this node has recovered
-        }
-        channel.add(new Synced(Optional.of(false)));
-      }
-    }
-    return true;
-  }
-
-  private void reportRecovery() {
-    effects.add(new ClientLeaseEffect.ToNames(new NamesInput.Recovering(recovery.obstacle())));
-  }
-
-  private void synced(LeaseChannel channel, boolean isRecovering) {
-    recovery.synced(channel.peer.name(), isRecovering);
-    reportRecovery();
+  private void synced(LeaseChannel channel) {
     channel.isSynced = true;
     channel.add(new Merged());
   }

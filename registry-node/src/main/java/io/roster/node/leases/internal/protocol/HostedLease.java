@@ -46,9 +46,6 @@ final class HostedLease {
   private Agenda.@Nullable Timer expiry;
   private long deadlineNanos = Long.MIN_VALUE;
 
-  /** When the last confirmed renewal of this term arrived. The next arrival clears it. */
-  private long renewedNanos = Long.MIN_VALUE;
-
   /** The decisions that wait for a round. No request is served meanwhile. */
   private int checks;
 
@@ -141,42 +138,12 @@ final class HostedLease {
       return;
     }
     extend();
-    if (record.isIdle()) {
-      writer.touch();
-    }
-    if (peers.mode() == LeaseMode.QUORUM || peers.isSick()) {
-      // An adopter starts its time after its bid, so it covers each renewal that a majority saw.
+    if (peers.isSick()) {
       // The others take the leases of a sick node, which may never hear of that.
-      confirmRenewal(reply);
+      writer.replyWhenConfirmed(LeaseReplies.DONE, reply);
     } else {
       reply.accept(LeaseReplies.DONE);
     }
-  }
-
-  private void confirmRenewal(Consumer<RegistryReply> reply) {
-    long arrivalNanos = agenda.now();
-    Consumer<LeaseRounds.Outcome> then =
-        outcome -> {
-          if (outcome == LeaseRounds.Outcome.FAILED) {
-            reply.accept(LeaseReplies.NOT_HERE);
-          } else {
-            renewedNanos = arrivalNanos;
-            reply.accept(LeaseReplies.DONE);
-          }
-        };
-    if (isRoutine()) {
-      writer.confirmSoon(then);
-    } else {
-      writer.confirm(then);
-    }
-    renewedNanos = Long.MIN_VALUE;
-  }
-
-  /** Whether the holder of a renewal that arrives now is in no hurry. */
-  private boolean isRoutine() {
-    return record.ttlNanos >= LeaseTimes.HOLD_TTL_MIN
-        && renewedNanos >= agenda.now() - record.ttlNanos / 2
-        && renewedNanos <= agenda.now() - LeaseTimes.ROUTINE_GAP;
   }
 
   private void extend() {
@@ -190,22 +157,9 @@ final class HostedLease {
       if (writer.pauses() > 0) {
         names.withdraw(); // the others may have ended the lease, and given its names away
       }
-      ifStillHost(LeaseRounds.Outcome.CONFIRMED, () -> expire(false));
-    }
-  }
-
-  /**
-   * Rule NO_TIME_LEFT: a majority knows of a final expiry beforehand. Otherwise an adopter that
-   * misses the end would confirm a late renewal. A pending change undoes the announcement.
-   */
-  private void expire(boolean isAnnounced) {
-    boolean isFinal = peers.mode() == LeaseMode.QUORUM;
-    // An older peer would get all names with it, and renewals would queue behind them.
-    if (isFinal && !isAnnounced && peers.channels().stream().allMatch(it -> it.readsHeads)) {
-      writer.announceExpiry(agenda.now());
-      ifStillHost(LeaseRounds.Outcome.CONFIRMED, () -> expire(record.isIdle()));
-    } else {
-      writer.end(EndCause.EXPIRED, ReleasedTexts.NOT_RENEWED, isFinal);
+      ifStillHost(
+          LeaseRounds.Outcome.CONFIRMED,
+          () -> writer.end(EndCause.EXPIRED, ReleasedTexts.NOT_RENEWED, false));
     }
   }
 

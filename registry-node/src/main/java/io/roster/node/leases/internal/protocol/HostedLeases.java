@@ -98,10 +98,6 @@ final class HostedLeases {
     return byKey.isEmpty();
   }
 
-  boolean canBidNow() {
-    return bids.hasRoom();
-  }
-
   boolean isLeaving() {
     return isLeaving;
   }
@@ -166,13 +162,15 @@ final class HostedLeases {
             });
   }
 
-  /** Takes over a lease whose host has failed. */
+  /**
+   * Takes over a lease whose host has failed. Rule FULL_TIME: the time to live starts again,
+   * because no node knows the last renewal.
+   */
   void adopt(LeaseRecord record) {
     if (!byKey.containsKey(record.key)) {
       startProcess(_ -> {})
           .ifPresent(
-              process ->
-                  bid(record, process, record.promised, () -> remainingNanos(record), _ -> {}));
+              process -> bid(record, process, record.promised, () -> record.ttlNanos, _ -> {}));
     }
   }
 
@@ -187,22 +185,14 @@ final class HostedLeases {
     LeaseRecord record = known.get();
     // A host in between may have renewed it.
     LongSupplier remaining =
-        () -> record.term().equals(offer.term()) ? offer.remainingNanos() : remainingNanos(record);
+        () -> record.term().equals(offer.term()) ? offer.remainingNanos() : record.ttlNanos;
     startProcess(reply)
         .ifPresent(process -> bid(record, process, offer.term().vacated(), remaining, reply));
   }
 
-  /**
-   * Rule FULL_TIME: the time to live starts again, because no node knows the last renewal, unless
-   * there has been none since an earlier adoption.
-   */
-  private long remainingNanos(LeaseRecord record) {
-    return record.ttlNanos - Math.max(0, record.idleNanos(agenda.now()));
-  }
-
   private Optional<Pid> startProcess(Consumer<RegistryReply> onRefusal) {
-    if (isLeaving || !peers.holdsQuorum()) {
-      onRefusal.accept(isLeaving ? LeaseReplies.LEAVING : LeaseReplies.NO_QUORUM);
+    if (isLeaving) {
+      onRefusal.accept(LeaseReplies.LEAVING);
       return Optional.empty();
     }
     Optional<Pid> process = resources.startProcess();
@@ -245,10 +235,9 @@ final class HostedLeases {
   }
 
   /**
-   * Rule COLLECT: the first round brings every confirmed change, because majorities overlap.
+   * Rule COLLECT: the first round brings the changes that the peers know.
    *
-   * <p>Rule STORE: the second spreads the result under the new term, so no later adopter prefers
-   * another record.
+   * <p>Rule STORE: the second spreads the result under the new term, before anybody relies on it.
    */
   private void confirmBid(
       HostedLease lease, LongSupplier remainingNanos, Consumer<RegistryReply> reply) {
@@ -261,16 +250,13 @@ final class HostedLeases {
         lease,
         reply,
         () -> {
-          if (peers.mode() == LeaseMode.QUORUM) {
-            lease.writer.record.beginIdle(agenda.now());
-          }
           lease.begin(remainingNanos.getAsLong());
           afterRound(lease, reply, serve);
         });
   }
 
   private boolean mayBid(HostedLease lease) {
-    return !lease.writer.isOver() && !isLeaving && peers.holdsQuorum();
+    return !lease.writer.isOver() && !isLeaving;
   }
 
   private void afterRound(HostedLease lease, Consumer<RegistryReply> onFailure, Runnable next) {
@@ -330,15 +316,9 @@ final class HostedLeases {
     byKey.values().forEach(lease -> lease.names.paused());
   }
 
-  void resignAll() {
-    List.copyOf(byKey.values()).forEach(this::resign);
-  }
-
   private void resign(HostedLease lease) {
     if (!lease.writer.isOver()) {
-      stop(
-          lease,
-          peers.holdsQuorum() ? ExitReason.shutdown() : new ExitReason.QuorumLost("default"));
+      stop(lease, ExitReason.shutdown());
       lease.writer.resign();
     }
   }

@@ -226,9 +226,8 @@ final class LeaseNames {
       LeasedName held, Map<String, String> metadata, Consumer<RegistryReply> reply) {
     ProcessName name = held.name();
     if (held.metadata().equals(metadata)) {
-      if (writer.mayMeetRelease(held)) {
-        writer.grant(name, held.token(), held.since(), metadata);
-      }
+      // Only a new grant outlasts a release on the other side of a split.
+      writer.grant(name, held.token(), held.since(), metadata);
       writer.replyGranted(held.token(), reply);
     } else if (admit(name, metadata, reply)) {
       register(

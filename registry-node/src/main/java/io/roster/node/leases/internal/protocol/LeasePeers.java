@@ -4,7 +4,6 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.ProtocolLimits;
-import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import java.util.Collection;
 import java.util.HashSet;
@@ -26,7 +25,6 @@ final class LeasePeers {
 
   final NodeId self;
   final ProtocolLimits limits;
-  private final Set<NodeName> voters;
   private final Agenda agenda;
   private final long startNanos;
   private final Map<NodeId, LeaseChannel> channels = new LinkedHashMap<>();
@@ -37,15 +35,13 @@ final class LeasePeers {
 
   private final Set<NodeId> linkedOld = new HashSet<>();
   private Set<NodeName> aside = Set.of();
-  private long heldUntilNanos = Long.MIN_VALUE;
   private long unlinkedNanos;
   private long returnedNanos = Long.MIN_VALUE;
   private boolean hasMet;
 
-  LeasePeers(NodeId self, Set<NodeName> voters, Agenda agenda, ProtocolLimits limits) {
+  LeasePeers(NodeId self, Agenda agenda, ProtocolLimits limits) {
     this.limits = limits;
     this.self = self;
-    this.voters = voters;
     this.agenda = agenda;
     startNanos = agenda.now();
     unlinkedNanos = startNanos;
@@ -90,10 +86,6 @@ final class LeasePeers {
     }
   }
 
-  void holdsQuorumUntil(long nanos) {
-    heldUntilNanos = nanos;
-  }
-
   void setAside(Set<NodeName> nodes) {
     aside = nodes;
   }
@@ -107,24 +99,12 @@ final class LeasePeers {
     return isAside(self) && !channels.isEmpty();
   }
 
-  LeaseMode mode() {
-    if (voters.isEmpty()) {
-      return old.isEmpty() ? LeaseMode.AVAILABLE : LeaseMode.MIXED_AVAILABLE;
-    }
-    return old.isEmpty() ? LeaseMode.QUORUM : LeaseMode.MIXED_QUORUM;
-  }
-
-  boolean isVoter(NodeId node) {
-    return voters.contains(node.name());
-  }
-
-  boolean isMajority(long votes) {
-    return 2 * votes > voters.size();
-  }
-
-  /** Always true without voters. */
-  boolean holdsQuorum() {
-    return voters.isEmpty() || agenda.now() < heldUntilNanos;
+  /**
+   * Whether a lease outlives its host. A node without records frees the names of a failed host at
+   * once, so an adopter could not vouch for them.
+   */
+  boolean hasFailover() {
+    return old.isEmpty();
   }
 
   boolean isAlive(NodeId node) {
@@ -171,26 +151,6 @@ final class LeasePeers {
 
   boolean mayBeJoining() {
     return !hasMet && agenda.now() - startNanos < LeaseTimes.JOIN_WAIT;
-  }
-
-  /** Whether a voter that has just started has what it can get from the others. */
-  boolean hasReachableRecords() {
-    long votes =
-        1
-            + Stream.concat(channels.keySet().stream(), linkedOld.stream())
-                .filter(this::isVoter)
-                .count();
-    long nanos = agenda.now() - startNanos;
-    boolean hasWaited = holdsQuorum() || nanos >= LeaseTimes.QUORUM_WAIT;
-    // Another node may need this voter for a majority that this one does not reach.
-    boolean hasSources = isMajority(votes) || (votes > 1 && nanos >= LeaseTimes.JOIN_WAIT);
-    return hasWaited && hasSources && channels().stream().allMatch(it -> it.isSynced);
-  }
-
-  /** This node's place in an order of the members that differs for each lease. */
-  int rank(LeaseKey key) {
-    int lower = (int) members.stream().filter(node -> node.compareTo(self) < 0).count();
-    return Math.floorMod(lower + key.low(), members.size() + 1);
   }
 
   Collection<LeaseChannel> channels() {

@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /** What every node knows of a live lease. */
 final class LeaseRecord {
 
-  private static final long NOT_IDLE = Long.MAX_VALUE;
-
   final LeaseKey key;
   final long ttlNanos;
   final RecordedNames names = new RecordedNames();
@@ -49,9 +47,6 @@ final class LeaseRecord {
   /** Whether this node has ignored the expiry of a term that it did not know. */
   boolean hasDoubtedEnd;
 
-  /** With a quorum, a moment since which no renewal has been confirmed. */
-  private long idleSinceNanos = NOT_IDLE;
-
   private LeaseHistory history;
 
   LeaseRecord(LeaseKey key, long ttlNanos, LeaseTerm term) {
@@ -61,14 +56,13 @@ final class LeaseRecord {
     history = new LeaseHistory(List.of(new LeaseVersion(term, 0)));
   }
 
-  LeaseRecord(Copy copy, List<LeasedName> copied, long nowNanos) {
+  LeaseRecord(Copy copy, List<LeasedName> copied) {
     key = copy.key();
     ttlNanos = copy.ttlNanos();
     promised = copy.promised();
     generation = copy.generation();
     lost = copy.lost();
     origin = copy.origin().orElse(LeaseOrigin.UNKNOWN);
-    idleSinceNanos = copy.idleNanos() < 0 ? NOT_IDLE : nowNanos - copy.idleNanos();
     history = new LeaseHistory(copy.history());
     copied.forEach(this::put);
   }
@@ -99,11 +93,9 @@ final class LeaseRecord {
     history.advance(version);
   }
 
-  void prune(boolean isLinear, ProtocolLimits limits) {
+  void prune(ProtocolLimits limits) {
     history.prune(
-        isLinear,
-        term -> names.values().stream().anyMatch(it -> it.version().term().equals(term)),
-        limits);
+        term -> names.values().stream().anyMatch(it -> it.version().term().equals(term)), limits);
   }
 
   /** Whether {@link #join} would take changes of this side for ones that the other has undone. */
@@ -116,21 +108,6 @@ final class LeaseRecord {
     advance(version);
     generation = Math.max(generation, ofGeneration);
     isChangedApart = true;
-    idleSinceNanos = NOT_IDLE;
-  }
-
-  boolean isIdle() {
-    return idleSinceNanos != NOT_IDLE;
-  }
-
-  /** Call it when a majority has deposed the earlier hosts. */
-  void beginIdle(long sinceNanos) {
-    idleSinceNanos = Math.min(idleSinceNanos, sinceNanos);
-  }
-
-  /** For how long no renewal can have been confirmed, or -1 if that is unknown. */
-  long idleNanos(long nowNanos) {
-    return isIdle() ? nowNanos - idleSinceNanos : -1;
   }
 
   boolean includes(LeaseVersion version) {
@@ -149,30 +126,14 @@ final class LeaseRecord {
         version.term().equals(term()) ? name.at(new LeaseVersion(term(), version.number())) : name);
   }
 
-  /** Whether {@link #replaceWith} or {@link #join} would change it. */
-  boolean lacks(LeaseRecord other, boolean isLinear) {
-    return isLinear
-        ? other.term().isAfter(term())
-            || (other.term().equals(term()) && other.version() > version())
-        : !includes(other.history().getLast()) || !includesChanges(other.history());
+  /** Whether {@link #join} would change it. */
+  boolean lacks(LeaseRecord other) {
+    return !includes(other.history().getLast()) || !includesChanges(other.history());
   }
 
   /**
-   * Rule LATEST: with a quorum, the latest record has every change that was confirmed, and no other
-   * counts.
-   */
-  void replaceWith(LeaseRecord newer) {
-    history = new LeaseHistory(newer.history());
-    names.clear();
-    names.putAll(newer.names);
-    generation = newer.generation;
-    lost = newer.lost;
-    idleSinceNanos = newer.idleSinceNanos;
-  }
-
-  /**
-   * Rule JOIN: without a quorum, both sides of a split confirm changes. A name stays unless one
-   * side has seen its grant and released it.
+   * Rule JOIN: both sides of a split confirm changes. A name stays unless one side has seen its
+   * grant and released it.
    */
   void join(LeaseRecord other) {
     names.values().removeIf(mine -> other.includes(mine.version()) && !other.has(mine));
@@ -199,17 +160,9 @@ final class LeaseRecord {
     history.rewind(version);
   }
 
-  Copy header(boolean isHosted, long nowNanos) {
+  Copy header(boolean isHosted) {
     return new Copy(
-        key,
-        ttlNanos,
-        promised,
-        history(),
-        generation,
-        lost,
-        isHosted,
-        idleNanos(nowNanos),
-        Optional.of(origin));
+        key, ttlNanos, promised, history(), generation, lost, isHosted, -1, Optional.of(origin));
   }
 
   LeaseSummary summary() {

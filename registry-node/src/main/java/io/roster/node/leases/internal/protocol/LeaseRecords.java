@@ -3,7 +3,6 @@ package io.roster.node.leases.internal.protocol;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.internal.pace.Agenda;
 import io.roster.node.common.internal.EndedShare;
 import io.roster.node.common.internal.RecentMap;
 import io.roster.node.leases.internal.message.EndCause;
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 final class LeaseRecords {
 
   private final LeasePeers peers;
-  private final Agenda agenda;
   private final Consumer<ClientLeaseEffect> effects;
   private final Map<LeaseKey, LeaseRecord> live = new LinkedHashMap<>();
   private final LeaseEnds ends;
@@ -62,9 +60,8 @@ final class LeaseRecords {
     default void released(LeaseKey key, ProcessName name) {}
   }
 
-  LeaseRecords(LeasePeers peers, Agenda agenda, Consumer<ClientLeaseEffect> effects) {
+  LeaseRecords(LeasePeers peers, Consumer<ClientLeaseEffect> effects) {
     this.peers = peers;
-    this.agenda = agenda;
     this.effects = effects;
     int bytes = peers.limits.of(EndedShare.LEASE_RELEASES.bytes() / 2, 2_048);
     releases = new RecentMap<>(bytes, (it, _) -> 32 + EndedShare.bytesOf(it.name));
@@ -101,9 +98,7 @@ final class LeaseRecords {
    * Whether this node confirms changes alone, although a node that it has lost may have the lease.
    */
   boolean isLone(LeaseRecord record) {
-    return peers.channels().isEmpty()
-        && peers.mode() == LeaseMode.AVAILABLE
-        && record.lossesBefore < ends.losses();
+    return peers.channels().isEmpty() && peers.hasFailover() && record.lossesBefore < ends.losses();
   }
 
   void merged(NodeId peer) {
@@ -114,7 +109,7 @@ final class LeaseRecords {
     ends.remove(record.key);
     record.lossesBefore = ends.losses();
     live.put(record.key, record);
-    record.prune(peers.mode().isLinear(), peers.limits);
+    record.prune(peers.limits);
     tell(record.term().process(), Standing.HOST);
     retireFormer(record, record.processes());
     reserveAll(record);
@@ -127,7 +122,7 @@ final class LeaseRecords {
     Pid process = record.term().process();
     List<Pid> earlier = record.processes();
     change.run();
-    record.prune(peers.mode().isLinear(), peers.limits);
+    record.prune(peers.limits);
     List<Pid> later = record.processes();
     retireFormer(record, List.of(process));
     retireFormer(record, later.stream().filter(it -> !earlier.contains(it)).toList());
@@ -235,8 +230,7 @@ final class LeaseRecords {
 
   /** Only older nodes get the names unasked. */
   void send(LeaseRecord record, boolean isHosted, Collection<LeaseChannel> to) {
-    var head =
-        new Head(record.header(isHosted, agenda.now()), NameVersions.hash(record.names.values()));
+    var head = new Head(record.header(isHosted), NameVersions.hash(record.names.values()));
     for (LeaseChannel channel : to) {
       if (channel.readsHeads) {
         channel.add(head);

@@ -85,7 +85,7 @@ final class LeaseReplication {
   }
 
   private Copy header(LeaseRecord record) {
-    return record.header(isHosted.test(record.key), agenda.now());
+    return record.header(isHosted.test(record.key));
   }
 
   private Collection<LeasedName> namesOf(LeaseKey key) {
@@ -207,12 +207,12 @@ final class LeaseReplication {
 
   /** Returns false if it needs the names, and has not got them. */
   private boolean take(NodeId from, Copy copy, List<LeasedName> names, boolean hasNames) {
-    var theirs = new LeaseRecord(copy, names, agenda.now());
+    var theirs = new LeaseRecord(copy, names);
     Optional<LeaseRecord> mine = records.live(copy.key());
     Optional<End> end = records.ended(copy.key());
     if (mine.isPresent()) {
       records.learnOrigin(mine.get(), theirs.origin);
-      if (!hasNames && mine.get().lacks(theirs, peers.mode().isLinear())) {
+      if (!hasNames && mine.get().lacks(theirs)) {
         raise(mine.get(), theirs.promised, from);
         return false;
       }
@@ -221,8 +221,7 @@ final class LeaseReplication {
       peers.send(from, end.get());
     } else if (theirs.term().node().equals(peers.self)) {
       // It has ended here so long ago that it is forgotten.
-      boolean isFinal = peers.mode() == LeaseMode.QUORUM;
-      records.end(copy.key(), EndCause.EXPIRED, ReleasedTexts.EXPIRED, isFinal);
+      records.end(copy.key(), EndCause.EXPIRED, ReleasedTexts.EXPIRED, false);
     } else if (from.equals(copy.promised().node())
         || queries.contains(copy.key())
         || !hasSynced(theirs.term().node())) {
@@ -247,8 +246,7 @@ final class LeaseReplication {
   }
 
   private void merge(NodeId from, LeaseRecord mine, LeaseRecord theirs, boolean isTheirsHosted) {
-    boolean isLinear = peers.mode().isLinear();
-    if (!isLinear && mine.isTooFarBehind(theirs) && isHosted.test(mine.key)) {
+    if (mine.isTooFarBehind(theirs) && isHosted.test(mine.key)) {
       // The holder must learn that it may have lost a name.
       records.end(mine.key, EndCause.LOST, "it was changed on both sides of a long split", true);
       return;
@@ -257,15 +255,15 @@ final class LeaseReplication {
     // A deposed host sends its record again, without the grants that it could not confirm.
     boolean isDeposed = isTheirsHosted && mine.promised.isAfter(theirs.promised);
     raise(mine, theirs.promised, from);
-    boolean isNews = (isLinear || !isDeposed) && mine.lacks(theirs, isLinear);
+    boolean isNews = !isDeposed && mine.lacks(theirs);
     if (isNews) {
-      records.update(mine, isLinear ? () -> mine.replaceWith(theirs) : () -> mine.join(theirs));
+      records.update(mine, () -> mine.join(theirs));
     }
-    if (isFromHost && (mine.promised.isAfter(theirs.promised) || theirs.lacks(mine, isLinear))) {
+    if (isFromHost && (mine.promised.isAfter(theirs.promised) || theirs.lacks(mine))) {
       // Rule COLLECT: this precedes the Seen, so a bidder has the latest record of its round.
       sendCopy(from, mine);
     }
-    if (isNews && !isLinear && mine.term().isAfter(theirs.term())) {
+    if (isNews && mine.term().isAfter(theirs.term())) {
       passOn(mine);
     }
   }
@@ -324,7 +322,7 @@ final class LeaseReplication {
   }
 
   private boolean mayStillServe(LeaseTerm term) {
-    return peers.mode() == LeaseMode.AVAILABLE && !term.isVacant() && peers.isAlive(term.node());
+    return peers.hasFailover() && !term.isVacant() && peers.isAlive(term.node());
   }
 
   private boolean isBidding(LeaseRecord record) {

@@ -1,5 +1,6 @@
 package io.roster.node.leases.internal.protocol;
 
+import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryReply.Elsewhere;
@@ -7,7 +8,6 @@ import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.leases.internal.protocol.LeaseRounds.Outcome;
-import io.roster.node.names.internal.gate.NameGate;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -17,7 +17,7 @@ public final class LeaseReplies {
   static final RegistryReply NOT_HERE = new Elsewhere(Optional.empty());
 
   public static final RegistryReply DONE = new Done();
-  public static final Failed NO_QUORUM = unavailable(NameGate.NO_QUORUM);
+  public static final Failed NO_QUORUM = unavailable(NodeCondition.NO_QUORUM);
   static final Failed LEAVING = unavailable("the node is leaving");
   static final Failed UNCONFIRMED = unavailable("the other nodes have not confirmed it in time");
   static final Failed CANCELLED = unavailable(ReleasedTexts.CANCELLED);

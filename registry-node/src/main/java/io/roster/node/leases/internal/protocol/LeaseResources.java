@@ -3,7 +3,6 @@ package io.roster.node.leases.internal.protocol;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.internal.turns.LineTable;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,11 +13,6 @@ public interface LeaseResources {
 
   /** Who waits for which name. It may lag behind {@link ClientLeaseEffect.ToLines}. */
   LineTable lines();
-
-  /** See {@code NodeOptions.withLongestLease}. */
-  default Optional<Duration> longestLease() {
-    return Optional.empty();
-  }
 
   /** Why the cluster has no room for another lease. */
   default Optional<String> refusalOfLease() {

@@ -9,7 +9,6 @@ import io.roster.node.leases.internal.message.LeaseMessage.Seen;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,10 +18,9 @@ import org.jspecify.annotations.Nullable;
  * peer has said before, so a host learns of a higher term before it can count that peer. All
  * requests between two flushes share a round.
  *
- * <p>With a quorum, a round needs a majority of the voters, and this node's quorum lease. Otherwise
- * it needs one peer, if there is one. It also waits briefly for all others, so that no healthy node
- * lacks a change that was confirmed. That is only a courtesy, so it skips a peer that is set aside
- * or keeps being late.
+ * <p>A round needs one peer, if there is one. It also waits briefly for all others, so that no
+ * healthy node lacks a change that was confirmed. That is only a courtesy, so it skips a peer that
+ * is set aside or keeps being late.
  *
  * <p>The names of a record travel beside the rounds. A peer does not count for that lease
  * meanwhile. Both nodes know of the transfer before the {@link Seen} arrives that it puts in doubt.
@@ -32,9 +30,7 @@ final class LeaseRounds {
   enum Outcome {
     FAILED,
     CONFIRMED,
-    /**
-     * A majority of the voters has replied, or without a quorum every member that is not set aside.
-     */
+    /** Every member that is not set aside has replied. */
     CONCLUSIVE
   }
 
@@ -47,15 +43,10 @@ final class LeaseRounds {
 
   private final LeasePeers peers;
   private final Agenda agenda;
-  private final BooleanSupplier tryLoad;
   private final ArrayDeque<Round> open = new ArrayDeque<>();
   private final ArrayDeque<Straggler> stragglers = new ArrayDeque<>();
   private List<Waiter> next = new ArrayList<>();
 
-  /** They join the next round, and start one themselves only at {@link #paceNanos}. */
-  private final List<Waiter> held = new ArrayList<>();
-
-  private long paceNanos = Long.MIN_VALUE;
   private boolean nextWantsAll;
   private long last;
   private long lastClosed;
@@ -63,14 +54,9 @@ final class LeaseRounds {
   private long inTouchUntilNanos = Long.MIN_VALUE;
   private long lastDurationNanos;
 
-  /** False until a voter has the records that its earlier run may have acknowledged. */
-  private boolean isLoaded;
-
-  LeaseRounds(LeasePeers peers, Agenda agenda, BooleanSupplier tryLoad) {
+  LeaseRounds(LeasePeers peers, Agenda agenda) {
     this.peers = peers;
     this.agenda = agenda;
-    this.tryLoad = tryLoad;
-    isLoaded = !peers.isVoter(peers.self);
     reviewNanos = agenda.now();
   }
 
@@ -83,11 +69,6 @@ final class LeaseRounds {
     next.add(new Waiter(key, then));
   }
 
-  /** Like {@link #confirm}, but the round may start up to {@link LeaseTimes#HOLD} later. */
-  void confirmSoon(LeaseKey key, Consumer<Outcome> then) {
-    held.add(new Waiter(key, then));
-  }
-
   /** The peer counts for the lease again when it has seen the next round. */
   void uploaded(LeaseChannel channel, LeaseKey key) {
     channel.uploaded.putLast(key, last + 1);
@@ -96,7 +77,7 @@ final class LeaseRounds {
 
   /** Gives the next round its chance to be conclusive, for which it may need an excused peer. */
   void askAll() {
-    nextWantsAll = peers.mode() != LeaseMode.QUORUM;
+    nextWantsAll = true;
   }
 
   /**
@@ -126,7 +107,7 @@ final class LeaseRounds {
 
   void marked(LeaseChannel channel, long round) {
     channel.marked = round;
-    if (isLoaded && round > 0) {
+    if (round > 0) {
       channel.add(new Seen(round));
     }
   }
@@ -142,12 +123,7 @@ final class LeaseRounds {
   /** Closes the rounds that are over, and starts one for the new waiters. */
   void flush() {
     review();
-    if (next.isEmpty() && !held.isEmpty() && agenda.now() >= paceNanos) {
-      paceNanos = Math.max(paceNanos, agenda.now() - LeaseTimes.HOLD_CREDIT) + LeaseTimes.HOLD;
-      next.addAll(takeHeld());
-    }
     if (!next.isEmpty()) {
-      next.addAll(takeHeld());
       open.add(new Round(++last, agenda.now(), nextWantsAll, next));
       nextWantsAll = false;
       next = new ArrayList<>();
@@ -156,28 +132,16 @@ final class LeaseRounds {
     }
   }
 
-  private List<Waiter> takeHeld() {
-    var taken = List.copyOf(held);
-    held.clear();
-    return taken;
-  }
-
   long wakeNanos() {
     if (!next.isEmpty()) {
       return agenda.now();
     }
-    long wake = open.isEmpty() && stragglers.isEmpty() && isLoaded ? Machine.NEVER : reviewNanos;
-    return held.isEmpty() ? wake : Math.min(wake, Math.max(paceNanos, agenda.now()));
+    return open.isEmpty() && stragglers.isEmpty() ? Machine.NEVER : reviewNanos;
   }
 
   void review() {
     if (agenda.now() >= reviewNanos) {
       reviewNanos = agenda.now() + LeaseTimes.ROUND_REVIEW;
-    }
-    if (!isLoaded && tryLoad.getAsBoolean()) {
-      isLoaded = true;
-
-      peers.channels().forEach(channel -> marked(channel, channel.marked));
     }
     for (int left = stragglers.size(); left > 0; left--) {
       review(stragglers.removeFirst());
@@ -202,17 +166,6 @@ final class LeaseRounds {
     } else {
       stragglers.add(straggler);
     }
-  }
-
-  /** Call it at the loss of the quorum. No round may span two quorum leases. */
-  void failAll() {
-    while (!stragglers.isEmpty()) {
-      stragglers.removeFirst().waiter.then.accept(Outcome.FAILED);
-    }
-    while (!open.isEmpty()) {
-      close(Outcome.FAILED);
-    }
-    takeHeld().forEach(waiter -> waiter.then.accept(Outcome.FAILED));
   }
 
   private void close(Outcome outcome) {
@@ -266,28 +219,22 @@ final class LeaseRounds {
 
   private boolean isConfirmed(Round round, @Nullable LeaseKey key) {
     int replies = 0;
-    int votes = isLoaded && peers.isVoter(peers.self) ? 1 : 0;
     for (LeaseChannel channel : peers.channels()) {
       if (hasSeen(channel, round, key)) {
         replies++;
-        votes += peers.isVoter(channel.peer) ? 1 : 0;
       } else if (isAwaited(channel, round)
           && (key == null || !channel.uploads.isActive(key))
           && agenda.now() - round.startNanos < LeaseTimes.COURTESY) {
         return false;
       }
     }
-    boolean hasCopy = (replies > 0 || peers.channels().isEmpty()) && !peers.awaitsLink(replies);
-    return peers.holdsQuorum()
-        && (peers.mode() == LeaseMode.QUORUM ? peers.isMajority(votes) : hasCopy);
+    return (replies > 0 || peers.channels().isEmpty()) && !peers.awaitsLink(replies);
   }
 
   private Outcome success(Round round, @Nullable LeaseKey key) {
     boolean isConclusive =
-        peers.mode() == LeaseMode.QUORUM
-            || (peers.channels().stream()
-                    .allMatch(it -> hasSeen(it, round, key) || peers.isAside(it.peer))
-                && peers.replicas().allMatch(it -> peers.isLinked(it) || peers.isAside(it)));
+        peers.channels().stream().allMatch(it -> hasSeen(it, round, key) || peers.isAside(it.peer))
+            && peers.replicas().allMatch(it -> peers.isLinked(it) || peers.isAside(it));
     return isConclusive ? Outcome.CONCLUSIVE : Outcome.CONFIRMED;
   }
 }

@@ -143,9 +143,7 @@ final class LeaseRouter {
 
   /** Ends a lease for an operator. Without the id, the request cannot go to an older node. */
   void evict(LeaseKey key, Consumer<RegistryReply> reply) {
-    if (!peers.holdsQuorum()) {
-      reply.accept(LeaseReplies.NO_QUORUM);
-    } else if (!peers.mode().hasFailover() && hosted.find(key).isEmpty()) {
+    if (!peers.hasFailover() && hosted.find(key).isEmpty()) {
       reply.accept(unavailable("until all nodes are upgraded, only its own node can end a lease"));
     } else {
       end(key, EndCause.OPERATOR, ReleasedTexts.BY_OPERATOR, reply);
@@ -156,10 +154,6 @@ final class LeaseRouter {
     records.end(key, cause, reason, true);
     var unknown = new Failed(Problem.UNKNOWN, LeaseReplies.UNCONFIRMED.detail());
     rounds.confirm(LeaseReplies.afterRound(LeaseReplies.DONE, unknown, reply));
-  }
-
-  private boolean mayDecide() {
-    return peers.holdsQuorum() && peers.mode().hasFailover();
   }
 
   private boolean isAbsent(LeaseRecord record) {
@@ -233,23 +227,21 @@ final class LeaseRouter {
         termNanos = agenda.now();
       }
       NodeId host = Objects.requireNonNullElse(record.movedTo, record.promised.node());
-      if (request instanceof Revoke && mayDecide()) {
+      if (request instanceof Revoke && peers.hasFailover()) {
         end(key, EndCause.CLOSED, ReleasedTexts.BY_HOLDER, reply);
       } else if (hosted.find(key).isPresent()) {
         mayHaveRun = true;
         serve(key, request, since, this::onReply);
       } else if (isOverdue(record)) {
-        // Without a quorum, each side of a split serves its holders.
-        if ((isAbsent(record) && peers.mode() == LeaseMode.AVAILABLE) || rounds.isInTouch()) {
+        // Each side of a split serves its holders.
+        if (isAbsent(record) || rounds.isInTouch()) {
           hosted.adopt(record);
         }
         retry();
       } else if (!record.promised.isVacant() && peers.isLinked(host)) {
         call(host, this::onReply);
-      } else if (peers.holdsQuorum()) {
-        retry();
       } else {
-        fail(LeaseReplies.NO_QUORUM);
+        retry();
       }
     }
 
@@ -257,7 +249,7 @@ final class LeaseRouter {
     private boolean isOverdue(LeaseRecord record) {
       NodeId host = record.promised.node();
       long waited = agenda.now() - termNanos;
-      if (!mayDecide()
+      if (!peers.hasFailover()
           || hosted.isLeaving()
           || (peers.hasJustReturned() && !record.promised.isVacant())) {
         return false;
@@ -329,10 +321,7 @@ final class LeaseRouter {
       boolean hasMoved =
           records.live(key).map(it -> !it.promised.equals(term)).orElse(term != null);
       if (agenda.now() - startNanos >= LeaseTimes.REQUEST_TIMEOUT || (!hasMoved && isStalled())) {
-        fail(
-            peers.holdsQuorum()
-                ? unavailable("no node could serve the lease in time")
-                : LeaseReplies.NO_QUORUM);
+        fail(unavailable("no node could serve the lease in time"));
         return;
       }
       if (hasMoved) {
@@ -376,10 +365,6 @@ final class LeaseRouter {
     }
 
     private void lookUp() {
-      if (!peers.holdsQuorum()) {
-        fail(LeaseReplies.NO_QUORUM);
-        return;
-      }
       Runnable endQuery = replication.query(key);
       rounds.askAll();
       rounds.confirm(
@@ -393,9 +378,7 @@ final class LeaseRouter {
             isIncomplete = false;
             if (records.live(key).isPresent() || !isCertain) {
               retry();
-            } else if (records.ended(key).isEmpty()
-                && !peers.mode().isLinear()
-                && peers.mayBeJoining()) {
+            } else if (records.ended(key).isEmpty() && peers.mayBeJoining()) {
               fail(unavailable("this node may not know all members yet"));
             } else {
               tellEnded();
@@ -405,10 +388,6 @@ final class LeaseRouter {
 
     /** Rule FINAL_END: the holder learns of an end after a round, so no adopter can miss it. */
     private void tellEnded() {
-      if (!peers.holdsQuorum()) {
-        fail(LeaseReplies.NO_QUORUM);
-        return;
-      }
       String reason = records.ended(key).map(End::reason).orElse(ReleasedTexts.ORPHANED);
       records.end(key, records.ended(key).map(End::cause).orElse(EndCause.EXPIRED), reason, true);
       rounds.confirm(

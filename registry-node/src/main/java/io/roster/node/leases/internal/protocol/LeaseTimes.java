@@ -3,9 +3,7 @@ package io.roster.node.leases.internal.protocol;
 import static com.google.common.base.Verify.verify;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.node.names.internal.turns.WaitingLines;
-import io.roster.node.quorum.internal.protocol.TenureTiming;
 
 /** The times of the lease protocol in nanoseconds, and the relations between them. */
 public final class LeaseTimes {
@@ -28,7 +26,7 @@ public final class LeaseTimes {
   /** How long after a confirmed round a node may bid. */
   static final long IN_TOUCH = MILLISECONDS.toNanos(500);
 
-  /** How long a round that needs no majority waits for a member's link, unless most answer. */
+  /** How long a round waits for a member's link, unless most answer. */
   static final long LINK_WAIT = MILLISECONDS.toNanos(3_000);
 
   /** When a channel asks whether its last frame has arrived. */
@@ -36,20 +34,6 @@ public final class LeaseTimes {
 
   /** How long a node keeps the names of an interrupted transfer. */
   static final long LEFTOVER = MILLISECONDS.toNanos(30_000);
-
-  // Renewals
-
-  /** The gap between a busy node's rounds for routine renewals, and so the longest wait for one. */
-  static final long HOLD = Renew.HOLD.toNanos();
-
-  /** How far those rounds may be ahead of that pace, so that a quiet node holds no renewal. */
-  static final long HOLD_CREDIT = MILLISECONDS.toNanos(250);
-
-  /** The shortest time to live with routine renewals. */
-  static final long HOLD_TTL_MIN = MILLISECONDS.toNanos(10_000);
-
-  /** A renewal that follows the last one sooner may be a repeat, and is not routine. */
-  static final long ROUTINE_GAP = MILLISECONDS.toNanos(500);
 
   // Failover
 
@@ -67,14 +51,8 @@ public final class LeaseTimes {
   /** How long after its start a node expects to meet further nodes. */
   static final long JOIN_WAIT = MILLISECONDS.toNanos(10_000);
 
-  /** How long a starting voter waits for the quorum before it goes on without. */
-  static final long QUORUM_WAIT = TenureTiming.EXPIRY.toNanos();
-
   /** How often a node looks at the orphans. */
   static final long ORPHAN_SCAN = MILLISECONDS.toNanos(250);
-
-  /** How long each member has to adopt an orphan before the next one tries. */
-  static final long ORPHAN_TURN = MILLISECONDS.toNanos(1_000);
 
   /** A host runs at least this often. */
   static final long PULSE = MILLISECONDS.toNanos(500);
@@ -115,15 +93,11 @@ public final class LeaseTimes {
     // A host notices every pause that is long enough for a linked node to depose it.
     verify(PULSE + PAUSE <= PATIENCE);
     // A lost frame and a late third node together do not cost a healthy host its leases.
-    verify(HOLD + PROBE + COURTESY + ROUND_REVIEW < PATIENCE);
-    // The round of a held renewal ends before the holder's time does.
-    verify(HOLD + ROUND_TIMEOUT + ROUND_REVIEW < HOLD_TTL_MIN / 2);
+    verify(PROBE + COURTESY + ROUND_REVIEW < PATIENCE);
     // A round outlasts what it waits for.
     verify(Math.max(COURTESY, LINK_WAIT) + ROUND_REVIEW < ROUND_TIMEOUT);
     // A node that has started a round in order to bid asks again while the result still counts.
-    verify(Math.max(RETRY, ORPHAN_SCAN) < IN_TOUCH);
-    // The node that has a holder's request bids before those that only see an orphan.
-    verify(UNLINKED_PATIENCE + RETRY < ORPHAN_TURN);
+    verify(RETRY < IN_TOUCH);
     // The limit of a request leaves room for the longest patience and both rounds of an adoption.
     verify(PATIENCE_MAX + 2 * ROUND_TIMEOUT < REQUEST_TIMEOUT);
   }

@@ -85,14 +85,6 @@ final class LeaseWriter {
     put(granted);
   }
 
-  /**
-   * Whether a release may exist that this term does not know of: one that the former host could not
-   * confirm, or one on the other side of a split. Only a new grant outlasts it.
-   */
-  boolean mayMeetRelease(LeasedName held) {
-    return !peers.mode().isLinear() || !held.version().term().equals(term);
-  }
-
   void put(LeasedName name) {
     var grant = new Grant(record.key, record.generation, name);
     records.apply(record, grant);
@@ -150,39 +142,25 @@ final class LeaseWriter {
         });
   }
 
-  /** Sends a record that leaves an adopter no time to live. */
-  void announceExpiry(long nowNanos) {
-    record.advance(record.nextVersion());
-    record.beginIdle(nowNanos - record.ttlNanos);
-    records.send(record, false, peers.channels());
-  }
-
   void end(EndCause cause, String reason, boolean isFinal) {
     records.end(record.key, cause, reason, isFinal);
   }
 
   /** The round fails if the term is over by its end, or the node has paused. */
   void confirm(Consumer<LeaseRounds.Outcome> then) {
-    rounds.confirm(record.key, expect(then));
-  }
-
-  /** See {@link LeaseRounds#confirmSoon}. */
-  void confirmSoon(Consumer<LeaseRounds.Outcome> then) {
-    rounds.confirmSoon(record.key, expect(then));
-  }
-
-  private Consumer<LeaseRounds.Outcome> expect(Consumer<LeaseRounds.Outcome> then) {
     long version = record.version();
     int pausesBefore = pauses;
     unconfirmed++;
-    return ofRound -> {
-      var outcome = isOver || pauses != pausesBefore ? LeaseRounds.Outcome.FAILED : ofRound;
-      unconfirmed--;
-      if (outcome != LeaseRounds.Outcome.FAILED) {
-        confirmed(version);
-      }
-      then.accept(outcome);
-    };
+    rounds.confirm(
+        record.key,
+        ofRound -> {
+          var outcome = isOver || pauses != pausesBefore ? LeaseRounds.Outcome.FAILED : ofRound;
+          unconfirmed--;
+          if (outcome != LeaseRounds.Outcome.FAILED) {
+            confirmed(version);
+          }
+          then.accept(outcome);
+        });
   }
 
   /** See {@link LeaseRounds#askAll}. */
@@ -228,11 +206,11 @@ final class LeaseWriter {
   }
 
   /**
-   * Call it after {@link #close}. Rule RETRACT: without a quorum, the successor merges this term's
-   * changes. It must not get a grant that the holder never learned of, and may have released since.
+   * Call it after {@link #close}. Rule RETRACT: the successor merges this term's changes. It must
+   * not get a grant that the holder never learned of, and may have released since.
    */
   void yieldToSuccessor() {
-    if (!peers.mode().isLinear() && record.includes(new LeaseVersion(term, 0))) {
+    if (record.includes(new LeaseVersion(term, 0))) {
       records.update(record, this::retract);
       records.send(record, false, peers.channels());
     }

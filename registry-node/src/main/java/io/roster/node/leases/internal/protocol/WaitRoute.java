@@ -36,13 +36,12 @@ final class WaitRoute implements NameWaits.Route {
   /** A host without records must get the request as its holder has sent it. */
   @Override
   public boolean ignoresTurns() {
-    return !peers.mode().hasFailover()
-        && records.live(key).filter(it -> it.movedTo == null).isEmpty();
+    return !peers.hasFailover() && records.live(key).filter(it -> it.movedTo == null).isEmpty();
   }
 
   @Override
   public boolean isKnownToLack(ProcessName name) {
     var hosted = records.live(key).filter(it -> it.promised.node().equals(peers.self));
-    return peers.holdsQuorum() && hosted.filter(it -> !it.names.containsKey(name)).isPresent();
+    return hosted.filter(it -> !it.names.containsKey(name)).isPresent();
   }
 }

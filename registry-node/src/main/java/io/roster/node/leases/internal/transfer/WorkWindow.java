@@ -15,7 +15,7 @@ public final class WorkWindow {
     room = size;
   }
 
-  public boolean hasRoom() {
+  private boolean hasRoom() {
     return 2 * room >= size;
   }
 

@@ -4,7 +4,6 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Comparators;
 import io.roster.core.identity.NodeId;
-import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Scheduler;
@@ -53,24 +52,20 @@ public final class OwnerSearch {
   /** Longer, because the name probably exists, and its call would wait for that node anyway. */
   private static final Duration OWNER_WAIT = Duration.ofSeconds(2);
 
-  /** {@code table} is the lookup in local memory. There are no voters without a quorum. */
+  /** {@code table} is the lookup in local memory. */
   public record Ports(
       Function<ProcessName, Optional<Claim>> table,
       BiConsumer<StoreOperation, Consumer<StoreAnswer>> store,
       Membership members,
-      Set<NodeName> voters,
       BiConsumer<NodeId, NamesMessage> send) {}
 
-  /**
-   * Without a claim and a confirmation, the name may have an owner. {@code silentNode} has a claim
-   * in the store that it has not verified.
-   */
-  public record Result(Optional<Claim> claim, boolean isConfirmed, Optional<NodeId> silentNode) {
-    static final Result FREE = new Result(Optional.empty(), true, Optional.empty());
-    public static final Result UNKNOWN = new Result(Optional.empty(), false, Optional.empty());
+  /** Without a claim and a confirmation, the name may have an owner. */
+  public record Result(Optional<Claim> claim, boolean isConfirmed) {
+    static final Result FREE = new Result(Optional.empty(), true);
+    public static final Result UNKNOWN = new Result(Optional.empty(), false);
 
     public static Result of(Claim claim) {
-      return new Result(Optional.of(claim), true, Optional.empty());
+      return new Result(Optional.of(claim), true);
     }
 
     public Optional<Pid> owner() {
@@ -82,7 +77,6 @@ public final class OwnerSearch {
   private final Ports ports;
   private final Scheduler thread;
   private final StoreReads reads;
-  private final RollCall rollCall;
   private final Set<Search> open = ConcurrentHashMap.newKeySet();
   private final SequencedSet<Search> begun = new LinkedHashSet<>();
 
@@ -100,7 +94,6 @@ public final class OwnerSearch {
     this.ports = ports;
     this.thread = thread;
     reads = new StoreReads(ports.store, thread);
-    rollCall = new RollCall(self, ports, thread);
   }
 
   public static OwnerSearch of(ProcessSystem system) {
@@ -117,16 +110,7 @@ public final class OwnerSearch {
    * @param gone an owner that has exited, and is never the result
    */
   public CompletableFuture<Result> find(ProcessName name, Optional<Pid> gone, Duration budget) {
-    return start(new Search(name, gone, budget, false));
-  }
-
-  /** Like {@link #find}, but confirms a miss only after a {@link RollCall}, if there are voters. */
-  public CompletableFuture<Result> findWithQuorum(
-      ProcessName name, Optional<Pid> gone, Duration budget) {
-    return start(new Search(name, gone, budget, !ports.voters.isEmpty()));
-  }
-
-  private CompletableFuture<Result> start(Search search) {
+    var search = new Search(name, gone, budget);
     Optional<Result> known = search.inTable();
     if (known.isPresent() || !search.limit.isPositive() || open.size() >= SEARCHES_MAX) {
       return completedFuture(known.orElse(Result.UNKNOWN));
@@ -159,20 +143,6 @@ public final class OwnerSearch {
     }
   }
 
-  /** Returns false if the message is not part of a {@link RollCall}. */
-  public boolean handleRollCall(NodeId from, NamesMessage message) {
-    switch (message) {
-      case Verify(var asked) when RollCall.isRoundOf(from, asked) ->
-          ports.send.accept(from, new Verified(asked, List.of(false)));
-      case Verified(var asked, _) when RollCall.isRoundOf(self, asked) ->
-          thread.execute(() -> rollCall.onReply(from.name(), asked.getFirst().id().number()));
-      default -> {
-        return false;
-      }
-    }
-    return true;
-  }
-
   /** Pending and later searches end without a confirmation. */
   public void close() {
     isClosed = true;
@@ -194,16 +164,14 @@ public final class OwnerSearch {
     final Duration limit;
     private final ProcessName name;
     private final Optional<Pid> gone;
-    private final boolean needsVoters;
     private final long startNanos = thread.nowNanos();
     private final Consumer<StoreAnswer> reader = this::onRead;
     private Timers.Scheduled timeout = () -> false;
     private @Nullable Claim unverified;
 
-    Search(ProcessName name, Optional<Pid> gone, Duration budget, boolean needsVoters) {
+    Search(ProcessName name, Optional<Pid> gone, Duration budget) {
       this.name = name;
       this.gone = gone;
-      this.needsVoters = needsVoters;
       limit = Duration.ofNanos(Comparators.min(budget, OWNER_WAIT.plus(OWNER_WAIT)).toNanos() / 2);
     }
 
@@ -239,12 +207,7 @@ public final class OwnerSearch {
       }
       switch (answer) {
         case StoreAnswer.Taken taken when mayBeElsewhere(taken.holder()) -> verify(taken);
-        case StoreAnswer.Taken(Claim claim)
-            when mayBeAlive(claim) && isGone(claim.owner().node()) -> {
-          unverified = claim;
-          onFree();
-        }
-        case StoreAnswer.Taken _, StoreAnswer.Released _ -> onFree();
+        case StoreAnswer.Taken _, StoreAnswer.Released _ -> end(Result.FREE);
         default -> end(Result.UNKNOWN);
       }
     }
@@ -271,19 +234,7 @@ public final class OwnerSearch {
       Claim claim = unverified;
       if (claim != null && claim.id().equals(registered.id())) {
         unverified = null;
-        if (isValid) {
-          end(Result.of(claim));
-        } else {
-          onFree();
-        }
-      }
-    }
-
-    private void onFree() {
-      if (needsVoters) {
-        rollCall.ask(hasMajority -> end(hasMajority ? Result.FREE : Result.UNKNOWN));
-      } else {
-        end(Result.FREE);
+        end(isValid ? Result.of(claim) : Result.FREE);
       }
     }
 
@@ -292,10 +243,7 @@ public final class OwnerSearch {
       begun.remove(this);
       reads.remove(name, reader);
       byName.computeIfPresent(name, (_, all) -> all.remove(this) && all.isEmpty() ? null : all);
-      var silent =
-          Optional.ofNullable(unverified).filter(_ -> needsVoters).map(it -> it.owner().node());
-      complete(
-          inTable().orElse(new Result(unlessInTable.claim, unlessInTable.isConfirmed, silent)));
+      complete(inTable().orElse(unlessInTable));
     }
 
     void complete(Result found) {

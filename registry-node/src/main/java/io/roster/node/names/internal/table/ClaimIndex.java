@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +64,6 @@ public final class ClaimIndex {
   private final Map<RegistrationId, Replaced> replaced = new LinkedHashMap<>();
 
   private final Resolver resolver;
-  private @Nullable Consumer<Claim> onRemoval;
   private boolean faultReported;
   private boolean nondeterministic;
   private int checks;
@@ -77,10 +75,6 @@ public final class ClaimIndex {
     former = new FormerOwners(table.limits);
     this.listener = listener;
     this.resolver = resolver;
-  }
-
-  public void onRemoval(Consumer<Claim> listener) {
-    onRemoval = listener;
   }
 
   public List<Claim> of(ProcessName name) {
@@ -288,14 +282,7 @@ public final class ClaimIndex {
       former.ended(shown.get());
     }
     ClaimRow row = ClaimRow.of(claims, winner, before == null ? List.of() : before.reservations());
-    if (before != null && onRemoval != null) {
-      for (Claim claim : before.claims()) {
-        if (row == null || !row.hasClaimOf(claim.owner().node())) {
-          onRemoval.accept(claim);
-        }
-      }
-    }
-    table.setDecided(name.value(), before, row);
+    table.set(name.value(), before, row);
     boolean hasRivals =
         (before != null && before.mayHaveRivals()) || (row != null && row.mayHaveRivals());
     listener.changed(name, shown, winner, hasRivals);

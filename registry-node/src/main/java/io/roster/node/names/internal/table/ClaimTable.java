@@ -12,11 +12,9 @@ import io.roster.node.names.claim.Claim;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -45,9 +43,6 @@ public final class ClaimTable {
 
   /** The nodes among them. */
   private final Multiset<NodeId> hiddenNodes = ConcurrentHashMultiset.create();
-
-  /** The names that have a reservation, but no winner. */
-  private final NavigableSet<String> unshown = new ConcurrentSkipListSet<>();
 
   /** The rows with a winner, except locks. */
   private volatile int names;
@@ -270,28 +265,6 @@ public final class ClaimTable {
       sorted(name).remove(name);
     }
     names += weight(row) - weight(before);
-    if (isUnshown(before) && !isUnshown(row)) {
-      unshown.remove(name);
-    }
-  }
-
-  /** Like {@link #set}, once the winner is decided. A new reservation has none for a moment. */
-  void setDecided(String name, @Nullable ClaimRow before, @Nullable ClaimRow row) {
-    if (isUnshown(row)) {
-      unshown.add(name);
-    }
-    set(name, before, row);
-  }
-
-  private static boolean isUnshown(@Nullable ClaimRow row) {
-    return row instanceof ClaimRow.Full full
-        && full.winner().isEmpty()
-        && !full.reservations().isEmpty();
-  }
-
-  /** Whether lookups miss a reserved name of the span, because it seems to be a former owner's. */
-  boolean hidesReserved(NameSpan span) {
-    return !unshown.isEmpty() && span.anyMatch(it -> unshown.tailSet(it).iterator(), _ -> true);
   }
 
   private static int weight(@Nullable ClaimRow row) {

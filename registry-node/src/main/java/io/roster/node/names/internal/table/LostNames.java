@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * processes may run. Without a quorum it stays empty. Thread-safe.
  */
 public final class LostNames {
-  static final int BYTES_MAX = 8 << 20;
+  private static final int BYTES_MAX = 8 << 20;
 
   private final Map<NodeId, OfNode> byNode = new ConcurrentHashMap<>();
   private volatile Set<NodeId> holders = Set.of();
 
   /** Guarded by this. */
-  private int room;
+  private int room = BYTES_MAX;
 
   private static final class OfNode {
     final SortedNames names = new SortedNames();
@@ -32,13 +32,9 @@ public final class LostNames {
     volatile @Nullable Range<String> rest;
   }
 
-  LostNames(int bytesMax) {
-    room = bytesMax;
-  }
-
   /** The groups of the default scope that have lost members with a link. */
   public static LostNames ofGroups(ProcessSystem system) {
-    return system.extension(LostNames.class, () -> new LostNames(BYTES_MAX));
+    return system.extension(LostNames.class, LostNames::new);
   }
 
   /** Forgets the names of all other nodes. */

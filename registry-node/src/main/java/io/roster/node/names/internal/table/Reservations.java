@@ -111,10 +111,6 @@ public final class Reservations {
     }
   }
 
-  public boolean isMerged(NodeId peer) {
-    return merged.contains(peer);
-  }
-
   public void setMerged(NodeId peer, boolean isMerged) {
     var _ = isMerged ? merged.add(peer) : merged.remove(peer);
   }

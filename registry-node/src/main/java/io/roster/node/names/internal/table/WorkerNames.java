@@ -60,7 +60,7 @@ public final class WorkerNames {
     }
   }
 
-  public final LostNames lost = new LostNames(LostNames.BYTES_MAX);
+  public final LostNames lost = new LostNames();
 
   /** The hidden sources that may still have entries. */
   private final Set<Source> unswept = ConcurrentHashMap.newKeySet();

@@ -1,12 +1,12 @@
 package io.roster.node.quorum.internal.protocol;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -25,7 +25,6 @@ import java.util.TreeMap;
 final class Grants {
   private static final long REPLY_NANOS = TenureTiming.REPLY.toNanos();
   private static final long HOLD_NANOS = TenureTiming.HOLD.toNanos();
-  private static final long NEVER_ASKED = Long.MIN_VALUE;
 
   private final NodeId self;
   private final Set<NodeName> voters;
@@ -36,13 +35,6 @@ final class Grants {
 
   private final Map<NodeName, Long> lastGrantedRound = new HashMap<>();
 
-  /** The other possible holders, and when each last asked this node about a name. */
-  private final Map<NodeId, Long> askedNanos = new HashMap<>();
-
-  /** The run of each voter that has last sent a grant. */
-  private final Map<NodeName, NodeId> grantors = new HashMap<>();
-
-  private Set<NodeId> skippable = Set.of();
   private SortedSet<NodeId> otherHolders = ImmutableSortedSet.of();
   private SortedSet<NodeName> reachableVoters = ImmutableSortedSet.of();
 
@@ -54,14 +46,6 @@ final class Grants {
 
   SortedSet<NodeId> otherHolders() {
     return otherHolders;
-  }
-
-  Set<NodeId> skippable() {
-    return skippable;
-  }
-
-  boolean hasGranted(NodeId node) {
-    return node.equals(grantors.get(node.name()));
   }
 
   SortedSet<NodeName> reachableVoters() {
@@ -83,7 +67,6 @@ final class Grants {
     if (!voters.contains(voter) || nowNanos - round > REPLY_NANOS) {
       return false;
     }
-    grantors.put(voter, from);
     if (lastGrantedRound.put(voter, round) == null) {
       reachableVoters = ImmutableSortedSet.copyOf(lastGrantedRound.keySet());
     }
@@ -96,45 +79,21 @@ final class Grants {
       return false;
     }
     rounds.headMap(round).clear();
-    review(round, lists.values());
+    review(lists.values());
     return true;
   }
 
-  /** A node that asks has a lease, of which the rounds sent so far may know nothing. */
-  void askedBy(NodeId node, long nowNanos) {
-    if (askedNanos.put(node, nowNanos) == null) {
-      holdersChanged();
-    }
-  }
-
   void forget(NodeId node) {
-    askedNanos.remove(node);
-    holdersChanged();
+    otherHolders = ImmutableSortedSet.copyOf(Sets.difference(otherHolders, Set.of(node)));
   }
 
-  private void review(long round, Collection<QuorumMessage.Grant> lists) {
-    boolean isChanged =
-        askedNanos
-            .entrySet()
-            .removeIf(known -> known.getValue() < round && isExpired(known.getKey(), lists));
-    for (var listed : lists) {
-      for (NodeId node : listed.holders()) {
-        if (!askedNanos.containsKey(node) && !node.equals(self) && !isExpired(node, lists)) {
-          askedNanos.put(node, NEVER_ASKED);
-          isChanged = true;
-        }
-      }
+  private void review(Collection<QuorumMessage.Grant> lists) {
+    var listed = new HashSet<NodeId>();
+    lists.forEach(it -> listed.addAll(it.holders()));
+    listed.removeIf(node -> node.equals(self) || isExpired(node, lists));
+    if (!listed.equals(otherHolders)) {
+      otherHolders = ImmutableSortedSet.copyOf(listed);
     }
-    if (isChanged) {
-      holdersChanged();
-    }
-    if (!skippable.equals(otherHolders)) {
-      skippable = ImmutableSet.copyOf(Sets.filter(otherHolders, node -> isSkippable(node, lists)));
-    }
-  }
-
-  private boolean isSkippable(NodeId node, Collection<QuorumMessage.Grant> lists) {
-    return skippable.contains(node) || lists.stream().anyMatch(it -> it.skippable().contains(node));
   }
 
   private boolean isExpired(NodeId node, Collection<QuorumMessage.Grant> lists) {
@@ -143,9 +102,5 @@ final class Grants {
       omissions += listed.holders().contains(node) ? 0 : 1;
     }
     return omissions >= majority;
-  }
-
-  private void holdersChanged() {
-    otherHolders = ImmutableSortedSet.copyOf(askedNanos.keySet());
   }
 }

@@ -1,8 +1,6 @@
 package io.roster.node.quorum.internal.protocol;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.ImmutableSortedSet;
-import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.machine.Machine;
@@ -113,7 +111,7 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
 
   private void renew(long nowNanos) {
     grants.open(nowNanos);
-    var request = new QuorumMessage.Renew(nowNanos, extensions, true);
+    var request = new QuorumMessage.Renew(nowNanos, extensions);
     for (NodeId peer : linked.keySet()) {
       if (voters.contains(peer.name())) {
         send(peer, request, nowNanos);
@@ -150,40 +148,25 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
       case QuorumMessage.Leave() -> {
         voter.forget(from);
         grants.forget(from);
-        tellGateOfHolders();
+        reportHolders();
       }
-      case QuorumMessage.Ask(var questions) -> {
-        grants.askedBy(from, nowNanos);
-        tellGateOfHolders();
-        toGate(new GateInput.Asked(from, questions));
-      }
-      case QuorumMessage.Tell tell ->
-          toGate(new GateInput.Told(from, tell, grants.hasGranted(from)));
     }
   }
 
   private void hold(long nextUntilNanos) {
     if (phase == Phase.HELD && nextUntilNanos == untilNanos) {
-      tellGateOfHolders();
+      reportHolders();
     } else {
       phase = Phase.HELD;
       untilNanos = nextUntilNanos;
-      toGate(new GateInput.Held(untilNanos, grants.otherHolders(), skippable()));
+      effects.add(new TenureEffect.Held(untilNanos, grants.otherHolders()));
     }
   }
 
-  private void tellGateOfHolders() {
+  private void reportHolders() {
     if (phase == Phase.HELD && !grants.otherHolders().equals(published.otherHolders())) {
-      toGate(new GateInput.Held(untilNanos, grants.otherHolders(), skippable()));
+      effects.add(new TenureEffect.Held(untilNanos, grants.otherHolders()));
     }
-  }
-
-  /** A node with other voters may ask none of the majority that would clear it. */
-  private Set<NodeId> skippable() {
-    return disagreeing.isEmpty()
-        ? grants.skippable()
-        : ImmutableSet.copyOf(
-            Sets.filter(grants.skippable(), it -> !disagreeing.contains(it.name())));
   }
 
   private void leave(long nowNanos) {
@@ -201,7 +184,7 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
     if (phase == Phase.HELD && nowNanos >= untilNanos) {
       phase = Phase.ENDING;
       untilNanos += GRACE_NANOS;
-      toGate(new GateInput.Lost());
+      effects.add(new TenureEffect.Lost());
       publish();
       effects.add(new TenureEffect.WarnOwners());
     }
@@ -209,7 +192,6 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
       phase = Phase.WAITING;
       untilNanos = NEVER;
       effects.add(new TenureEffect.KillOwners());
-      toGate(new GateInput.Ended());
       if (isLeaving) {
         announceLeave();
       }
@@ -231,10 +213,6 @@ public final class TenureMachine implements Machine<TenureInput, TenureEffect> {
           }
         });
     disagreeing = ImmutableSortedSet.copyOf(names);
-  }
-
-  private void toGate(GateInput input) {
-    effects.add(new TenureEffect.ToGate(input));
   }
 
   private void publish() {

@@ -1,7 +1,6 @@
 package io.roster.node.quorum.internal.protocol;
 
 import com.google.common.collect.ImmutableSet;
-import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,7 +19,6 @@ final class Voter {
 
   private final Map<NodeId, Long> expiryNanos = new LinkedHashMap<>();
   private Set<NodeId> holders = Set.of();
-  private Set<NodeId> skippable = Set.of();
 
   Voter(long nowNanos) {
     silentUntilNanos = nowNanos + EXPIRY_NANOS;
@@ -39,12 +37,8 @@ final class Voter {
     boolean isNew = expiryNanos.put(to, nowNanos + EXPIRY_NANOS + extraNanos) == null;
     if (expiryNanos.values().removeIf(expiry -> expiry <= nowNanos) || isNew) {
       holders = ImmutableSet.copyOf(expiryNanos.keySet());
-      skippable =
-          ImmutableSet.copyOf(
-              Sets.filter(
-                  holders, it -> it.equals(to) ? request.isSkippable() : skippable.contains(it)));
     }
-    return Optional.of(new QuorumMessage.Grant(request.round(), holders, skippable));
+    return Optional.of(new QuorumMessage.Grant(request.round(), holders));
   }
 
   void forget(NodeId node) {

@@ -14,7 +14,6 @@ import io.roster.node.leases.internal.message.LeaseMessage.Seen;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +24,7 @@ class FailoverLoadTest {
   private static final NodeId PEER = new NodeId(new NodeName("c"), 1);
   private static final long MILLI = 1_000_000;
 
-  private final ClientLeases machine =
-      new ClientLeases(SELF, Set.of(), new UnlimitedResources(SELF), 0);
+  private final ClientLeases machine = new ClientLeases(SELF, new UnlimitedResources(SELF), 0);
   private final List<ClientLeaseEffect> effects = new ArrayList<>();
   private long nowNanos;
 
@@ -36,7 +34,7 @@ class FailoverLoadTest {
         new LeaseRecord(LeaseKey.of("id"), 60_000 * MILLI, new LeaseTerm(0, new Pid(HOST, 1)));
     handle(new ClientLeaseInput.LinkUp(HOST, 5));
     handle(new ClientLeaseInput.LinkUp(PEER, 5));
-    receive(HOST, 0, record.header(true, 0));
+    receive(HOST, 0, record.header(true));
     handle(new ClientLeaseInput.LinkDown(HOST));
     handle(new ClientLeaseInput.Request(1, new Renew("id")));
   }

@@ -24,11 +24,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the records of one node keep of moves and ends. */
 class LeaseAgeTest {
@@ -37,14 +36,13 @@ class LeaseAgeTest {
 
   private final Agenda agenda = new Agenda(0);
   private final NameTable table = new NameTable(SELF, Resolver.KEEP_OLDER, 0);
-  private LeaseRecords records = records(Set.of());
+  private final LeaseRecords records = records();
   private int inputs;
   private long serial;
 
-  @ParameterizedTest(name = "quorum: {0}, orderly: {1}")
-  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
-  void the_thousandth_move_costs_as_much_as_the_third(boolean hasQuorum, boolean isOrderly) {
-    records = records(hasQuorum ? Set.of(SELF.name()) : Set.of());
+  @ParameterizedTest(name = "orderly: {0}")
+  @ValueSource(booleans = {true, false})
+  void the_thousandth_move_costs_as_much_as_the_third(boolean isOrderly) {
     LeaseRecord record = open();
     grant(record, NAME);
 
@@ -72,7 +70,7 @@ class LeaseAgeTest {
       move(open(), node("c"), false);
     }
 
-    assertThat(table.isRetired(first)).isTrue();
+    assertThat(table.table().reservations.isRetired(first)).isTrue();
   }
 
   @Test
@@ -85,10 +83,10 @@ class LeaseAgeTest {
     grant(record, NAME);
 
     List.of("c", "b", "c").forEach(it -> move(record, node(it), false));
-    assertThat(table.isRetired(first)).isTrue();
+    assertThat(table.table().reservations.isRetired(first)).isTrue();
 
     receive(1, new NamesMessage.Change.Drop(NAME, claim.id()));
-    assertThat(table.isRetired(first)).isFalse();
+    assertThat(table.table().reservations.isRetired(first)).isFalse();
   }
 
   @Test
@@ -114,8 +112,8 @@ class LeaseAgeTest {
       grant(there, new ProcessName("other"));
     }
 
-    new LeaseReplication(new LeasePeers(SELF, Set.of(), agenda, USUAL), agenda, records, _ -> true)
-        .copied(node("c"), there.header(true, 0), List.of());
+    new LeaseReplication(new LeasePeers(SELF, agenda, USUAL), agenda, records, _ -> true)
+        .copied(node("c"), there.header(true), List.of());
 
     assertThat(records.ended(here.key)).isPresent();
   }
@@ -156,10 +154,9 @@ class LeaseAgeTest {
     records.apply(record, new LeaseMessage.Drop(record.key, 0, name, record.nextVersion(), false));
   }
 
-  private LeaseRecords records(Set<NodeName> voters) {
+  private LeaseRecords records() {
     return new LeaseRecords(
-        new LeasePeers(SELF, voters, agenda, USUAL),
-        agenda,
+        new LeasePeers(SELF, agenda, USUAL),
         effect -> {
           inputs++;
           table.handle(((ClientLeaseEffect.ToNames) effect).input(), 0);
@@ -179,7 +176,7 @@ class LeaseAgeTest {
   }
 
   private LeaseRecord copy(LeaseRecord empty) {
-    return new LeaseRecord(empty.header(true, 0), List.of(), 0);
+    return new LeaseRecord(empty.header(true), List.of());
   }
 
   private void grant(LeaseRecord record, ProcessName name) {

@@ -27,7 +27,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -46,14 +45,14 @@ class LeaseChannelTest {
 
         @Override
         public Optional<Copy> finish(LeaseKey key) {
-          return Optional.of(record.header(true, 0));
+          return Optional.of(record.header(true));
         }
       };
 
   @Test
   void only_a_released_node_gets_whole_copies() {
     var agenda = new Agenda(0);
-    var records = new LeaseRecords(new LeasePeers(NODE, Set.of(), agenda, LIMITS), agenda, _ -> {});
+    var records = new LeaseRecords(new LeasePeers(NODE, agenda, LIMITS), _ -> {});
     var channels = List.of(open(6), open(7));
     var _ = grant(0);
 

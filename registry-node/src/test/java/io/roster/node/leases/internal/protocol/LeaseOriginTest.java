@@ -17,7 +17,6 @@ import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeaseVersion;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What the protocol does for operators. */
@@ -47,9 +46,9 @@ class LeaseOriginTest {
   void a_copy_from_a_released_node_neither_hides_nor_erases_the_origin() throws WireException {
     var record = new LeaseRecord(KEY, 1_000, new LeaseTerm(0, new Pid(HOST, 1)));
     record.origin = new LeaseOrigin("billing", "", "::1", 7);
-    Copy full = record.header(true, 0);
+    Copy full = record.header(true);
     Copy bare = passOn(full, Copy.class, ReleasedCopy.class);
-    var machine = new ClientLeases(SELF, Set.of(), new UnlimitedResources(SELF), 0);
+    var machine = new ClientLeases(SELF, new UnlimitedResources(SELF), 0);
     var seen = new ArrayList<LeaseOrigin>();
     machine.observe(
         new LeaseSummary.Observer() {
@@ -64,15 +63,6 @@ class LeaseOriginTest {
     var _ = machine.handle(new ClientLeaseInput.Received(HOST, batch), 0);
 
     assertThat(seen).containsExactly(LeaseOrigin.UNKNOWN, record.origin);
-  }
-
-  @Test
-  void a_node_without_the_quorum_ends_no_lease() {
-    var machine =
-        new ClientLeases(SELF, Set.of(SELF.name(), HOST.name()), new UnlimitedResources(SELF), 0);
-
-    assertThat(machine.handle(new ClientLeaseInput.Evict(1, KEY), 0))
-        .containsExactly(new ClientLeaseEffect.Reply(1, LeaseReplies.NO_QUORUM));
   }
 
   private static <T, R> T passOn(T value, Class<T> type, Class<R> released) throws WireException {

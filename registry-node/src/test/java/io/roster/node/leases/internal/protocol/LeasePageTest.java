@@ -32,8 +32,7 @@ class LeasePageTest {
   }
 
   @Test
-  void it_defines_every_mode_and_state() {
-    assertThat(definedIn("Modes")).map(LeaseMode::valueOf).containsExactly(LeaseMode.values());
+  void it_defines_every_state() {
     var states =
         Stream.<Enum<?>>concat(
             Stream.of(HostedLease.Phase.values()), Stream.of(LeaseNames.State.values()));

@@ -16,7 +16,6 @@ import io.roster.node.leases.internal.message.LeaseVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LeaseReplicationTest {
@@ -26,8 +25,8 @@ class LeaseReplicationTest {
 
   private final Agenda agenda = new Agenda(0);
   private final LeasePeers peers =
-      new LeasePeers(new NodeId(new NodeName("a"), 1), Set.of(), agenda, ProtocolLimits.USUAL);
-  private final LeaseRecords records = new LeaseRecords(peers, agenda, _ -> {});
+      new LeasePeers(new NodeId(new NodeName("a"), 1), agenda, ProtocolLimits.USUAL);
+  private final LeaseRecords records = new LeaseRecords(peers, _ -> {});
   private final LeaseReplication replication =
       new LeaseReplication(peers, agenda, records, _ -> false);
 
@@ -94,11 +93,11 @@ class LeaseReplicationTest {
         new LeaseMessage.End(
             hosted.key, "it has expired", false, List.of(change), Optional.empty()));
 
-    replication.copied(HOST, hosted.header(true, 0), List.of());
+    replication.copied(HOST, hosted.header(true), List.of());
     assertThat(records.ended(hosted.key)).isPresent();
 
     hosted.advance(change);
-    replication.copied(HOST, hosted.header(true, 0), List.of());
+    replication.copied(HOST, hosted.header(true), List.of());
     assertThat(records.live(hosted.key)).isPresent();
   }
 }

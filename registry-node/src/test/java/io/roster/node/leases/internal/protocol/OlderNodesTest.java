@@ -40,8 +40,7 @@ class OlderNodesTest {
   private static final long TTL_NANOS = 60_000_000_000L;
 
   private final List<ClientLeaseEffect> effects = new ArrayList<>();
-  private final ClientLeases machine =
-      new ClientLeases(SELF, Set.of(), new UnlimitedResources(SELF), 0);
+  private final ClientLeases machine = new ClientLeases(SELF, new UnlimitedResources(SELF), 0);
   private long nowNanos;
 
   @BeforeEach
@@ -107,7 +106,7 @@ class OlderNodesTest {
   void the_lease_of_a_failed_node_ends_at_once_because_older_nodes_have_freed_its_names() {
     NodeId host = node("d");
     var term = new LeaseTerm(0, new Pid(host, 1));
-    var copy = new LeaseRecord(LeaseKey.of("id"), TTL_NANOS, term).header(true, 0);
+    var copy = new LeaseRecord(LeaseKey.of("id"), TTL_NANOS, term).header(true);
     handle(new ClientLeaseInput.LinkUp(host, 5));
     handle(
         new ClientLeaseInput.Received(

@@ -19,7 +19,6 @@ import io.roster.node.leases.internal.message.LeaseTerm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,12 +28,11 @@ class StaleTermTest {
   private static final NodeId PEER = new NodeId(new NodeName("b"), 1);
   private static final long TTL_NANOS = 60_000_000_000L;
 
-  private final ClientLeases machine =
-      new ClientLeases(SELF, Set.of(), new UnlimitedResources(SELF), 0);
+  private final ClientLeases machine = new ClientLeases(SELF, new UnlimitedResources(SELF), 0);
   private final List<LeaseMessage> sent = new ArrayList<>();
   private final Copy resigned =
       new LeaseRecord(LeaseKey.of("id"), TTL_NANOS, new LeaseTerm(0, new Pid(PEER, 1)).vacated())
-          .header(false, 0);
+          .header(false);
   private long received;
 
   @BeforeEach

@@ -4,7 +4,6 @@ import static io.roster.node.names.claim.SampleClaims.NAME;
 import static io.roster.node.names.claim.SampleClaims.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Scheduler;
 import io.roster.node.names.InMemoryCluster;
@@ -22,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -50,7 +48,6 @@ class OwnerSearchTest {
               name -> Optional.ofNullable(table.get(name)),
               (_, done) -> reads.add(done),
               cluster.start("a", 1).membership(),
-              Set.of(new NodeName("a"), new NodeName("b"), new NodeName("c")),
               (_, message) -> sent.add((Verify) message)),
           clock);
 
@@ -143,37 +140,6 @@ class OwnerSearchTest {
   }
 
   @Test
-  void with_a_quorum_a_miss_reports_the_silent_or_dead_node_of_a_record() {
-    var silent = search.findWithQuorum(NAME, Optional.empty(), BUDGET);
-    answer(new StoreAnswer.Taken(CLAIM));
-    cluster.declareDead(b);
-    cluster.awaitDelivery();
-    var dead = search.findWithQuorum(NAME, Optional.empty(), BUDGET);
-    answer(new StoreAnswer.Taken(CLAIM));
-    clock.advance(2_000);
-
-    assertThat(List.of(silent, dead))
-        .map(it -> it.resultNow().silentNode())
-        .containsOnly(Optional.of(b.id()));
-  }
-
-  @Test
-  void only_a_reply_to_a_later_roll_call_confirms_a_miss() {
-    cluster.awaitDelivery();
-    var cutOff = search.findWithQuorum(NAME, Optional.empty(), BUDGET);
-    answer(FREE);
-    clock.advance(500);
-    assertThat(cutOff).isCompletedWithValue(Result.UNKNOWN);
-
-    var next = search.findWithQuorum(NAME, Optional.empty(), BUDGET);
-    answer(FREE);
-    verify(false);
-    assertThat(next).isNotDone();
-    verify(false);
-    assertThat(next).isCompletedWithValue(Result.FREE);
-  }
-
-  @Test
   void closing_ends_pending_and_later_searches() {
     var pending = find();
     search.close();
@@ -195,9 +161,7 @@ class OwnerSearchTest {
 
   private void verify(boolean isValid) {
     var reply = new Verified(sent.remove().registrations(), List.of(isValid));
-    if (!search.handleRollCall(b.id(), reply)) {
-      search.onVerified(reply);
-    }
+    search.onVerified(reply);
     clock.advance(0);
   }
 

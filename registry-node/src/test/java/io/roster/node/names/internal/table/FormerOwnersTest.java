@@ -129,24 +129,6 @@ class FormerOwnersTest {
     assertThat(shown).containsExactly(Optional.of(later.owner()), Optional.empty());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void such_a_name_is_in_doubt_until_its_lease_claims_or_releases_it(boolean isAdopted) {
-    Doubts doubts = table.table().doubts;
-    receive(C, new NamesMessage.Delta(0, List.of(hold(later), drop(later))));
-
-    handle(new NamesInput.Reserve(later));
-    assertThat(doubts.covers(NameSpan.list("ord", ""))).isTrue();
-    assertThat(doubts.covers(NameSpan.list("other", ""))).isFalse();
-
-    if (isAdopted) {
-      receive(B, new NamesMessage.Delta(0, List.of(hold(claim(B, 3)))));
-    } else {
-      handle(new NamesInput.Unreserve(later));
-    }
-    assertThat(doubts.covers(NameSpan.list("ord", ""))).isFalse();
-  }
-
   private static Claim claim(NodeId node, long number) {
     return claim(NAME, node, number);
   }

@@ -67,6 +67,19 @@ class WorkerNamesTest {
   }
 
   @Test
+  void lost_names_that_do_not_fit_put_the_range_between_them_in_doubt() {
+    names.lost.follow(Set.of(B));
+    String tail = "x".repeat(245);
+    for (int i = 10_000; i < 30_000; i++) {
+      names.lost.add(B, i + tail);
+    }
+
+    assertThat(List.of("11000", "29000", "31000"))
+        .filteredOn(it -> names.doubts(NameSpan.of(it)))
+        .containsExactly("29000");
+  }
+
+  @Test
   void a_new_list_releases_only_the_names_that_it_lacks() {
     list(B, new Update(ONE, 5, 1, 0), new Update(TWO, 6, 1, 0));
     var _ = events();

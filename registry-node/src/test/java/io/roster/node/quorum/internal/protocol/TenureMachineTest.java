@@ -21,7 +21,7 @@ class TenureMachineTest {
 
   private TenureMachine machine = new TenureMachine(SELF, VOTERS, 0);
   private final List<QuorumMessage> sent = new ArrayList<>();
-  private final List<GateInput> toGate = new ArrayList<>();
+  private final List<TenureEffect> toNames = new ArrayList<>();
   private TenureStatus status = TenureStatus.alone(false);
   private long nowNanos;
 
@@ -29,16 +29,16 @@ class TenureMachineTest {
   void a_restarted_voter_neither_grants_nor_holds_until_its_earlier_grants_have_expired() {
     machine = new TenureMachine(A, VOTERS, 0);
     long early = tick(TenureTiming.EXPIRY.minus(TenureTiming.RENEW));
-    receive(OTHER, new QuorumMessage.Renew(1, 0, false));
+    receive(OTHER, new QuorumMessage.Renew(1, 0));
     grant(B, early);
     grant(C, early);
     assertThat(sent).isEmpty();
     assertThat(status.isHeld()).isFalse();
 
     grant(B, tick(TenureTiming.RENEW));
-    receive(OTHER, new QuorumMessage.Renew(2, 0, false));
+    receive(OTHER, new QuorumMessage.Renew(2, 0));
 
-    assertThat(sent).containsExactly(new QuorumMessage.Grant(2, Set.of(A, OTHER), Set.of(A)));
+    assertThat(sent).containsExactly(new QuorumMessage.Grant(2, Set.of(A, OTHER)));
     assertThat(status.isHeld()).isTrue();
   }
 
@@ -76,21 +76,6 @@ class TenureMachineTest {
   }
 
   @Test
-  void a_node_that_asks_counts_as_a_holder_until_a_later_round_omits_it() {
-    long earlier = tick(Duration.ZERO);
-    receive(OTHER, new QuorumMessage.Ask(List.of()));
-    grant(A, earlier);
-    grant(B, earlier);
-    assertThat(status.otherHolders()).containsExactly(OTHER);
-
-    long later = tick(TenureTiming.RENEW);
-    grant(A, later);
-    grant(B, later);
-
-    assertThat(status.otherHolders()).isEmpty();
-  }
-
-  @Test
   void a_grant_that_is_handled_before_a_late_timer_does_not_bridge_a_gap_in_the_tenure() {
     hold();
     long second = tick(TenureTiming.HOLD.minus(TenureTiming.RENEW));
@@ -100,7 +85,7 @@ class TenureMachineTest {
     grant(B, second);
 
     assertThat(status.isHeld()).isFalse();
-    assertThat(toGate).containsExactly(new GateInput.Lost());
+    assertThat(toNames).containsExactly(new TenureEffect.Lost());
   }
 
   @Test
@@ -113,29 +98,17 @@ class TenureMachineTest {
   }
 
   @Test
-  void the_gate_learns_of_an_asker_before_it_gets_the_question() {
-    hold();
-
-    receive(OTHER, new QuorumMessage.Ask(List.of()));
-
-    assertThat(toGate)
-        .containsExactly(
-            new GateInput.Held(TenureTiming.HOLD.toNanos(), Set.of(OTHER), Set.of()),
-            new GateInput.Asked(OTHER, List.of()));
-  }
-
-  @Test
-  void the_gate_learns_of_a_change_of_the_holders_from_a_grant_beyond_the_majority() {
+  void the_names_learn_of_a_change_of_the_holders_from_a_grant_beyond_the_majority() {
     long round = tick(Duration.ZERO);
     grant(A, round, OTHER);
     grant(B, round);
     grant(C, round);
 
     long untilNanos = round + TenureTiming.HOLD.toNanos();
-    assertThat(toGate)
+    assertThat(toNames)
         .containsExactly(
-            new GateInput.Held(untilNanos, Set.of(OTHER), Set.of()),
-            new GateInput.Held(untilNanos, Set.of(), Set.of()));
+            new TenureEffect.Held(untilNanos, Set.of(OTHER)),
+            new TenureEffect.Held(untilNanos, Set.of()));
   }
 
   @Test
@@ -160,50 +133,23 @@ class TenureMachineTest {
     long second = tick(TenureTiming.RENEW);
 
     assertThat(sent)
-        .contains(
-            new QuorumMessage.Renew(first, 4, true), new QuorumMessage.Renew(second, 4, true));
+        .contains(new QuorumMessage.Renew(first, 4), new QuorumMessage.Renew(second, 4));
   }
 
   @Test
   void a_voter_lists_a_holder_until_its_tenure_and_its_extensions_have_expired() {
     machine = new TenureMachine(A, VOTERS, 0);
     nowNanos += TenureTiming.EXPIRY.toNanos();
-    receive(OTHER, new QuorumMessage.Renew(1, 4, false));
+    receive(OTHER, new QuorumMessage.Renew(1, 4));
 
     nowNanos += TenureTiming.EXPIRY.plus(TenureTiming.EXTENSION.multipliedBy(4)).toNanos() - 1;
-    receive(B, new QuorumMessage.Renew(2, 0, false));
+    receive(B, new QuorumMessage.Renew(2, 0));
     nowNanos++;
-    receive(B, new QuorumMessage.Renew(3, 0, false));
+    receive(B, new QuorumMessage.Renew(3, 0));
 
     assertThat(sent)
         .endsWith(
-            new QuorumMessage.Grant(2, Set.of(OTHER, B), Set.of()),
-            new QuorumMessage.Grant(3, Set.of(B), Set.of()));
-  }
-
-  @Test
-  void a_reply_is_a_vote_only_from_a_run_of_a_voter_that_has_granted() {
-    hold();
-    var tell = new QuorumMessage.Tell(List.of(), 0);
-
-    List.of(A, new NodeId(A.name(), 2), C, OTHER).forEach(node -> receive(node, tell));
-
-    assertThat(toGate)
-        .map(it -> ((GateInput.Told) it).isVote())
-        .containsExactly(true, false, false, false);
-  }
-
-  @Test
-  void a_holder_is_skippable_only_if_a_voter_says_so_and_it_has_no_other_voters() {
-    record(machine.handle(new TenureInput.LinkUp(B), 0));
-    receive(B, new QuorumMessage.Hello(Set.of()));
-    long round = tick(Duration.ZERO);
-    receive(A, new QuorumMessage.Grant(round, Set.of(B, C, OTHER), Set.of(B, C)));
-    grant(B, round, C, OTHER);
-
-    assertThat(toGate)
-        .containsExactly(
-            new GateInput.Held(TenureTiming.HOLD.toNanos(), Set.of(B, C, OTHER), Set.of(C)));
+            new QuorumMessage.Grant(2, Set.of(OTHER, B)), new QuorumMessage.Grant(3, Set.of(B)));
   }
 
   @Test
@@ -220,13 +166,13 @@ class TenureMachineTest {
     assertThat(status.disagreeing()).containsExactly(OTHER.name());
   }
 
-  /** Takes a lease that no other node shares, and forgets what the gate was told about it. */
+  /** Takes a lease that no other node shares, and forgets what the names were told about it. */
   private void hold() {
     long round = tick(Duration.ZERO);
     grant(A, round);
     grant(B, round);
     assertThat(status.isHeld()).isTrue();
-    toGate.clear();
+    toNames.clear();
   }
 
   /** Moves the clock, and returns the round that starts if a renewal is due. */
@@ -237,7 +183,7 @@ class TenureMachineTest {
   }
 
   private void grant(NodeId voter, long round, NodeId... others) {
-    receive(voter, new QuorumMessage.Grant(round, Set.of(others), Set.of()));
+    receive(voter, new QuorumMessage.Grant(round, Set.of(others)));
   }
 
   private void receive(NodeId from, QuorumMessage message) {
@@ -249,7 +195,7 @@ class TenureMachineTest {
       switch (effect) {
         case TenureEffect.Send(_, var message) -> sent.add(message);
         case TenureEffect.Publish(var next) -> status = next;
-        case TenureEffect.ToGate(var input) -> toGate.add(input);
+        case TenureEffect.Held _, TenureEffect.Lost _ -> toNames.add(effect);
         default -> {}
       }
     }

@@ -6,7 +6,6 @@ import io.roster.junit.TestCluster;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.names.internal.table.ClaimTable;
-import io.roster.node.names.internal.table.Doubts;
 import io.roster.node.names.internal.table.Replica;
 import io.roster.node.names.internal.table.WorkerNames;
 import java.util.List;
@@ -23,7 +22,7 @@ class CertaintyTest {
       var node = cluster.node("a");
       var table = new ClaimTable(1, ProtocolLimits.USUAL);
       table.doubts.renewed(Long.MAX_VALUE, Set.of());
-      table.doubts.setReach(Doubts.Reach.ALL);
+      table.doubts.setHasLeader(true);
       var replica = new Replica(table, WorkerNames.of(node.system()));
       var certainty = new Certainty(node.system(), node.membership(), replica, () -> 0, () -> {});
       var reads = new AtomicInteger();
