@@ -13,8 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 
-/** Three voters on loopback. Not thread-safe. */
+/** Three voters on loopback, with data directories. Not thread-safe. */
 final class FleetNodes implements AutoCloseable {
   static final List<String> NAMES = List.of("n1", "n2", "n3");
   static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -22,12 +23,14 @@ final class FleetNodes implements AutoCloseable {
   private static final Duration SETTLING = Duration.ofSeconds(5);
 
   private final JvmCluster jvms;
+  private final Path data;
   private final FreePorts ports = new FreePorts();
   private final NodeReplies replies = new NodeReplies();
   private final Map<String, JvmNode> running = new HashMap<>();
 
   FleetNodes(Path logs) {
     jvms = JvmCluster.open(logs, ReadyLine::is);
+    data = logs.resolve("data-" + UUID.randomUUID()); // an earlier run may have used the folder
   }
 
   /** Starts these nodes and waits until they are ready. */
@@ -77,6 +80,7 @@ final class FleetNodes implements AutoCloseable {
             "--port=" + ports.of(name),
             "--seeds=" + String.join(",", addresses(0)),
             "--quorum=" + String.join(",", NAMES),
+            "--data-dir=" + data.resolve(name),
             "--preset=lan",
             "--ready-within=" + TIMEOUT.toSeconds(),
             "--client-owns=*");
