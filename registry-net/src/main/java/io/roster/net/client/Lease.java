@@ -63,6 +63,7 @@ public final class Lease implements AutoCloseable {
 
   private final String id;
   private final AtomicLong generation = new AtomicLong();
+  private final AtomicLong highestToken = new AtomicLong();
   private final LoneGrants loneGrants;
   private final CompletableFuture<String> ended = new CompletableFuture<>();
   private final Set<Attempts> pending = ConcurrentHashMap.newKeySet();
@@ -308,6 +309,7 @@ public final class Lease implements AutoCloseable {
 
   private Renewal renewal() {
     long sentNanos = ticker.nowNanos();
+    long token = highestToken.get();
     return new Renewal(
         id,
         Comparators.min(ttl, RegistryCalls.TIMEOUT),
@@ -315,6 +317,8 @@ public final class Lease implements AutoCloseable {
           if (reply instanceof Failed failed) {
             lastFailure = " (" + failed.detail() + ")";
             endIfTold(failed);
+          } else if (reply instanceof Granted kept && token > kept.token()) {
+            var unused = end("the voters have lost one of its grants");
           } else {
             lastFailure = "";
             unconfirmed.set(0);
@@ -474,6 +478,9 @@ public final class Lease implements AutoCloseable {
         isInDoubt = false;
         send();
       } else {
+        if (reply instanceof Granted granted) {
+          highestToken.accumulateAndGet(granted.token(), Math::max);
+        }
         loneGrants.changed(request, reply);
         result.complete(reply);
       }

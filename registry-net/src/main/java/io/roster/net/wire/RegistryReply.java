@@ -14,14 +14,15 @@ public sealed interface RegistryReply {
 
   record Done() implements RegistryReply {}
 
-  /** For each lease of the request: {@code Done}, {@code Failed} or {@code Pending}. */
+  /** For each lease of the request: the reply to its renewal, or {@code Pending}. */
   record Renewed(List<RegistryReply> replies) implements RegistryReply {}
 
   /** This renewal takes longer than others of its request. Repeat it without those. */
   record Pending() implements RegistryReply {}
 
   /**
-   * The fencing token stays the same while the lease owns the name or lock.
+   * The fencing token stays the same while the lease owns the name or lock. As the reply to a
+   * renewal, it says that the voters have lost all grants with higher tokens.
    *
    * @param isLone whether only the host has this grant, although others may have the lease
    */

@@ -136,6 +136,19 @@ class LeaseTest {
     assertThat(sent).contains(new Revoke("id"));
   }
 
+  @ParameterizedTest
+  @CsvSource({"7, true", "6, false"})
+  void a_lease_ends_if_a_founding_has_lost_its_last_grant(long keptToken, boolean lives) {
+    Lease lease = open();
+    replies.put(Acquire.class, completedFuture(reply(new Granted(7, false))));
+    assertThat(lease.register("x", Map.of())).isTrue();
+
+    replies.put(Renew.class, completedFuture(reply(new Granted(keptToken, false))));
+    advance(20);
+
+    assertThat(lease.isAlive()).isEqualTo(lives);
+  }
+
   @Test
   void a_lone_grant_that_is_released_ends_no_lease() {
     Lease lease = openWithLackingGrant();

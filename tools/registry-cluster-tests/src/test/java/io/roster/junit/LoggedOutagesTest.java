@@ -7,6 +7,8 @@ import com.google.common.collect.Lists;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.client.Lease;
+import io.roster.net.client.RosterClient;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryReply.Entry;
@@ -147,10 +149,30 @@ class LoggedOutagesTest {
     cluster.advance(TTL.dividedBy(2));
 
     assertThat(put(open(), "new", LATEST).toString()).contains("UNAVAILABLE", "founded a new log");
-    assertThat(ask(new Renew(holder))).isEqualTo(new Done());
+    assertThat(ask(new Renew(holder))).isNotInstanceOf(Failed.class);
     cluster.advance(TTL.dividedBy(2));
     assertThat(put(open(), "new", LATEST)).isInstanceOf(Granted.class);
     assertThat(lock(holder)).isEqualTo(grant);
+  }
+
+  @Test
+  void a_founding_ends_only_the_lease_of_a_client_whose_grant_it_has_lost() {
+    RosterClient client = cluster.client("a");
+    Lease early = client.lease(TTL);
+    Lease late = client.lease(TTL);
+    assertThat(early.lock("early", Duration.ZERO)).isPresent();
+    cluster.split("c");
+    assertThat(late.lock("late", Duration.ZERO)).isPresent();
+
+    for (String voter : List.of("a", "b")) {
+      cluster.kill(voter);
+      cluster.disks.remove(new NodeName(voter));
+    }
+    List.of("a", "b").forEach(cluster::addNode);
+    cluster.advance(Duration.ofSeconds(5));
+
+    assertThat(late.ended().join()).contains("lost one of its grants");
+    assertThat(early.isAlive()).isTrue();
   }
 
   @Test

@@ -95,7 +95,9 @@ record LeaseRoutes(RegistryService registry, JsonMessages json) {
   }
 
   private void submit(PortRequest request, RegistryRequest.OfLease change) throws IOException {
-    respond(request, registry.submit(change).join());
+    RegistryReply reply = registry.submit(change).join();
+    // The token in the reply to a renewal is not the holder's.
+    respond(request, reply instanceof RegistryReply.Granted ? new RegistryReply.Done() : reply);
   }
 
   private static void respond(PortRequest request, RegistryReply reply) throws IOException {

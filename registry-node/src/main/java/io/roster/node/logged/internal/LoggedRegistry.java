@@ -251,8 +251,8 @@ public final class LoggedRegistry implements NameEngine {
 
     @Override
     public void restore(List<ByteString> chunks, boolean isNewLog) {
-      if (isNewLog && tenures.own().isPresent()) {
-        tenures.lost(); // the new log may lack names of this node
+      if (isNewLog) {
+        tenures.logChanged();
       }
       parts.data().restore(chunks);
       tenuresChanged();

@@ -3,9 +3,12 @@ package io.roster.node.logged.internal;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.node.logged.internal.format.RegistryCommand.BeginTenure;
 import io.roster.node.logged.internal.format.RegistryCommand.EndTenure;
+import io.roster.node.logged.internal.format.RegistryCommand.Vouch;
+import io.roster.node.logged.internal.format.RegistryDecision.Done;
 import io.roster.node.logged.internal.format.RegistryDecision.Granted;
 import io.roster.node.logged.internal.format.RegistryFormat;
 import io.roster.node.logged.internal.state.RegistryData.NodeTenure;
@@ -15,6 +18,7 @@ import io.roster.node.quorum.internal.protocol.TenureInput;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,6 +40,10 @@ final class LoggedTenures {
   private @Nullable NodeTenure own;
   private boolean isBeginning;
   private int losses;
+
+  /** When this node received its log, until the voters have accepted a later round. */
+  private long vouchAfterNanos = Long.MAX_VALUE;
+
   private int extensions;
 
   /** {@code onChange} runs when {@link #own} begins or ends. */
@@ -61,6 +69,28 @@ final class LoggedTenures {
     extend(own.owners().size() / TenureTiming.OWNERS_PER_EXTENSION);
     if (isVoter) {
       endOmitted(next);
+      vouch(next.untilNanos() - TenureTiming.HOLD.toNanos(), List.copyOf(next.otherHolders()));
+    }
+  }
+
+  /** Ends the owners, whose names a new log may lack. Commands wait for the next tenure. */
+  void logChanged() {
+    vouchAfterNanos = parts.thread().nowNanos();
+    if (own != null) {
+      var round = requireNonNull(held);
+      lost();
+      renewed(round);
+    }
+  }
+
+  private void vouch(long sentNanos, List<NodeId> holders) {
+    if (sentNanos > vouchAfterNanos) {
+      parts
+          .queue()
+          .submit(
+              new Vouch(holders),
+              parts.queue().usualDeadline(),
+              it -> vouchAfterNanos = it instanceof Done ? Long.MAX_VALUE : vouchAfterNanos);
     }
   }
 

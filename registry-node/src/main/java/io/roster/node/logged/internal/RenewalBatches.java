@@ -95,12 +95,13 @@ final class RenewalBatches {
 
   private static RegistryReply replyTo(int position, RegistryDecision decision) {
     return switch (decision) {
-      case Renewed(var ended) ->
+      case Renewed(var ended, long keptToken) ->
           ended.entrySet().stream()
               .filter(it -> it.getValue().contains(position))
               .findAny()
               .<RegistryReply>map(it -> LeaseReplies.ended(it.getKey()))
-              .orElse(LeaseReplies.DONE);
+              .orElse(
+                  keptToken == 0 ? LeaseReplies.DONE : new RegistryReply.Granted(keptToken, false));
       case Unknown(String cause) -> LeaseReplies.unavailable(cause);
       default -> LoggedLeases.replyOf(decision);
     };

@@ -21,6 +21,7 @@ import io.roster.node.logged.internal.format.RegistryCommand.Exit;
 import io.roster.node.logged.internal.format.RegistryCommand.IfTaken;
 import io.roster.node.logged.internal.format.RegistryCommand.OpenLease;
 import io.roster.node.logged.internal.format.RegistryCommand.Register;
+import io.roster.node.logged.internal.format.RegistryCommand.Vouch;
 import io.roster.node.logged.internal.format.RegistryDecision;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
@@ -113,6 +114,20 @@ class EngineRulesTest {
     rig.apply(OTHER, new EndTenure(SELF, rig.tenures.own().orElseThrow().number()));
 
     assertThat(rig.effects).contains(new NamesEffect.EndOwners(Set.of(LOCAL)));
+  }
+
+  @Test
+  void a_new_log_refuses_no_command_and_only_a_later_round_vouches_for_the_holders() {
+    rig.tenures.logChanged();
+    own();
+    rig.renew(0, OTHER);
+    assertThat(rig.proposed).isEmpty();
+
+    rig.renew(1, OTHER);
+    assertThat(rig.proposed.element().command()).isEqualTo(new Vouch(List.of(OTHER)));
+    rig.commit();
+    rig.renew(2, OTHER);
+    assertThat(rig.proposed).isEmpty();
   }
 
   @Test

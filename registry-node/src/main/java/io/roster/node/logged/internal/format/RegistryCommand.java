@@ -93,4 +93,7 @@ public sealed interface RegistryCommand {
   /** With {@code ifPid}, it has an effect only while that process stands for the lease. */
   record EndLease(LeaseKey key, EndCause cause, String reason, Optional<Pid> ifPid)
       implements RegistryCommand {}
+
+  /** The other holders of the quorum, in a round that the proposer sent when it had this log. */
+  record Vouch(List<NodeId> holders) implements RegistryCommand {}
 }

@@ -14,8 +14,13 @@ public sealed interface RegistryDecision {
   /** {@code releases} counts those of all leases so far. */
   record Taken(Pid owner, long releases) implements RegistryDecision {}
 
-  /** The positions in the command of the leases that have ended, by their reason. */
-  record Renewed(Map<String, List<Integer>> ended) implements RegistryDecision {}
+  /**
+   * The reply to renewals.
+   *
+   * @param ended the positions in the command of the leases that have ended, by their reason
+   * @param keptToken zero, except while grants wait after a founding: higher tokens were lost
+   */
+  record Renewed(Map<String, List<Integer>> ended, long keptToken) implements RegistryDecision {}
 
   /** The lease had ended before. */
   record Ended(String reason) implements RegistryDecision {}

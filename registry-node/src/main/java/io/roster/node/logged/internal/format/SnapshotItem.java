@@ -8,7 +8,9 @@ public sealed interface SnapshotItem {
   /** The facts rebuild the registry from nothing. */
   record Fact(RegistryChange change) implements SnapshotItem {}
 
-  record Counters(long nowNanos, long lastToken, long grantsFromNanos) implements SnapshotItem {}
+  record Counters(
+      long nowNanos, long lastToken, long grantsFromNanos, long keptToken, boolean awaitsHolders)
+      implements SnapshotItem {}
 
   /** {@code lost} is the name whose loss ends the lease at its next renewal, or empty. */
   record LeaseClock(LeaseKey key, long deadlineNanos, long generation, String lost)

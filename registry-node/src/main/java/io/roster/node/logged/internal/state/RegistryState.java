@@ -36,6 +36,7 @@ import io.roster.node.logged.internal.format.RegistryCommand.Register;
 import io.roster.node.logged.internal.format.RegistryCommand.RenewLeases;
 import io.roster.node.logged.internal.format.RegistryCommand.Take;
 import io.roster.node.logged.internal.format.RegistryCommand.Unregister;
+import io.roster.node.logged.internal.format.RegistryCommand.Vouch;
 import io.roster.node.logged.internal.format.RegistryDecision;
 import io.roster.node.logged.internal.format.RegistryDecision.Done;
 import io.roster.node.logged.internal.format.RegistryDecision.Ended;
@@ -98,6 +99,12 @@ public final class RegistryState implements LogState {
   private long lastToken;
   private long grantsFromNanos;
 
+  /** The last token of the copy from which this log was founded. */
+  private long keptToken;
+
+  /** Whether a node may still run owners that only an earlier log knew. */
+  private boolean awaitsHolders;
+
   /** Only a founding reads {@code longestLease}. */
   public RegistryState(Optional<Duration> longestLease) {
     this.longestLease = longestLease.orElse(Duration.ZERO);
@@ -107,10 +114,19 @@ public final class RegistryState implements LogState {
   @Override
   public void founded(boolean isAgain) {
     changes = _ -> {};
+    if (isAgain) {
+      keptToken = nowNanos < grantsFromNanos && keptToken != 0 ? keptToken : lastToken;
+      awaitsHolders = true;
+      data.tenures().forEach(it -> emit(new TenureEnded(it.node())));
+    }
     long longest = Math.max(longestLease.toNanos(), isAgain ? DEFAULT_LEASE.toNanos() : 0);
     for (LiveLease lease : data.leases().toList()) {
       longest = Math.max(longest, lease.ttlNanos());
       clocks.extend(lease.key(), nowNanos + lease.ttlNanos());
+      if (isAgain && longestLease.isPositive()) {
+        // That option also protects the holders that do not check the kept token.
+        end(lease.key(), EndCause.LOST, "the voters may have lost its last changes");
+      }
     }
     grantsFromNanos = Math.max(grantsFromNanos, nowNanos + longest / 10 * 11);
   }
@@ -151,6 +167,7 @@ public final class RegistryState implements LogState {
       }
       case EndTenure(NodeId node, long number) ->
           inTenure(node, it -> it.number() == number ? emit(new TenureEnded(node)) : DONE);
+      case Vouch(List<NodeId> holders) -> inTenure(proposer, _ -> vouch(holders));
       case Drain() -> inTenure(proposer, it -> emit(new TenureSet(proposer, it.number(), true)));
       case Register it -> inTenure(it.pid().node(), _ -> register(it));
       case Unregister(ProcessName name, Pid pid) -> unregister(name, pid);
@@ -184,9 +201,15 @@ public final class RegistryState implements LogState {
     return data.lease(key).map(then).orElseGet(() -> new Ended(clocks.reasonOfEnd(key)));
   }
 
+  /** A node begins a tenure in this log only when its earlier owners have ended. */
+  private RegistryDecision vouch(List<NodeId> holders) {
+    awaitsHolders &= holders.stream().anyMatch(it -> data.tenure(it).isEmpty());
+    return awaitsHolders ? tooEarly() : DONE;
+  }
+
   private RegistryDecision register(Register it) {
     Packed row = data.row(it.name());
-    if (nowNanos < grantsFromNanos) {
+    if (isTooEarly()) {
       return tooEarly();
     }
     if (row == null) {
@@ -266,7 +289,7 @@ public final class RegistryState implements LogState {
             .add(i);
       }
     }
-    return new Renewed(ended);
+    return new Renewed(ended, isTooEarly() ? keptToken : 0);
   }
 
   private RegistryDecision renew(LiveLease lease) {
@@ -286,7 +309,7 @@ public final class RegistryState implements LogState {
     } else if (it.since() != Take.NO_WAIT
         && clocks.isReleasedAfter(it.key(), it.name(), it.since())) {
       return new Refused(ReleasedTexts.CANCELLED);
-    } else if (nowNanos < grantsFromNanos) {
+    } else if (isTooEarly()) {
       // Also for a name that the lease has here, because a lost entry may have released it.
       return tooEarly();
     } else if (row != null && lease.names().contains(it.name())) {
@@ -326,11 +349,19 @@ public final class RegistryState implements LogState {
     return emit(end);
   }
 
+  private boolean isTooEarly() {
+    return nowNanos < grantsFromNanos || awaitsHolders;
+  }
+
   private RegistryDecision tooEarly() {
+    long seconds = Math.ceilDiv(grantsFromNanos - nowNanos, 1_000_000_000L);
     return new TooEarly(
-        "the voters have founded a new log, and grant nothing until forgotten leases have expired, in "
-            + Math.ceilDiv(grantsFromNanos - nowNanos, 1_000_000_000L)
-            + " s (roster.quorum.longest-lease)");
+        "the voters have founded a new log, and grant nothing until "
+            + (seconds > 0
+                ? "forgotten leases have expired, in "
+                    + seconds
+                    + " s (roster.quorum.longest-lease)"
+                : "each node that holds the quorum has received it"));
   }
 
   /** At least the time in microseconds, so that tokens also grow from one log to the next. */
@@ -349,7 +380,8 @@ public final class RegistryState implements LogState {
   public List<ByteString> snapshot() {
     return RegistryFormat.chunksOf(
         Iterators.concat(
-            List.of(new Counters(nowNanos, lastToken, grantsFromNanos)).iterator(),
+            List.of(new Counters(nowNanos, lastToken, grantsFromNanos, keptToken, awaitsHolders))
+                .iterator(),
             Iterators.transform(data.facts(), Fact::new),
             clocks.items()));
   }
@@ -369,6 +401,8 @@ public final class RegistryState implements LogState {
         nowNanos = it.nowNanos();
         lastToken = it.lastToken();
         grantsFromNanos = it.grantsFromNanos();
+        keptToken = it.keptToken();
+        awaitsHolders = it.awaitsHolders();
       }
     }
   }

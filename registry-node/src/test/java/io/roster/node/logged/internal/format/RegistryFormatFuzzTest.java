@@ -37,6 +37,7 @@ import io.roster.node.logged.internal.format.RegistryCommand.Register;
 import io.roster.node.logged.internal.format.RegistryCommand.RenewLeases;
 import io.roster.node.logged.internal.format.RegistryCommand.Take;
 import io.roster.node.logged.internal.format.RegistryCommand.Unregister;
+import io.roster.node.logged.internal.format.RegistryCommand.Vouch;
 import io.roster.node.logged.internal.format.RegistryDecision.Done;
 import io.roster.node.logged.internal.format.RegistryDecision.Ended;
 import io.roster.node.logged.internal.format.RegistryDecision.Full;
@@ -81,13 +82,14 @@ class RegistryFormatFuzzTest {
           new Take(KEY, NAME, METADATA, 7, true, 8, 9),
           new Drop(KEY, NAME, 7),
           new MoveLease(KEY, PID, OTHER),
-          new EndLease(KEY, EndCause.LOST, "r", Optional.of(PID)));
+          new EndLease(KEY, EndCause.LOST, "r", Optional.of(PID)),
+          new Vouch(List.of(NODE)));
   private static final List<RegistryDecision> DECISIONS =
       List.of(
           new Done(),
           new Granted(7),
           new Taken(PID, 7),
-          new Renewed(Map.of("r", List.of(7))),
+          new Renewed(Map.of("r", List.of(7)), 8),
           new Ended("r"),
           new Full("c"),
           new TooEarly("c"),
@@ -107,7 +109,7 @@ class RegistryFormatFuzzTest {
   private static final List<SnapshotItem> ITEMS =
       List.of(
           new Fact(new NameFreed(NAME)),
-          new Counters(7, 8, 9),
+          new Counters(7, 8, 9, 10, true),
           new LeaseClock(KEY, 7, 8, "n"),
           new PastRelease(7, 8));
 

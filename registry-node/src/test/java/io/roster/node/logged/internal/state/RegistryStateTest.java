@@ -22,10 +22,11 @@ import io.roster.node.logged.internal.format.RegistryCommand.IfTaken;
 import io.roster.node.logged.internal.format.RegistryCommand.MoveLease;
 import io.roster.node.logged.internal.format.RegistryCommand.Register;
 import io.roster.node.logged.internal.format.RegistryCommand.Take;
-import io.roster.node.logged.internal.format.RegistryDecision;
+import io.roster.node.logged.internal.format.RegistryCommand.Vouch;
 import io.roster.node.logged.internal.format.RegistryDecision.Full;
 import io.roster.node.logged.internal.format.RegistryDecision.Granted;
 import io.roster.node.logged.internal.format.RegistryDecision.Refused;
+import io.roster.node.logged.internal.format.RegistryDecision.Renewed;
 import io.roster.node.logged.internal.format.RegistryDecision.Taken;
 import io.roster.node.logged.internal.format.RegistryDecision.TooEarly;
 import java.time.Duration;
@@ -110,14 +111,16 @@ class RegistryStateTest {
     "true, 90, 60, 99000",
     "false, 20, 10, 22000"
   })
-  void after_a_founding_grants_wait_for_the_longest_lease_and_known_leases_renew(
+  void after_a_founding_grants_wait_for_the_longest_lease(
       boolean isAgain, int longest, int ttl, long waitMillis) {
     var founded = new StateRig(Optional.of(Duration.ofSeconds(longest)));
-    LeaseKey key = founded.open(ttl);
+    founded.open(ttl);
     if (isAgain) {
       founded.pass(ttl * SECOND - 1);
       founded.found(true);
+      founded.run(new Vouch(List.of()));
     }
+    LeaseKey key = founded.open(10);
     for (long millis = 0; millis < waitMillis; millis += 500) {
       assertThat(founded.run(take(key, 0, Take.NO_WAIT))).isInstanceOf(TooEarly.class);
       assertThat(founded.run(register(founded.pid(A)))).isInstanceOf(TooEarly.class);
@@ -125,6 +128,46 @@ class RegistryStateTest {
       assertThat(founded.renew(key)).isTrue();
     }
     assertThat(founded.run(take(key, 0, Take.NO_WAIT))).isInstanceOf(Granted.class);
+  }
+
+  @Test
+  void known_leases_renew_through_foundings_and_learn_the_last_token_that_was_kept() {
+    LeaseKey key = rig.open(10);
+    var renewal = new RegistryCommand.RenewLeases(List.of(key));
+    long token = ((Granted) rig.run(take(key, 0, Take.NO_WAIT))).token();
+    for (int i = 0; i < 2; i++) {
+      rig.pass(9 * SECOND);
+      rig.found(true);
+      rig.run(new Vouch(List.of()));
+    }
+
+    rig.pass(9 * SECOND);
+    assertThat(rig.run(renewal)).isEqualTo(new Renewed(Map.of(), token));
+    rig.pass(9 * SECOND);
+    assertThat(rig.run(renewal)).isEqualTo(new Renewed(Map.of(), 0));
+  }
+
+  @Test
+  void with_a_longest_lease_a_founding_ends_all_leases() {
+    var strict = new StateRig(Optional.of(Duration.ofSeconds(10)));
+    LeaseKey key = strict.open(10);
+
+    strict.found(true);
+
+    assertThat(strict.renew(key)).isFalse();
+  }
+
+  @Test
+  void after_a_founding_grants_wait_until_each_holder_of_the_quorum_has_the_new_log() {
+    rig.found(true);
+    rig.pass(100 * SECOND);
+    rig.run(B, new Vouch(List.of(A)));
+    rig.run(A, new Vouch(List.of(B)));
+    assertThat(rig.run(register(rig.pid(A)))).isInstanceOf(TooEarly.class);
+
+    rig.run(B, new BeginTenure(0));
+    rig.run(A, new Vouch(List.of(B)));
+    assertThat(rig.run(register(rig.pid(A)))).isInstanceOf(Granted.class);
   }
 
   @Test
@@ -156,7 +199,7 @@ class RegistryStateTest {
     List<LeaseKey> keys = Stream.generate(() -> rig.open(10)).limit(20).toList();
     keys.forEach(it -> rig.run(new EndLease(it, EndCause.LOST, it.shown(), Optional.empty())));
 
-    var reply = (RegistryDecision.Renewed) rig.run(new RegistryCommand.RenewLeases(keys));
+    var reply = (Renewed) rig.run(new RegistryCommand.RenewLeases(keys));
 
     assertThat(reply.ended()).hasSize(RegistryState.REASONS_MAX + 1);
     assertThat(Iterables.concat(reply.ended().values())).hasSameSizeAs(keys);

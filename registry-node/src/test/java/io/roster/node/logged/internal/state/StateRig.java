@@ -21,7 +21,6 @@ import io.roster.node.names.internal.table.ClaimTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -43,13 +42,14 @@ final class StateRig {
   StateRig(Optional<Duration> longestLease) {
     state = new RegistryState(longestLease);
     found(false);
-    run(A, new BeginTenure(0));
     run(B, new BeginTenure(0));
   }
 
   void found(boolean isAgain) {
     state.founded(isAgain);
     restartTwin();
+    view.restore(state.snapshot());
+    run(A, new BeginTenure(0));
   }
 
   void restartTwin() {
@@ -100,6 +100,6 @@ final class StateRig {
   }
 
   boolean renew(LeaseKey key) {
-    return run(new RenewLeases(List.of(key))).equals(new Renewed(Map.of()));
+    return run(new RenewLeases(List.of(key))) instanceof Renewed it && it.ended().isEmpty();
   }
 }
