@@ -257,7 +257,10 @@ public final class Locks {
     Runnable onRelease = headStarts.onAttempt(wanted.name());
     var holder = LockHolder.start(system, tenure, wanted.owner());
     LockResult<HeldLock> result =
-        new LockResult.Unavailable<>("no reply from the name store in time");
+        new LockResult.Unavailable<>(
+            tenure.isEnabled()
+                ? NodeCondition.UNDECIDED + "no reply in time"
+                : "no reply from the name store in time");
     try {
       var metadata = metadataOf(wanted);
       result =

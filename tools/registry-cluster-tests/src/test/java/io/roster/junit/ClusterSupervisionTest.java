@@ -143,6 +143,24 @@ class ClusterSupervisionTest {
     }
   }
 
+  @Test
+  void a_restart_waits_while_the_voters_cannot_decide() {
+    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true))) {
+      RosterNode c = cluster.node("c");
+      ChildSpec named = child("named").named(c.names().via("named"));
+      SupervisorRef group = c.system().start(Supervisor.oneForAll(child("plain"), named));
+      cluster.disks.values().forEach(it -> it.failAfter(0));
+
+      c.system().exit(pidOf(group), ExitReason.killed());
+      cluster.advance(Duration.ofSeconds(10));
+      cluster.disks.values().forEach(it -> it.failAfter(Long.MAX_VALUE));
+      cluster.settle();
+      cluster.advance(Duration.ofSeconds(2));
+
+      assertThat(group.children()).map(ChildInfo::status).containsExactly(RUNNING, RUNNING);
+    }
+  }
+
   private record Locking(RosterNode node) implements GenServer<String, String> {
     @Override
     public Init<String> init(ProcessContext self) {

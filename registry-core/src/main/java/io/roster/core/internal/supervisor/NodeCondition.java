@@ -11,6 +11,9 @@ public final class NodeCondition {
   /** Why a node without the quorum refuses a name. */
   public static final String NO_QUORUM = "this node does not hold the quorum";
 
+  /** Precedes the cause if the node holds the quorum, but its voters cannot grant a name now. */
+  public static final String UNDECIDED = "no decision of the quorum: ";
+
   private final ProcessSystem system;
   private volatile boolean isLeaving;
   private volatile BooleanSupplier hasQuorum = () -> true;
@@ -32,8 +35,8 @@ public final class NodeCondition {
   }
 
   /**
-   * Whether a start has failed for lack of this node's quorum. It reads the text, because that is
-   * all that an exception or a supervisor passes on of a refusal.
+   * Whether a start has failed for lack of this node's quorum, or of its voters' decision. It reads
+   * the text, because that is all that an exception or a supervisor passes on of a refusal.
    */
   public boolean neededQuorum(ExitReason failure) {
     String text =
@@ -42,7 +45,7 @@ public final class NodeCondition {
           case ExitReason.Shutdown(String detail) -> detail;
           default -> "";
         };
-    return !hasQuorum.getAsBoolean() && text.contains(NO_QUORUM);
+    return text.contains(UNDECIDED) || (!hasQuorum.getAsBoolean() && text.contains(NO_QUORUM));
   }
 
   /** The reason for which this node ends its own processes now, if any. */

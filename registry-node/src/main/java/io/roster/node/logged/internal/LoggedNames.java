@@ -41,6 +41,9 @@ final class LoggedNames {
   /** The processes with a registration that has timed out, and may still be applied. */
   private final Set<Pid> uncertain = new HashSet<>();
 
+  /** Lookups of this node never show these, or a caller would trust a name that it will lose. */
+  private final SetMultimap<Pid, ProcessName> undoing = HashMultimap.create();
+
   /** The request of each release that is under way. */
   private final Table<ProcessName, Pid, Long> releases = HashBasedTable.create();
 
@@ -61,9 +64,7 @@ final class LoggedNames {
   }
 
   void unregister(long request, ProcessName name, Pid pid) {
-    ClaimRow row = parts.data().row(name);
-    if (releases.contains(name, pid)
-        || !(mayGetName(pid) || (row != null && pid.equals(row.owner())))) {
+    if (releases.contains(name, pid) || !(mayGetName(pid) || hasName(name, pid))) {
       parts.effects().accept(new NamesEffect.Unregistered(request, false));
       return;
     }
@@ -90,6 +91,22 @@ final class LoggedNames {
           .removeAll(pid)
           .forEach(it -> it.reply(new Registration.NotAlive(it.request.name(), pid)));
     }
+  }
+
+  boolean isUndoing(ProcessName name, Pid pid) {
+    return undoing.containsEntry(pid, name);
+  }
+
+  /** After {@code Unknown}, a lookup must tell for good whether the process has the name. */
+  private void undoUnlessShown(ProcessName name, Pid pid) {
+    if (!hasName(name, pid) && undoing.put(pid, name)) {
+      parts.queue().insist(new Unregister(name, pid), () -> true, _ -> undoing.remove(pid, name));
+    }
+  }
+
+  private boolean hasName(ProcessName name, Pid pid) {
+    ClaimRow row = parts.data().row(name);
+    return row != null && pid.equals(row.owner());
   }
 
   private boolean mayGetName(Pid pid) {
@@ -134,6 +151,11 @@ final class LoggedNames {
     }
 
     @Override
+    public boolean mustWait() {
+      return isUndoing(request.name(), request.pid());
+    }
+
+    @Override
     public boolean doubts(Taken taken) {
       return !(request.mode() instanceof Mode.Update);
     }
@@ -148,6 +170,10 @@ final class LoggedNames {
               case Refused(String cause) -> new Registration.Refused(request.name(), cause);
               case Unknown(String cause) -> {
                 uncertain.add(request.pid());
+                // Undoing a takeover would not give the name back to its former owner.
+                if (request.mode() instanceof Mode.Unique) {
+                  undoUnlessShown(request.name(), request.pid());
+                }
                 yield new Registration.Unknown(request.name(), cause);
               }
               default ->

@@ -291,6 +291,11 @@ public final class LoggedRegistry implements NameEngine {
     }
 
     @Override
+    public boolean isUndone(ProcessName name, Pid owner) {
+      return names.isUndoing(name, owner);
+    }
+
+    @Override
     public void leaseSet(LiveLease lease) {
       leases.ifPresent(it -> it.changed(lease));
     }

@@ -5,9 +5,11 @@ import com.google.common.collect.Table;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.time.Timers;
 import io.roster.node.logged.internal.format.RegistryCommand;
 import io.roster.node.logged.internal.format.RegistryDecision;
+import io.roster.node.logged.internal.format.RegistryDecision.Granted;
 import io.roster.node.logged.internal.format.RegistryDecision.Refused;
 import io.roster.node.logged.internal.format.RegistryDecision.Taken;
 import io.roster.node.logged.internal.format.RegistryDecision.TooEarly;
@@ -48,6 +50,11 @@ final class NameContests {
   interface Bid {
     /** The next attempt, or empty if the caller has given up. */
     Optional<RegistryCommand> command();
+
+    /** Whether a grant would now be undone with an earlier one. */
+    default boolean mustWait() {
+      return false;
+    }
 
     /** Whether to check that this owner still runs. */
     boolean doubts(Taken taken);
@@ -111,11 +118,22 @@ final class NameContests {
       stopWaiting();
       bid.command()
           .filter(_ -> parts.thread().nowNanos() < deadlineNanos)
-          .ifPresentOrElse(
-              it -> parts.queue().submit(it, deadlineNanos, this::decided), this::giveUp);
+          .ifPresentOrElse(this::submit, this::giveUp);
+    }
+
+    private void submit(RegistryCommand command) {
+      if (bid.mustWait()) {
+        decided(new TooEarly(parts.log().status().obstacle()));
+      } else {
+        parts.queue().submit(command, deadlineNanos, this::decided);
+      }
     }
 
     private void decided(RegistryDecision decision) {
+      if (decision instanceof Granted && bid.mustWait()) {
+        propose();
+        return;
+      }
       last = decision;
       if (decision instanceof TooEarly) {
         timer = parts.thread().after(Duration.ofNanos(CHECK_NANOS_MAX), this::propose);
@@ -167,7 +185,7 @@ final class NameContests {
       finish(
           switch (last) {
             case Taken(Pid owner, _) -> new Refused("waited for node " + owner.nodeName());
-            case TooEarly(String cause) -> new Refused(cause);
+            case TooEarly(String cause) -> new Refused(NodeCondition.UNDECIDED + cause);
             default -> last;
           });
     }

@@ -75,8 +75,8 @@ final class TenureQueue {
   static RegistryDecision decisionOf(LogOutcome outcome) {
     return switch (outcome) {
       case LogOutcome.Applied(ByteString reply) -> RegistryFormat.DECISIONS.decode(reply);
-      case LogOutcome.Refused(String cause) -> new Refused(cause);
-      case LogOutcome.Unknown(String cause) -> new Unknown(cause);
+      case LogOutcome.Refused(String cause) -> new Refused(NodeCondition.UNDECIDED + cause);
+      case LogOutcome.Unknown(String cause) -> new Unknown(NodeCondition.UNDECIDED + cause);
     };
   }
 
@@ -189,7 +189,7 @@ final class TenureQueue {
     isSweepDue = false;
     long now = thread.nowNanos();
 
-    var refusal = new Refused(log.status().obstacle());
+    var refusal = new Refused(NodeCondition.UNDECIDED + log.status().obstacle());
     var late = queued.stream().filter(it -> it.deadlineNanos <= now).toList();
     late.forEach(queued::remove);
     late.forEach(it -> it.then.accept(refusal));

@@ -3,6 +3,7 @@ package io.roster.node.logged.internal;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.core.machine.Scheduler;
@@ -116,6 +117,11 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
       ProcessName name, ClaimRow.@Nullable Packed before, ClaimRow.@Nullable Packed now) {
     shown.changed(name, before, now);
     names.contests.ownerChanged(name);
+  }
+
+  @Override
+  public boolean isUndone(ProcessName name, Pid owner) {
+    return names.isUndoing(name, owner);
   }
 
   @Override

@@ -35,6 +35,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The orders of events that a cluster rarely produces. */
 class EngineRulesTest {
@@ -161,6 +163,40 @@ class EngineRulesTest {
     rig.commit();
 
     assertThat(rig.table.row("n")).isNull();
+  }
+
+  @Test
+  void a_registration_that_timed_out_is_undone_and_its_node_never_shows_it() {
+    register();
+    RegistryCommand late = rig.proposed.element().command();
+    rig.timeOut();
+    rig.timeOut();
+    rig.apply(SELF, late);
+    rig.pass(SECOND);
+    rig.commit();
+    assertThat(rig.effects(NamesEffect.Publish.class)).isEmpty();
+
+    rig.apply(OTHER, new Register(NAME, REMOTE, Map.of(), IfTaken.FAIL, Optional.empty(), 0));
+    assertThat(rig.table.owner("n")).isEqualTo(REMOTE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void undoing_a_registration_spares_its_repeat(boolean overlaps) {
+    register();
+    if (overlaps) {
+      register();
+      rig.timeOut();
+    } else {
+      rig.timeOut();
+      register();
+    }
+    rig.commit();
+    rig.pass(SECOND);
+    rig.commit();
+
+    assertThat(replies().getLast()).isEqualTo(new Registration.Registered(NAME, LOCAL));
+    assertThat(rig.table.owner("n")).isEqualTo(LOCAL);
   }
 
   @Test
