@@ -26,8 +26,10 @@ import java.util.function.Consumer;
  */
 final class TenureQueue {
 
-  /** All that a renewal can wait behind. */
-  static final int SENT_MAX = 1_024;
+  /** With {@link #SENT_BYTES}, less than a batch of the log. So a renewal gets into the next. */
+  static final int SENT_MAX = 768;
+
+  static final int SENT_BYTES = 128 << 10;
 
   /** Does not apply to {@link #insist}, whose commands are limited by what the node owns. */
   static final int QUEUED_MAX = 200_000;
@@ -46,6 +48,7 @@ final class TenureQueue {
   private final Queue<Runnable> arrived = new ArrayDeque<>();
 
   private long heldUntilNanos = Long.MIN_VALUE;
+  private int sentBytes;
   private boolean isOpen;
   private boolean isSweepDue;
 
@@ -54,6 +57,7 @@ final class TenureQueue {
     final long deadlineNanos;
     final BooleanSupplier repeats;
     final Consumer<RegistryDecision> then;
+    ByteString bytes = ByteString.EMPTY;
 
     Proposal(
         RegistryCommand command,
@@ -103,6 +107,7 @@ final class TenureQueue {
     var refused = List.copyOf(queued);
     arrived.clear();
     sent.clear();
+    sentBytes = 0;
     queued.clear();
     unknown.forEach(it -> it.then.accept(new Unknown(NodeCondition.NO_QUORUM)));
     refused.forEach(it -> it.then.accept(NO_QUORUM));
@@ -142,8 +147,12 @@ final class TenureQueue {
   }
 
   private void sendQueued() {
-    while (!queued.isEmpty() && sent.size() < SENT_MAX && isOpen()) {
-      send(queued.removeFirst());
+    while (!queued.isEmpty() && sent.size() < SENT_MAX && sentBytes < SENT_BYTES && isOpen()) {
+      Proposal next = queued.removeFirst();
+      next.bytes = RegistryFormat.COMMANDS.encode(next.command);
+      sent.add(next);
+      sentBytes += next.bytes.size();
+      send(next);
     }
     if (!queued.isEmpty() && !isSweepDue) {
       isSweepDue = true;
@@ -152,13 +161,12 @@ final class TenureQueue {
   }
 
   private void send(Proposal proposal) {
-    sent.add(proposal);
     Duration timeout =
         proposal.deadlineNanos == Long.MAX_VALUE
             ? TIMEOUT
             : Duration.ofNanos(proposal.deadlineNanos - thread.nowNanos());
     log.propose(
-        RegistryFormat.COMMANDS.encode(proposal.command),
+        proposal.bytes,
         timeout,
         outcome -> {
           if (outcome instanceof LogOutcome.Applied || !proposal.repeats.getAsBoolean()) {
@@ -179,6 +187,7 @@ final class TenureQueue {
   private void finish(Proposal proposal, LogOutcome outcome) {
     if (outcome instanceof LogOutcome.Applied || !proposal.repeats.getAsBoolean()) {
       sent.remove(proposal);
+      sentBytes -= proposal.bytes.size();
       proposal.then.accept(decisionOf(outcome));
     } else {
       send(proposal);

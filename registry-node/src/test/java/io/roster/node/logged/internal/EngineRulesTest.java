@@ -229,6 +229,20 @@ class EngineRulesTest {
   }
 
   @Test
+  void large_commands_leave_room_for_renewals_in_each_batch() {
+    var metadata = Map.of("k", "v".repeat(1_000));
+    var large = new Register(NAME, LOCAL, metadata, IfTaken.FAIL, Optional.empty(), 0);
+    var decisions = new ArrayList<RegistryDecision>();
+    for (int i = 0; i < 300; i++) {
+      rig.queue.submit(large, 1, decisions::add);
+    }
+
+    assertThat(rig.proposed.size()).isLessThan(TenureQueue.SENT_BYTES / 1_000);
+    rig.commit();
+    assertThat(decisions).hasSize(300);
+  }
+
+  @Test
   void a_busy_node_logs_routine_renewals_once_in_each_hold() {
     var renewals = new RenewalBatches(rig.parts);
     var replies = new ArrayList<RegistryReply>();
