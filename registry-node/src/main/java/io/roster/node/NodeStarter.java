@@ -38,8 +38,11 @@ import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopStack;
 import io.roster.node.log.internal.file.DiskFolder;
 import io.roster.node.names.ForwardingNameStore;
+import io.roster.node.names.internal.engine.LeasedNames;
+import io.roster.node.names.internal.engine.NameEngine;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +53,9 @@ import java.util.concurrent.TimeUnit;
 
 /** Starts the parts of a node in order: gossip, links, names, groups, workers, clients, admin. */
 record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, StopStack stops) {
+
+  /** A node that never gets ready must not keep dead holders alive. */
+  private static final Duration STARTING_MAX = Duration.ofSeconds(30);
 
   RosterNode start() throws IOException, StoreException {
     startJdkTimer();
@@ -102,6 +108,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             new FleetStorage(database, arbiter.partitions(), this::storeThread, upgrade),
             options.dataDirectory().map(it -> new DiskFolder(it.resolve("log-" + options.name()))));
     var services = NodeServices.start(ports, modules, options, stops);
+    Optional<NameEngine> engine = LeasedNames.of(system).engine();
+    engine.ifPresent(it -> it.setStarting(true));
 
     // clients
     var fleet = services.fleet();
@@ -124,7 +132,20 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     var admin = stops.push("admin", new Admin(options, parts, routes));
     admin.start(modules.messageClasses());
     http.ifPresent(port -> port.serveWhen(() -> admin.view().readiness().ready()));
-    return RosterNode.withPorts(options, parts, admin, stops);
+    var node = RosterNode.withPorts(options, parts, admin, stops);
+    engine.ifPresent(it -> Thread.startVirtualThread(() -> endStart(node, it)));
+    return node;
+  }
+
+  /** Until a node is ready, no load balancer brings it the holders of leases. */
+  private static void endStart(RosterNode node, NameEngine engine) {
+    try {
+      var _ = node.awaitReady(STARTING_MAX);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      engine.setStarting(false);
+    }
   }
 
   /**

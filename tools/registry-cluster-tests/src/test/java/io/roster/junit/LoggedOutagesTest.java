@@ -127,6 +127,21 @@ class LoggedOutagesTest {
   }
 
   @Test
+  void no_lease_expires_while_the_leader_is_starting() {
+    var engines =
+        Lists.transform(cluster.nodes(), it -> LeasedNames.of(it.system()).engine().orElseThrow());
+    engines.forEach(it -> it.setStarting(true));
+    cluster.settle();
+    String brief = ((Opened) service().open(5_000).join()).lease();
+    cluster.settle();
+    assertThat(ask(new Renew(brief))).isEqualTo(new Done());
+
+    engines.forEach(it -> it.setStarting(false));
+    cluster.settle();
+    assertThat(ask(new Renew(brief))).isInstanceOf(Failed.class);
+  }
+
+  @Test
   void repeated_elections_keep_no_dead_holder_alive() {
     assertThat(lock(holder)).isInstanceOf(Granted.class);
     // Each step takes at least 12 s.

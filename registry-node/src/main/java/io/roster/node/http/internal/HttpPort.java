@@ -314,7 +314,12 @@ public final class HttpPort implements AutoCloseable {
       throw Code.KEY_UNSUPPORTED.expected("a call for an Idempotency-Key", context.path());
     }
     Phase current = phase();
-    if (current != Phase.SERVING) {
+    // The voters decide a renewal, so it need not wait for Hazelcast or the workers.
+    boolean isEarlyRenewal =
+        current == Phase.STARTING
+            && !options.quorumVoters().isEmpty()
+            && LeaseRoutes.isRenewal(route);
+    if (current != Phase.SERVING && !isEarlyRenewal) {
       context.header("Connection", "close");
       throw Code.UNAVAILABLE.because(
           "node " + options.name() + " is " + Ascii.toLowerCase(current.name()));

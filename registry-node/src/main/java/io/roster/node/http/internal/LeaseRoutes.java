@@ -46,6 +46,10 @@ record LeaseRoutes(RegistryService registry, JsonMessages json) {
         new HttpRoute(DELETE, "/v1/locks/{name}", lock, List.of(), it -> release(it, true)));
   }
 
+  static boolean isRenewal(HttpRoute route) {
+    return route.method().equals(PUT) && route.path().equals("/v1/lease");
+  }
+
   private void open(PortRequest request) throws IOException {
     requireNoBody(request);
     int ttlMillis = request.number("ttlMs", TTL_MILLIS, 1_000, 3_600_000);

@@ -188,6 +188,11 @@ public final class LoggedRegistry implements NameEngine {
   }
 
   @Override
+  public void setStarting(boolean isStarting) {
+    logPart.holdTime(isStarting);
+  }
+
+  @Override
   public void catchUp(Duration timeout, Consumer<Boolean> then) {
     parts
         .thread()

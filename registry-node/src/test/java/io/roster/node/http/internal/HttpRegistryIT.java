@@ -267,10 +267,10 @@ class HttpRegistryIT {
     return startingPort(Duration.ZERO);
   }
 
-  private HttpPort startingPort(Duration grace) throws IOException {
+  private HttpPort startingPort(Duration grace, String... voters) throws IOException {
     var messages = new JsonMessages(Map.of(), MessageTypes.standard());
     return new HttpPort(
-        options("a"),
+        options("a").withQuorum(voters),
         node.system(),
         ByteBudget.of(node.system()),
         RegistryService.of(node.system()),
@@ -336,6 +336,17 @@ class HttpRegistryIT {
               "[{'targets':['h:1'],'labels':{'__meta_roster_name':'sd.a','address':'h:1'}}]");
       assertThat(reader.send("GET /v1/prometheus?prefix=sd.ab").text()).isEqualTo("[]");
       reader.send("GET /v1/prometheus?prefix=sd.b").isRefusal(403, "forbidden");
+    }
+  }
+
+  @Test
+  void with_voters_a_renewal_does_not_wait_until_the_node_is_ready() throws Exception {
+    try (var port = startingPort(Duration.ZERO, "a")) {
+      var early =
+          new PortUser(client, "http://" + HostPort.of(port.address()), holder(user).headers());
+
+      assertThat(early.send("PUT /v1/lease").status()).isEqualTo(200);
+      early.send("PUT /v1/locks/early").isRefusal(503, "unavailable");
     }
   }
 

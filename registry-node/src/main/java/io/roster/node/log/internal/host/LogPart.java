@@ -133,6 +133,11 @@ public final class LogPart {
     };
   }
 
+  /** Whether the log's time stands still if this voter leads. */
+  public void holdTime(boolean holds) {
+    voter.ifPresent(it -> it.holdTime(holds));
+  }
+
   /** While it is sick, this voter leads only if no other can. */
   public void giveWay(boolean isSick) {
     voter.ifPresent(it -> context.scheduler().execute(() -> it.giveWay(isSick)));

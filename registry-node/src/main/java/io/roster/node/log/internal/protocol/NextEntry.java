@@ -26,6 +26,7 @@ public final class NextEntry {
   private long waitingBytes;
   private long previousNanos;
   private boolean isDue;
+  private boolean holdsTime;
 
   public NextEntry(long electedNanos) {
     previousNanos = electedNanos;
@@ -48,6 +49,10 @@ public final class NextEntry {
     committing = List.of();
   }
 
+  public void holdTime(boolean holds) {
+    holdsTime = holds;
+  }
+
   public void checkDue(long untilDueNanos, long nowNanos) {
     isDue =
         untilDueNanos != Long.MAX_VALUE
@@ -65,7 +70,7 @@ public final class NextEntry {
       batches.add(waiting.pollFirstEntry().getValue());
       waitingBytes -= batches.getLast().bytes();
     }
-    long elapsed = Math.min(nowNanos - previousNanos, GAP_NANOS_MAX);
+    long elapsed = holdsTime ? 0 : Math.min(nowNanos - previousNanos, GAP_NANOS_MAX);
     previousNanos = nowNanos;
     isDue = false;
     committing = batches;

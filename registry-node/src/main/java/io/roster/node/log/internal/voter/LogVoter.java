@@ -36,6 +36,7 @@ public final class LogVoter {
   private String fatal = "";
   private boolean isSick;
   private boolean isStopping;
+  private volatile boolean holdsTime;
 
   /** The announcer sends a status to all nodes. */
   public LogVoter(VoterContext context, LogMessage.Sender sender, Consumer<Status> announcer) {
@@ -95,6 +96,11 @@ public final class LogVoter {
     open.ifPresent(it -> it.linkDown(peer));
   }
 
+  /** Thread-safe. */
+  public void holdTime(boolean holds) {
+    holdsTime = holds;
+  }
+
   public void giveWay(boolean sick) {
     isSick = sick;
     turn(this::review);
@@ -118,7 +124,7 @@ public final class LogVoter {
 
   private void review() {
     present.heard(context.self().name(), status());
-    open.ifPresent(it -> it.review(givesWay()));
+    open.ifPresent(it -> it.review(givesWay(), holdsTime));
   }
 
   /** Handles one input with all its consequences. */

@@ -50,7 +50,7 @@ final class OpenVoter {
     raft.ifPresent(it -> it.linkDown(peer));
   }
 
-  void review(boolean givesWay) {
+  void review(boolean givesWay, boolean holdsTime) {
     SeatRules rules = rules();
     if (founder.isFree() && rules.mustForget(context.voters().size())) {
       renewId("its log in memory is not that of the other voters");
@@ -58,7 +58,7 @@ final class OpenVoter {
     } else if (founder.isFree() && rules.needsNewId()) {
       renewId("the log has continued without it");
     } else {
-      raft.ifPresent(it -> it.review(rules, givesWay));
+      raft.ifPresent(it -> it.review(rules, givesWay, holdsTime));
       founder.review();
     }
   }

@@ -146,7 +146,7 @@ final class RaftHost {
     }
   }
 
-  void review(SeatRules rules, boolean shouldGiveWay) {
+  void review(SeatRules rules, boolean shouldGiveWay, boolean holdsTime) {
     long now = context.scheduler().nowNanos();
     givesWay = shouldGiveWay;
     replica.feed.forgetSilent(now);
@@ -154,7 +154,8 @@ final class RaftHost {
       ledNanos = now;
       timing.leaderKnown();
     }
-    leading().ifPresent(it -> it.review(rules, givesWay, replica.applied.untilDueNanos()));
+    leading()
+        .ifPresent(it -> it.review(rules, givesWay, holdsTime, replica.applied.untilDueNanos()));
   }
 
   void proceed() {

@@ -49,7 +49,8 @@ final class RaftLeader {
     next.add(batch);
   }
 
-  void review(SeatRules rules, boolean givesWay, long untilDueNanos) {
+  void review(SeatRules rules, boolean givesWay, boolean holdsTime, long untilDueNanos) {
+    next.holdTime(holdsTime);
     long now = clock.nowNanos();
     next.checkDue(untilDueNanos, now);
     change = rules.nextChange(it -> acknowledged(it) >= reviewedIndex);

@@ -30,6 +30,9 @@ public interface NameEngine {
 
   void handle(NamesInput input);
 
+  /** While it is starting, a node that leads the voters lets no lease expire. Thread-safe. */
+  void setStarting(boolean isStarting);
+
   /** Gives up this node's part in decisions, while it still has links. Thread-safe. */
   CompletableFuture<Boolean> leave();
 
