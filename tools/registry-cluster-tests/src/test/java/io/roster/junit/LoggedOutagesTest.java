@@ -27,6 +27,7 @@ import io.roster.node.leases.internal.CannotKnowException;
 import io.roster.node.leases.internal.NameDirectory;
 import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.List;

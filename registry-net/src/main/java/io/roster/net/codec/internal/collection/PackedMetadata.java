@@ -49,6 +49,11 @@ public final class PackedMetadata extends AbstractMap<String, String> implements
     return texts.append((char) (text.length() % LONG)).append(text);
   }
 
+  /** An equal map that shares its text with all other such maps of this JVM. */
+  public Map<String, String> interned() {
+    return new PackedMetadata(texts.intern(), size);
+  }
+
   private int start(int at) {
     return at + (texts.charAt(at) < LONG ? 1 : 2);
   }

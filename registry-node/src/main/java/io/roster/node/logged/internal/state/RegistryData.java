@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.codec.internal.collection.PackedMetadata;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.logged.internal.format.RegistryChange;
@@ -47,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  * is also the number of its registration.
  */
 public final class RegistryData {
+
+  /** The two tables of a voter share larger metadata. */
+  private static final int COPIED_CHARS_MAX = 64;
 
   private final ClaimTable table;
   private final Observer observer;
@@ -194,8 +198,11 @@ public final class RegistryData {
 
   private void put(NameSetTo it) {
     Pid owner = shared(it.owner());
-    var rest =
-        new Rest(owner.node(), it.replaces(), Claim.checkedMetadata(it.name(), it.metadata()));
+    Map<String, String> metadata = Claim.checkedMetadata(it.name(), it.metadata());
+    if (metadata instanceof PackedMetadata packed && packed.texts().length() > COPIED_CHARS_MAX) {
+      metadata = packed.interned();
+    }
+    var rest = new Rest(owner.node(), it.replaces(), metadata);
     set(
         it.name(),
         new Packed(
