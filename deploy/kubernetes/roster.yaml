@@ -167,7 +167,7 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 128Mi
-  # Known addresses and rotated gossip keys. The workers are in the database.
+  # Known addresses, rotated gossip keys and a voter's log. The workers are in the database.
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -2,7 +2,7 @@
 #
 #   docker compose -f deploy/registry/compose.yaml up --build --wait
 #
-# The first start creates the secrets and certificates in volumes. `down` keeps them, and `down -v` deletes them.
+# The first start creates the secrets and certificates in volumes. `down` keeps them and the voters' logs, and `down -v` deletes all.
 
 name: roster-registry
 
@@ -13,6 +13,7 @@ x-node: &node
   environment: &environment
     ROSTER_CLUSTER_SEEDS: a:7001,b:7001,c:7001
     ROSTER_QUORUM_VOTERS: a,b,c
+    ROSTER_DATA_DIR: /var/lib/roster
     # The prefixes of the names and locks that clients with a certificate may own.
     ROSTER_CLUSTER_CLIENT_OWNS: "*"
     ROSTER_CLUSTER_SECRET_FILE: /etc/roster/secret

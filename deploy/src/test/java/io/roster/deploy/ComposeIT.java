@@ -56,6 +56,9 @@ class ComposeIT {
   @ValueSource(strings = {"a", "b", "c"})
   void a_node_of_the_registry_is_one_of_three_voters(String name) throws IOException {
     new NodeEnvironment(root).assertVoter(ComposeFile.REGISTRY.variables(name));
+    assertThat(ComposeFile.REGISTRY.service(name).get("volumes"))
+        .map(JsonNode::asText)
+        .contains("data-" + name + ":/var/lib/roster");
   }
 
   private NodeOptions options(String name) throws IOException {

@@ -58,6 +58,7 @@ record NodeEnvironment(Path root) {
 
     assertThat(options.quorumVoters()).hasSize(3).contains(options.name());
     assertThat(options.seeds()).isNotEmpty();
+    assertThat(options.dataDirectory()).contains(resolve("/var/lib/roster"));
     assertThat(options.clientOwns()).containsExactly("*");
     assertThat(options.security().certificates()).isPresent();
     assertThat(options.storeUrl()).isEmpty();

@@ -1,5 +1,6 @@
 package io.roster.testkit.drill;
 
+import com.google.common.collect.Lists;
 import io.roster.node.config.HostPort;
 import io.roster.testkit.agent.DrillModule;
 import io.roster.testkit.cluster.JvmCluster;
@@ -9,20 +10,22 @@ import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.SecretFile;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** Nodes {@code n1} to {@code nN}, each in its own JVM on this machine. All are seeds. */
 public abstract class JvmHosts implements DrillHosts {
 
   private final int size;
   private final JvmCluster jvms;
+  private final Path data;
   private final Path secret;
   private final Path clientSecret;
 
   protected JvmHosts(int size, Path logs) {
     this.size = size;
+    data = logs.resolve("data-" + UUID.randomUUID()); // an earlier run may have used these logs
     jvms = JvmCluster.open(logs, ReadyLine::is);
     try {
       secret = SecretFile.create(logs, "secret").path();
@@ -58,18 +61,25 @@ public abstract class JvmHosts implements DrillHosts {
     return jvms.start(onHost(number, launch), lines);
   }
 
-  /** The command line of a node without an agent, with further arguments. */
+  /**
+   * The command line of a node without an agent, with further arguments. With a quorum, the node
+   * has a data directory, which it keeps in a restart.
+   */
   public JvmLaunch launch(int number, List<String> more) {
     var seeds = IntStream.rangeClosed(1, size).mapToObj(host -> gossip(host).toString()).toList();
     var arguments =
-        List.of(
+        Lists.newArrayList(
             "--bind=" + gossip(number).host(),
             "--port=" + gossip(number).port(),
             "--seeds=" + String.join(",", seeds),
             "--secret-file=" + secret,
             "--client-secret-file=" + clientSecret,
             "--unencrypted");
-    return JvmLaunch.node("n" + number, Stream.concat(arguments.stream(), more.stream()).toList());
+    arguments.addAll(more);
+    if (more.stream().anyMatch(it -> it.startsWith("--quorum="))) {
+      arguments.add("--data-dir=" + data.resolve("n" + number));
+    }
+    return JvmLaunch.node("n" + number, arguments);
   }
 
   @Override

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Runs a cluster for development on loopback, until Ctrl-C.",
       "Each node is a JVM of its own, votes in the quorum, and has the HTTP port and the status"
-          + " page. Clients may own any name. At the end, the nodes are killed and their logs deleted."
+          + " page. Clients may own any name. At the end, the nodes are killed and their logs and data deleted."
     },
     commandListHeading = "%nBreak the running cluster, and see what follows:%n")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
@@ -162,6 +162,9 @@ public final class ClusterCommand implements RosterCommand {
     var flags = new ArrayList<>(layout.flagsOf(node));
     flags.add("--client-owns=*");
     flags.add("--http-tokens-file=" + folder.resolve(TOKENS));
+    if (layout.hasQuorum()) {
+      flags.add("--data-dir=" + folder.resolve(node.name()));
+    }
     modules.forEach(jar -> flags.add("--module=" + jar.toAbsolutePath()));
     return ChildNode.start(
         network.jvmOption(node.name()), flags, folder.resolve(node.name() + ".log"));

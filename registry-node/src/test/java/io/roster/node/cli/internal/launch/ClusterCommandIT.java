@@ -13,6 +13,7 @@ import io.roster.node.cli.Main;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -101,7 +102,8 @@ class ClusterCommandIT {
 
   @Test
   @Tag("slow")
-  void a_killed_node_returns_with_the_same_http_token_and_a_stop_leaves_nothing() throws Exception {
+  void a_killed_node_returns_with_its_leases_and_token_and_a_stop_leaves_nothing()
+      throws Exception {
     Process cluster = cluster("--restart-after=1");
     Path logs = Path.of(next(cluster, "starting").get("logs").getAsString());
     ProcessHandle first = nextNode(cluster);
@@ -109,18 +111,30 @@ class ClusterCommandIT {
     var page = URI.create(ready.get("page").getAsString()).toURL();
     assertThat(page.openConnection().getHeaderField(0)).contains("200");
 
+    String lease = send(ready, "POST", "/v1/lease?ttlMs=3600000", "").get("lease").getAsString();
+
     first.destroyForcibly();
     ProcessHandle second = nextNode(cluster);
     next(cluster, "node-ready");
-    var url = URI.create("http://" + ready.get("http").getAsString() + "/v1/openapi.json").toURL();
-    var request = url.openConnection();
-    request.setRequestProperty("Authorization", "Bearer " + ready.get("httpToken").getAsString());
-    assertThat(request.getHeaderField(0)).contains("200");
+    assertThat(send(ready, "PUT", "/v1/lease", lease).has("code")).isFalse();
 
     cluster.toHandle().destroy();
     assertThat(cluster.waitFor()).isZero();
     assertThat(second.isAlive()).isFalse();
     assertThat(logs).doesNotExist();
+  }
+
+  /** Throws unless the request succeeds. */
+  private static JsonObject send(JsonObject ready, String method, String path, String lease)
+      throws IOException {
+    var url = URI.create("http://" + ready.get("http").getAsString() + path).toURL();
+    var request = (HttpURLConnection) url.openConnection();
+    request.setRequestMethod(method);
+    request.setRequestProperty("Authorization", "Bearer " + ready.get("httpToken").getAsString());
+    request.setRequestProperty("Roster-Lease", lease);
+    try (var body = request.getInputStream()) {
+      return JsonParser.parseString(new String(body.readAllBytes(), UTF_8)).getAsJsonObject();
+    }
   }
 
   /** Registers a name on request. */

@@ -63,6 +63,21 @@ class LoopbackHostsIT {
     }
   }
 
+  @Test
+  void a_voter_keeps_its_directory_within_a_drill_but_not_for_the_next() throws Exception {
+    try (var first = new LoopbackHosts(1, folder);
+        var second = new LoopbackHosts(1, folder)) {
+      assertThat(lastFlagOfVoter(first))
+          .startsWith("--data-dir=" + folder)
+          .isEqualTo(lastFlagOfVoter(first))
+          .isNotEqualTo(lastFlagOfVoter(second));
+    }
+  }
+
+  private static String lastFlagOfVoter(LoopbackHosts hosts) {
+    return hosts.launch(1, List.of("--quorum=n1")).arguments().getLast();
+  }
+
   private JvmNode start(LoopbackHosts hosts, int number) throws InterruptedException {
     var launch =
         hosts

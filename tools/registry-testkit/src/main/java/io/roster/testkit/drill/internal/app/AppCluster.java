@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
@@ -44,6 +45,7 @@ final class AppCluster implements AutoCloseable {
   private final AppPlan.Nodes nodes;
   private final Path tokens;
   private final String token;
+  private final Path data;
   private final RelayNetwork network;
   private final JvmCluster jvms;
   private final NodeReplies replies = new NodeReplies();
@@ -55,6 +57,7 @@ final class AppCluster implements AutoCloseable {
     tokens = Files.createDirectories(logs).resolve("http-tokens.jsonl");
     Files.deleteIfExists(tokens);
     token = HttpTokens.issue(tokens, "drill", List.of(Verb.values()), List.of("*"), List.of("*"));
+    data = logs.resolve("data-" + UUID.randomUUID()); // an earlier run may have used these logs
     network = RelayNetwork.open(nodes.ports());
     jvms = JvmCluster.open(logs, ReadyLine::is);
   }
@@ -168,6 +171,7 @@ final class AppCluster implements AutoCloseable {
                 "--http-tokens-file=" + tokens));
     if (nodes.hasQuorum()) {
       flags.add("--quorum=" + String.join(",", nodes.names()));
+      flags.add("--data-dir=" + data.resolve(name));
     }
     nodes.modules().forEach(module -> flags.add("--module=" + module));
     String usersOptions = System.getenv().getOrDefault("ROSTER_JAVA_OPTS", "");
