@@ -95,7 +95,7 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
   private final ClientDialer dialer;
   private final ClientConnection connection;
   private final RegistryCalls calls;
-  private final ClusterRegistry registry;
+  private final SessionRegistry registry;
   private final Tracing tracing;
   private final Supplier<String> traceparent;
   private final AtomicLong nextAlias = new AtomicLong();
@@ -367,6 +367,17 @@ public final class RosterClient implements Workers, ClusterRegistry, AutoCloseab
       }
       Uninterruptibles.sleepUninterruptibly(RegistryCalls.RETRY);
     }
+  }
+
+  /**
+   * Looks up a global name through the voters. The reply reflects every change that was confirmed
+   * before this call, and is empty if the name is not registered. Fails with {@code NotSent} if no
+   * node can give such a reply in time.
+   *
+   * @throws IllegalStateException if the cluster has no voters, or the node is of an older release
+   */
+  public CallResult<Optional<NameEntry>> lookupConsistent(String name, Duration timeout) {
+    return registry.lookupConsistent(name, timeout);
   }
 
   @Override

@@ -1,12 +1,19 @@
 package io.roster.net.client;
 
+import com.google.common.base.Stopwatch;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.Pid;
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
 import io.roster.core.time.Ticker;
 import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Failed;
+import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The registry over a client's connection, or over a node's session with itself. Thread-safe. */
@@ -28,6 +35,28 @@ final class SessionRegistry implements ClusterRegistry {
     try (var reader = new NameReader(calls, prefix, RegistryRequest.AfterSnapshot.END)) {
       return reader.snapshot();
     }
+  }
+
+  CallResult<Optional<NameEntry>> lookupConsistent(String name, Duration timeout) {
+    EarlyChecks.name(name);
+    var request = new RegistryRequest.FindCurrent(name);
+    var spent = Stopwatch.createStarted();
+    RegistryReply reply = RegistryCalls.await(calls.send(request, timeout));
+    while (RegistryCalls.isTemporary(reply)
+        && timeout.minus(spent.elapsed()).compareTo(RegistryCalls.RETRY.multipliedBy(2)) >= 0) {
+      Uninterruptibles.sleepUninterruptibly(RegistryCalls.RETRY);
+      reply = RegistryCalls.await(calls.send(request, timeout.minus(spent.elapsed())));
+    }
+    return switch (reply) {
+      case RegistryReply.Found(var entry) ->
+          new CallResult.Replied<>(
+              entry.map(it -> new NameEntry(it.name(), it.owner(), it.metadata())));
+      case Failed failed when failed.problem() == Problem.INVALID ->
+          throw new IllegalStateException(
+              "expected an upgraded node with voters, got: " + failed.detail());
+      case Failed failed -> CallResult.failed(new CallFailure.NotSent(failed.detail()));
+      default -> throw RegistryCalls.failure("look up " + name, reply);
+    };
   }
 
   @Override

@@ -33,6 +33,8 @@ public sealed interface RegistryReply {
 
   record Taken(Pid owner) implements RegistryReply {}
 
+  record Found(Optional<Entry> entry) implements RegistryReply {}
+
   record Members(List<Pid> pids) implements RegistryReply {}
 
   /**

@@ -45,6 +45,12 @@ public sealed interface RegistryRequest {
   /** Lists a group of the default scope. Replies {@code Members}. */
   record Group(String name) implements RegistryRequest {}
 
+  /**
+   * A lookup that sees every confirmed change. Replies {@code Found}. An older node, or one without
+   * voters, replies INVALID.
+   */
+  record FindCurrent(String name) implements RegistryRequest {}
+
   /** Reads the next {@code Changes} of a watch, which has this number on its connection. */
   record Poll(long watch, String prefix, boolean isFirst, AfterSnapshot then)
       implements RegistryRequest {}

@@ -133,11 +133,13 @@ class WireFuzzTest {
             new RegistryRequest.RenewAll(List.of("a", "b")),
             new RegistryRequest.Audit("a", List.of(new RegistryRequest.Held("x", true))),
             acquire,
+            new RegistryRequest.FindCurrent("x"),
             new RegistryRequest.Poll(1, "x", true, RegistryRequest.AfterSnapshot.FOLLOW)));
     fuzz(
         RegistryWire.NODES,
         Stream.of(
             new RegistryWire.Forwarded(1, acquire),
+            new RegistryWire.Returned(1, new RegistryReply.Found(Optional.of(entry))),
             new RegistryWire.Returned(
                 1, new RegistryReply.Renewed(List.of(new RegistryReply.Pending()))),
             new RegistryWire.Returned(

@@ -49,12 +49,7 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
     return List.of(
         new HttpRoute(
             HandlerType.GET, "/v1/names", find, List.of("prefix", "after", "limit"), this::list),
-        new HttpRoute(
-            HandlerType.GET,
-            "/v1/names/{name}",
-            find,
-            directory.hasCurrentNames() ? List.of("consistent") : List.of(),
-            this::find),
+        new HttpRoute(HandlerType.GET, "/v1/names/{name}", find, List.of("consistent"), this::find),
         new HttpRoute(HandlerType.GET, "/v1/groups/{group}", find, List.of(), this::group),
         new HttpRoute(HandlerType.GET, WATCH, List.of(Verb.WATCH), List.of("prefix"), this::watch));
   }
@@ -81,7 +76,9 @@ record LookupRoutes(NameDirectory directory, HttpTokens tokens) {
     }
     request.respond(
         200,
-        (consistent.equals("true") ? directory.currentName(name) : directory.name(name))
+        (consistent.equals("true")
+                ? PortRequest.valid(() -> directory.currentName(name))
+                : directory.name(name))
             .map(Name::of)
             .orElseThrow(() -> Code.NO_SUCH_NAME.because("no such name: " + name)));
   }

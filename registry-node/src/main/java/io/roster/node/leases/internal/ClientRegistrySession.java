@@ -64,6 +64,15 @@ public final class ClientRegistrySession implements RegistrySession {
                 .exceptionally(ClientRegistrySession::failureOf)
                 .thenAccept(reply);
       }
+      case RegistryRequest.FindCurrent(String name) -> {
+        var _ =
+            registry
+                .directory()
+                .currentNameAsync(name)
+                .<RegistryReply>thenApply(RegistryReply.Found::new)
+                .exceptionally(ClientRegistrySession::failureOf)
+                .thenAccept(reply);
+      }
       case RegistryRequest.Poll poll -> watches.poll(poll, reply);
       case RegistryRequest.PollAll poll -> watches.pollAll(poll, reply);
       case RegistryRequest.Unwatch(long watch) -> {

@@ -142,8 +142,24 @@ public final class NameDirectory {
         .map(NameFeed::entry);
   }
 
-  public boolean hasCurrentNames() {
-    return engine.isPresent();
+  /** Like {@link #currentName}, but does not block. */
+  CompletableFuture<Optional<RegistryReply.Entry>> currentNameAsync(String name) {
+    var _ = votersEngine();
+    return waiting
+        .take(0)
+        .<CompletableFuture<Optional<RegistryReply.Entry>>>map(
+            full -> CompletableFuture.failedFuture(new CannotKnowException(full)))
+        .orElseGet(
+            () ->
+                CompletableFuture.supplyAsync(() -> currentName(name), Thread::startVirtualThread)
+                    .whenComplete((_, _) -> waiting.giveBack(0)));
+  }
+
+  private NameEngine votersEngine() {
+    return engine
+        .filter(_ -> needsQuorum)
+        .orElseThrow(
+            () -> new IllegalArgumentException("a consistent lookup needs a quorum (--quorum)"));
   }
 
   /** Like {@link #name}, but sees every change that was confirmed before this call. Blocks. */
@@ -153,9 +169,7 @@ public final class NameDirectory {
       throw new CannotKnowException(Certainty.NO_QUORUM);
     }
     var caughtUp = new CompletableFuture<Boolean>();
-    engine
-        .orElseThrow(() -> new IllegalArgumentException("a consistent lookup needs voters"))
-        .catchUp(CURRENT_WAIT, caughtUp::complete);
+    votersEngine().catchUp(CURRENT_WAIT, caughtUp::complete);
     if (!Waits.await(caughtUp, CURRENT_WAIT, false)) {
       throw new CannotKnowException(
           new Failed(Problem.UNAVAILABLE, "the voters have not replied in time"));

@@ -401,6 +401,15 @@ class HttpRegistryIT {
   }
 
   @Test
+  void a_consistent_lookup_is_refused_without_voters() {
+    acquire(holder(user), "names/current");
+
+    user.send("GET /v1/names/current?consistent=true").isRefusal(400, "bad_request");
+    user.send("GET /v1/names/current?consistent=yes").isRefusal(400, "bad_request");
+    assertThat(user.send("GET /v1/names/current?consistent=false").status()).isEqualTo(200);
+  }
+
+  @Test
   void the_documented_longest_wait_is_at_most_half_of_the_timeout_of_nginx() {
     JsonObject file = user.send("GET /v1/openapi.json").json();
     assertThat(at(file, "#/components/parameters/waitMs/schema/maximum").getAsInt())

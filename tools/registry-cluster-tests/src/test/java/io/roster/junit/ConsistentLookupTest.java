@@ -1,0 +1,54 @@
+package io.roster.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.roster.core.server.CallFailure;
+import io.roster.core.server.CallResult;
+import io.roster.net.client.Lease;
+import io.roster.net.client.NameEntry;
+import io.roster.net.client.RosterClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(180)
+class ConsistentLookupTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  @Test
+  void it_sees_each_confirmed_change_or_fails() {
+    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true))) {
+      Lease lease = cluster.client("a").lease(Duration.ofHours(1));
+      RosterClient reader = cluster.client("c");
+      assertThat(reader.lookupConsistent("web", TIMEOUT).orElseThrow()).isEmpty();
+      for (int i = 0; i < 20; i++) {
+        var metadata = Map.of("version", "v" + i);
+        var _ = lease.register("web", metadata);
+
+        assertThat(reader.lookupConsistent("web", TIMEOUT).orElseThrow().map(NameEntry::metadata))
+            .contains(metadata);
+      }
+
+      // Node c still holds the quorum, and cannot know that the others have stopped.
+      List.of("a", "b").forEach(it -> cluster.find(it).inbox.close());
+
+      assertThat(reader.whereis("web", TIMEOUT).orElseThrow()).isPresent();
+      assertThat(reader.lookupConsistent("web", Duration.ofMillis(500)))
+          .isInstanceOfSatisfying(
+              CallResult.Failed.class,
+              it -> assertThat(it.failure()).isInstanceOf(CallFailure.NotSent.class));
+    }
+  }
+
+  @Test
+  void it_is_refused_without_voters() {
+    try (var cluster = TestCluster.start(TestCluster.optionsOf(1, false))) {
+      assertThatIllegalStateException()
+          .isThrownBy(() -> cluster.client("a").lookupConsistent("web", TIMEOUT))
+          .withMessageContaining("needs a quorum");
+    }
+  }
+}
