@@ -67,6 +67,22 @@ groups:
           summary: "Node {{ $labels.node }} has no quorum"
           description: "It refuses names and locks. roster doctor lists the voters that it misses."
 
+      - alert: RosterNoLeader
+        expr: max by (job) (roster_quorum_leader) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The voters of {{ $labels.job }} have no leader"
+          description: "Grants and renewals fail. roster doctor says for whom the voters wait."
+
+      - alert: RosterVoterTrouble
+        expr: max by (job, voter) (roster_quorum_voter_trouble) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Voter {{ $labels.voter }} has a fault of its disk or its log"
+          description: "Repair it before you stop another voter. roster doctor names the fault."
+
       - alert: RosterQuorumAtRisk
         expr: |
           max by (job) (

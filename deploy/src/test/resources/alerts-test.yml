@@ -233,6 +233,23 @@ tests:
         eval_time: 11m
         exp_samples: []
 
+  - name: voters without a leader and a failed disk are reported, but a change of the leader is not
+    interval: 1m
+    input_series:
+      - {series: 'roster_ready{job="roster", node="a"}', values: 1x12}
+      - {series: 'roster_quorum_leader{job="roster", node="a", voter="a"}', values: 1 0x11}
+      - {series: 'roster_quorum_leader{job="roster", node="a", voter="b"}', values: 0 0 1 1 0x8}
+      - {series: 'roster_quorum_voter_trouble{job="roster", node="a", voter="b"}', values: 0x3 1x8}
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 3m
+        exp_samples: []
+      - expr: sum by (alertname, voter) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="RosterNoLeader"}', value: 1}
+          - {labels: '{alertname="RosterVoterTrouble", voter="b"}', value: 1}
+
   - name: a lasting backlog and a single drop are reported, but a burst is not
     interval: 1m
     input_series:

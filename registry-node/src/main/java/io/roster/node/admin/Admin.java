@@ -10,6 +10,7 @@ import io.roster.node.admin.internal.health.NodeReadiness;
 import io.roster.node.admin.internal.metrics.GossipMetrics;
 import io.roster.node.admin.internal.metrics.NodeMetrics;
 import io.roster.node.admin.internal.metrics.SickMetrics;
+import io.roster.node.admin.internal.metrics.VoterMetrics;
 import io.roster.node.admin.internal.registry.LeaseAdminRoutes;
 import io.roster.node.admin.internal.registry.ProcessRoutes;
 import io.roster.node.admin.internal.registry.RegistryOverview;
@@ -82,13 +83,14 @@ public final class Admin implements AutoCloseable {
     var adapted = new StoreRoutes(routes, parts.fleet().admin());
     var peers = new PeerChannel(parts.transport());
     StandardRoutes.install(
-        adapted, view, name -> failures.find(new ProcessName(name)), peers::commits);
+        adapted, view, name -> failures.find(new ProcessName(name)), peers::commits, parts::log);
     routes.get("/quorum", _ -> parts.quorum());
     new ProcessRoutes(view).install(routes);
     metrics.install(routes, view);
     metrics.install(parts.system()::stats);
     metrics.install(parts, scans);
     GossipMetrics.install(metrics.registry(), parts.membership()::stats, Ticker.SYSTEM);
+    VoterMetrics.install(metrics.registry(), parts.quorum().voters(), parts::log);
     SickMetrics.install(metrics.registry(), parts.sickNodes(), part);
     new OperatorRoutes(parts, parts.fleet(), parts.fleet().admin(), messages)
         .install(adapted, view, scans);

@@ -10,6 +10,7 @@ import io.roster.node.common.internal.meters.DeadLetterCount;
 import io.roster.node.health.internal.protocol.Diagnosis;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
+import io.roster.node.log.internal.LogHealth;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -169,6 +170,29 @@ public final class Doctor {
       checks.add(new Check("spare voters", true, detail));
     }
     return checks;
+  }
+
+  /** A voter that still votes, with a slow disk or without any, is only a warning. */
+  static List<Check> examineLog(LogHealth log) {
+    boolean areUsable = log.voters().stream().noneMatch(LogHealth.Row::hasFailed);
+    var findings = new ArrayList<>(log.troubles());
+    var inMemory =
+        log.voters().stream()
+            .filter(LogHealth.Row::lacksDirectory)
+            .map(LogHealth.Row::name)
+            .toList();
+    if (!inMemory.isEmpty()) {
+      findings.add(
+          "no data directory on %s: if most voters restart, confirmed changes can be lost; set --data-dir"
+              .formatted(examples(inMemory)));
+    }
+    String logs =
+        findings.isEmpty()
+            ? "each present voter has a usable log on disk"
+            : (areUsable ? WARNING : "") + String.join("; ", findings);
+    return List.of(
+        unless("leader", log.outage(), log.leader() + " leads the voters"),
+        new Check("voter logs", areUsable, logs));
   }
 
   static Check examineLetters(DeadLetterCount count) {

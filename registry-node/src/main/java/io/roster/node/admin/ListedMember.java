@@ -7,9 +7,11 @@ import io.roster.node.admin.internal.AdminGson;
 import io.roster.node.admin.internal.list.ListPage;
 import io.roster.node.admin.internal.list.ListPager;
 import io.roster.node.common.internal.SourceCommit;
+import io.roster.node.log.internal.LogHealth;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A row of {@code GET /members}: a {@link MemberRow}, which cannot gain a component, and its {@link
@@ -36,7 +38,10 @@ record ListedMember(
     String commitDate) {
 
   static ListPage<ListedMember> page(
-      Members all, Map<NodeId, SourceCommit> peerCommits, AdminRoutes.Request request) {
+      Members all,
+      Map<NodeId, SourceCommit> peerCommits,
+      Optional<LogHealth> log,
+      AdminRoutes.Request request) {
     var commits = new HashMap<String, SourceCommit>();
     peerCommits.forEach((peer, it) -> commits.put(id(peer.name().value(), peer.incarnation()), it));
     commits.put(id(all.node(), all.incarnation()), SourceCommit.OWN);
@@ -46,6 +51,7 @@ record ListedMember(
             rows -> {
               var body = AdminGson.COMPACT.toJsonTree(all).getAsJsonObject();
               body.add("members", AdminGson.COMPACT.toJsonTree(rows));
+              log.ifPresent(it -> body.add("log", AdminGson.COMPACT.toJsonTree(it)));
               return body;
             });
   }

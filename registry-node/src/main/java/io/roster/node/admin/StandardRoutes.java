@@ -12,6 +12,7 @@ import io.roster.node.admin.internal.list.ListPager;
 import io.roster.node.admin.internal.list.ListQuery;
 import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.fleet.internal.host.report.WorkerFailures.Failures;
+import io.roster.node.log.internal.LogHealth;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -42,11 +43,13 @@ final class StandardRoutes {
       AdminRoutes routes,
       NodeView view,
       Function<String, Optional<Failures>> failures,
-      Supplier<Map<NodeId, SourceCommit>> peerCommits) {
+      Supplier<Map<NodeId, SourceCommit>> peerCommits,
+      Supplier<Optional<LogHealth>> log) {
     routes.get("/health/live", _ -> Map.of("live", true));
     routes.get("/health/ready", _ -> ready(view));
     routes.get(
-        "/members", request -> ListedMember.page(view.members(), peerCommits.get(), request));
+        "/members",
+        request -> ListedMember.page(view.members(), peerCommits.get(), log.get(), request));
     routes.get("/verdict", _ -> view.verdict());
     routes.get("/names/{name}", byName(view::name, "no such name: "));
     routes.get("/names/{name}/process", byName(view::process, "no process of this node is named "));

@@ -9,7 +9,10 @@ import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.http.internal.HttpPort;
+import io.roster.node.log.internal.LogHealth;
 import io.roster.node.names.GlobalNames;
+import io.roster.node.names.internal.engine.LeasedNames;
+import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.quorum.internal.QuorumHealth;
 import io.roster.node.toolbox.Toolbox;
 import java.util.Optional;
@@ -48,6 +51,15 @@ public record NodeParts(
 
   public SickNodes sickNodes() {
     return SickNodes.of(system);
+  }
+
+  /** Empty without voters. */
+  public Optional<LogHealth> log() {
+    return logOf(system);
+  }
+
+  public static Optional<LogHealth> logOf(ProcessSystem system) {
+    return LeasedNames.of(system).engine().flatMap(NameEngine::logStatus).map(LogHealth::of);
   }
 
   public QuorumHealth quorum() {

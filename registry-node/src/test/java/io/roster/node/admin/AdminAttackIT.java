@@ -51,7 +51,8 @@ class AdminAttackIT {
     var options = NodeOptions.loopback("a");
 
     var routes = new RouteTable();
-    StandardRoutes.install(routes, new FixedNodeView(), _ -> Optional.empty(), Map::of);
+    StandardRoutes.install(
+        routes, new FixedNodeView(), _ -> Optional.empty(), Map::of, Optional::empty);
     routes.post("/echo", AdminRoutes.Request::body);
     var security =
         ClusterSecurity.of(new Secret("known to nodes alone")).withCertificates(certificates);

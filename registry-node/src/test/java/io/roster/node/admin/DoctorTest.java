@@ -9,9 +9,12 @@ import io.roster.node.admin.NodeView.NameRow;
 import io.roster.node.admin.NodeView.WorkerRow;
 import io.roster.node.health.internal.protocol.Diagnosis;
 import io.roster.node.health.internal.protocol.Symptom;
+import io.roster.node.log.internal.LogHealth;
+import io.roster.node.log.internal.LogStatus;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +42,28 @@ class DoctorTest {
     assertThat(Doctor.examineQuorum(quorum))
         .allMatch(Check::ok)
         .contains(new Check("spare voters", true, detail));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          VOTING  | ''               | false | true  | each present voter has a usable log
+          JOINING | ''               | false | true  | each present voter has a usable log
+          VOTING  | ''               | true  | true  | warning: no data directory on b
+          VOTING  | its disk is slow | false | true  | warning: voter b: its disk is slow
+          JOINING | its disk failed  | false | false | voter b: its disk failed
+          """)
+  void only_a_log_that_costs_a_vote_fails_a_check(
+      LogStatus.Role role, String trouble, boolean lacksDirectory, boolean ok, String detail) {
+    var seat = new LogStatus.Seat(new NodeName("b"), role, 0, trouble, lacksDirectory);
+    var status = new LogStatus(Optional.of(new NodeName("a")), List.of(seat));
+
+    var checks = Doctor.examineLog(LogHealth.of(status));
+
+    assertThat(checks).map(Check::ok).containsExactly(true, ok);
+    assertThat(checks.getLast().detail()).startsWith(detail);
   }
 
   @Test

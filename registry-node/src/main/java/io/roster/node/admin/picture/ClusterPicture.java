@@ -22,6 +22,7 @@ import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.internal.metrics.WorkerCensus;
 import io.roster.node.internal.metrics.WorkerSample;
 import io.roster.node.internal.metrics.WorkerState;
+import io.roster.node.log.internal.LogHealth;
 import io.roster.node.names.NameEvent;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.time.Duration;
@@ -71,6 +72,7 @@ public final class ClusterPicture {
       List<TypePicture.Summary> types,
       Map<String, BudgetStatus> budgets,
       QuorumHealth quorum,
+      @Nullable LogHealth log,
       int names,
       String builtFrom) {}
 
@@ -192,6 +194,7 @@ public final class ClusterPicture {
         types.summaries(now),
         budgets.byNode(now),
         parts.quorum(),
+        parts.log().orElse(null),
         scans.names(),
         SourceCommit.OWN.describe());
   }
@@ -306,6 +309,7 @@ public final class ClusterPicture {
             self.name().value(),
             failingChecks.get(),
             parts.quorum(),
+            parts.log(),
             budgets.byNode(now),
             children.all(now),
             parts.sickNodes().diagnosis().lines());

@@ -6,6 +6,7 @@ import io.roster.node.admin.picture.NodeStatus.State;
 import io.roster.node.common.internal.meters.DeadLetterCount;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
+import io.roster.node.log.internal.LogHealth;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,7 @@ final class Findings {
       String self,
       String notReady,
       QuorumHealth quorum,
+      Optional<LogHealth> log,
       Map<String, BudgetStatus> budgets,
       List<String> downChildren,
       List<String> sickNodes) {}
@@ -73,6 +75,7 @@ final class Findings {
     store.ifPresent(it -> findings.addStoreFailures(self, it));
     findings.addFailures();
     findings.addStateFailures();
+    from.log().ifPresent(it -> findings.addLog(it, quorum.held()));
     from.sickNodes().forEach(text -> findings.add(true, "warn", text));
     store.ifPresent(findings::addOutsiders);
     quorum.disagreement().ifPresent(text -> findings.add(true, "warn", text));
@@ -90,6 +93,11 @@ final class Findings {
     var first = findings.found.getFirst();
     return new Verdict(
         first.level, first.text, findings.found.stream().skip(1).map(Finding::text).toList());
+  }
+
+  private void addLog(LogHealth log, boolean hasQuorum) {
+    log.outage().ifPresent(text -> add(hasQuorum, "bad", text));
+    log.troubles().forEach(text -> add(true, "warn", text));
   }
 
   private void addStoreFailures(String self, StoreHealth store) {

@@ -27,7 +27,7 @@ public record LogStatus(Optional<NodeName> leader, List<Seat> voters) {
    * @param lag the number of committed entries that it lacks, or zero without a leader
    * @param trouble what is wrong with its disk or its log, or empty
    */
-  public record Seat(NodeName name, Role role, long lag, String trouble) {}
+  public record Seat(NodeName name, Role role, long lag, String trouble, boolean lacksDirectory) {}
 
   /** The absent or troubled voters, while there is no leader. */
   public List<NodeName> waitingFor() {

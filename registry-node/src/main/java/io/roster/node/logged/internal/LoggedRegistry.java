@@ -202,6 +202,11 @@ public final class LoggedRegistry implements NameEngine {
   }
 
   @Override
+  public Optional<LogStatus> logStatus() {
+    return Optional.of(parts.log().status());
+  }
+
+  @Override
   public CompletableFuture<Boolean> leave() {
     return logPart.stop();
   }

@@ -25,7 +25,7 @@ function apply(update) {
   ({ incarnation } = update);
   ({ version } = update.changes);
   const isRecounted = JSON.stringify(update.store.runningOn) !== JSON.stringify(cluster.store.runningOn);
-  Object.assign(cluster, { node: update.node, builtFrom: update.builtFrom, nowMs: update.nowMs, store: update.store, types: update.types ?? [], quorum: update.quorum, names: update.names, budgets: update.budgets });
+  Object.assign(cluster, { node: update.node, builtFrom: update.builtFrom, nowMs: update.nowMs, store: update.store, types: update.types ?? [], quorum: update.quorum, log: update.log, names: update.names, budgets: update.budgets });
   if (isRecounted || changed.nodes || changed.workers || removed.nodes || removed.workers) cluster.revision++;
   // The history stays, because a node that has restarted has none.
   if (complete) [cluster.nodes, cluster.workers].forEach(table => table.clear());
@@ -68,12 +68,19 @@ function quorumFacts({ held, voters, reachable }) {
   return [['Quorum', `${held ? 'held' : 'not held'}, ${reachable.length} of ${voters.length} voters`, level]];
 }
 
+function logFacts({ leader, voters }) {
+  const votes = ({ role }) => role === 'leader' || role === 'voting';
+  const lags = voters.map(it => `${it.name}: ${!votes(it) ? it.role : it.lag === null ? '?' : number(it.lag)}`);
+  return [['Leader', leader || 'none', leader ? '' : 'bad'], ['Lag in entries', lags.join(', '), voters.every(votes) ? '' : 'warn']];
+}
+
 function drawStore() {
-  const { store, quorum, names } = cluster;
+  const { store, quorum, log, names } = cluster;
   const stored = number(Object.values(store.states.ids).reduce((sum, count) => sum + count, 0));
   const facts = [
     ...names === undefined ? [] : [['Names', number(names)]], ...registryFacts(),
-    ...quorum?.enabled ? quorumFacts(quorum) : [], ...store.health ? databaseFacts(store, stored) : cluster.hasWorkers ? memoryFacts(store, stored) : [],
+    ...quorum?.enabled ? quorumFacts(quorum) : [], ...log ? logFacts(log) : [],
+    ...store.health ? databaseFacts(store, stored) : cluster.hasWorkers ? memoryFacts(store, stored) : [],
   ];
   fill(byId('store'), facts, () => facts.map(([name, value, className = '']) =>
     element('div', {}, element('dt', { className: 'soft' }, name), element('dd', { className }, value))));

@@ -189,7 +189,13 @@ class FindingsTest {
   void a_sick_node_is_the_first_warning() {
     var from =
         new Findings.Viewpoint(
-            "a", "healed", QuorumHealth.OFF, Map.of(), List.of(), List.of("b is sick"));
+            "a",
+            "healed",
+            QuorumHealth.OFF,
+            Optional.empty(),
+            Map.of(),
+            List.of(),
+            List.of("b is sick"));
     var none =
         new Findings.Workers(
             Map.of(), 0, 0, 0, 0, 0, StoredStates.NONE, false, DeadLetterCount.NONE);
@@ -205,7 +211,8 @@ class FindingsTest {
   }
 
   private static Findings.Viewpoint from(String notReady, QuorumHealth quorum) {
-    return new Findings.Viewpoint("a", notReady, quorum, Map.of(), List.of(), List.of());
+    return new Findings.Viewpoint(
+        "a", notReady, quorum, Optional.empty(), Map.of(), List.of(), List.of());
   }
 
   private static String text(ArgumentsAccessor row, int column) {

@@ -20,12 +20,15 @@ import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.ReadyLine;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerType;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,12 +80,81 @@ class QuorumOperationsIT {
             () -> {
               assertThat(run(a, "doctor"))
                   .containsPattern("spare voters +warn .* one more voter")
+                  .containsPattern("voter logs +warn .* no data directory on a, b")
                   .doesNotContain("exit 1");
               assertThat(get(a, "/health/ready")).contains("reaches 2 of 3 voters");
               assertThat(get(a, "/quorum")).contains("\"held\":true", "[\"a\",\"b\"]");
               assertThat(metric(a, "roster_quorum_held")).isEqualTo(1);
               assertThat(metric(a, "roster_quorum_voters_reachable")).isEqualTo(2);
             });
+  }
+
+  @Test
+  void a_damaged_log_is_named_and_the_voters_wait_until_two_can_vote(@TempDir Path folder)
+      throws Exception {
+    Path damaged = damageLogOfA(folder);
+    var a = nodes.launch(A.withDataDirectory(folder));
+    Function<String, NodeOptions> voter =
+        name ->
+            NodeOptions.loopback(name, HostPort.of(a.gossipAddress()))
+                .withQuorum("a", "b", "c")
+                .withDataDirectory(folder);
+    var b = nodes.launch(voter.apply("b"));
+    String outage = "the voters have no leader, and wait for a, c";
+
+    eventually()
+        .untilAsserted(
+            () -> {
+              assertThat(run(b, "doctor")).containsPattern("leader +WRONG +" + outage);
+              assertThat(b.view().verdict().headline()).isEqualTo(outage);
+              assertThat(b.view().readiness().failing()).contains(outage);
+              assertThat(run(b, "members")).contains("voters: a failed, b joining, c absent");
+              assertThat(metric(b, "roster_quorum_voter_lag")).isNaN();
+            });
+
+    var _ = nodes.launch(voter.apply("c"));
+
+    eventually()
+        .untilAsserted(
+            () -> {
+              assertThat(run(b, "doctor"))
+                  .containsPattern("voter logs +WRONG +voter a: .*damaged")
+                  .contains(damaged.toString());
+              assertThat(a.view().readiness().failing()).contains("it cannot vote");
+              String members = run(b, "members");
+              String leader = members.contains("b leader") ? "b" : "c";
+              assertThat(members).contains(leader + " leader (lag 0)", "voting (lag 0)");
+              assertThat(List.of(run(b, "members --json"), get(b, "/picture")))
+                  .allMatch(it -> it.contains("\"log\":{\"leader\":\"" + leader));
+              assertThat(metric(b, "roster_quorum_leader", "voter=\"" + leader)).isOne();
+              assertThat(metric(b, "roster_quorum_leader", "voter=\"a")).isZero();
+              assertThat(metric(b, "roster_quorum_voter_lag", "voter=\"a")).isPositive();
+              assertThat(metric(b, "roster_quorum_voter_trouble", "voter=\"a")).isOne();
+            });
+  }
+
+  @Test
+  void the_wait_for_the_quorum_includes_the_log(@TempDir Path folder) throws Exception {
+    var _ = damageLogOfA(folder);
+    var flags =
+        List.of(
+            "--port=0",
+            "--quorum=a",
+            "--wait-for-quorum",
+            "--ready-within=1",
+            "--data-dir=" + folder);
+    try (var jvms = JvmCluster.open(folder, ReadyLine::is)) {
+      var a = jvms.start(JvmLaunch.node("a", flags));
+
+      eventually().until(() -> !a.isAlive() || a.logTail().contains("waits for the quorum"));
+      a.askToEnd();
+
+      assertThat(a.awaitExit(TIMEOUT)).as(a.logTail()).isZero();
+    }
+  }
+
+  private static Path damageLogOfA(Path data) throws IOException {
+    return Files.write(Files.createDirectory(data.resolve("log-a")).resolve("log"), new byte[1024]);
   }
 
   @Test

@@ -156,7 +156,7 @@ class LogLeaderTest {
 
     assertThat(cluster.outsider().sees().leader()).contains(leader.name);
     assertThat(cluster.outsider().sees().voters())
-        .contains(new LogStatus.Seat(behind.name, LogStatus.Role.ABSENT, 7, ""));
+        .contains(new LogStatus.Seat(behind.name, LogStatus.Role.ABSENT, 7, "", false));
   }
 
   private void pauseAll(int millis) {

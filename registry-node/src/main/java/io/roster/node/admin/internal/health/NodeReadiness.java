@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 public final class NodeReadiness {
 
   private static final String QUORUM = "quorum";
+  private static final String LOG = "log";
 
   /** How long a starting node waits for its last few links. */
   private static final Duration LINKS_WAIT = Duration.ofSeconds(15);
@@ -43,7 +45,8 @@ public final class NodeReadiness {
 
   /** The failed checks that have no finding of their own in the verdict. */
   public String failingForVerdict() {
-    var checks = now().checks().stream().filter(check -> !check.name().equals(QUORUM));
+    var checks =
+        now().checks().stream().filter(check -> !List.of(QUORUM, LOG).contains(check.name()));
     return Readiness.of(checks.toList()).failing();
   }
 
@@ -66,7 +69,10 @@ public final class NodeReadiness {
     }
     // Only at the start: otherwise a heal would take both sides away from their load balancer.
     List<NodeId> unheard = wasReady ? List.of() : peersWithMissingNames();
-    if (!unheard.isEmpty()) {
+    Optional<String> obstacle = wasReady ? Optional.empty() : obstacleInLog(!unheard.isEmpty());
+    if (obstacle.isPresent()) {
+      checks.add(new Check(LOG, false, obstacle.get()));
+    } else if (!unheard.isEmpty()) {
       checks.add(new Check("names", false, "waiting for the names of " + unheard));
     }
     var readiness = Readiness.of(checks);
@@ -74,6 +80,14 @@ public final class NodeReadiness {
       wasReady = true;
     }
     return readiness;
+  }
+
+  /** The names arrive through the log. A single voter has no peer whose names it could lack. */
+  private Optional<String> obstacleInLog(boolean lacksNames) {
+    return parts
+        .log()
+        .filter(it -> lacksNames || it.leader().isEmpty())
+        .flatMap(it -> it.obstacleOf(parts.system().node().name().value()));
   }
 
   /** A node that is set aside must not take the healthy ones out of service. */

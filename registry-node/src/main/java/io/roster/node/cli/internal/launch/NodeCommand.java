@@ -13,6 +13,7 @@ import io.roster.node.cli.internal.console.StopSignals;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.OptionsReader;
 import io.roster.node.config.internal.StoreUrl;
+import io.roster.node.internal.NodeParts;
 import io.roster.node.quorum.internal.QuorumHealth;
 import io.roster.node.quorum.internal.Tenure;
 import java.net.InetSocketAddress;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -190,13 +192,16 @@ public final class NodeCommand implements RosterCommand {
     long deadline = start + limit.toNanos();
     boolean hasTold = false;
     while (!node.view().readiness().ready()) {
-      boolean lacksQuorum = !node.quorum().isHeld();
+      Optional<String> obstacle = obstacleOf(node);
+      boolean lacksQuorum = obstacle.isPresent();
       if (lacksQuorum) {
         long now = System.nanoTime();
         deadline = waitsForQuorum ? now + limit.toNanos() : deadline;
         if (!hasTold && now - start >= QUIET_WAIT.toNanos()) {
           hasTold = true;
-          printWait(node);
+          note(
+              "roster: node %s waits for the quorum: %s"
+                  .formatted(node.id().name(), obstacle.get()));
         }
       }
       if (stopRequested.await(20, TimeUnit.MILLISECONDS)) {
@@ -216,10 +221,10 @@ public final class NodeCommand implements RosterCommand {
     }
   }
 
-  private void printWait(RosterNode node) {
-    note(
-        "roster: node %s waits for the quorum: it %s"
-            .formatted(node.id().name(), QuorumHealth.of(Tenure.of(node.system())).count()));
+  private static Optional<String> obstacleOf(RosterNode node) {
+    return node.quorum().isHeld()
+        ? NodeParts.logOf(node.system()).flatMap(it -> it.obstacleOf(node.id().name().value()))
+        : Optional.of("it " + QuorumHealth.of(Tenure.of(node.system())).count());
   }
 
   private void printReady(RosterNode node) {

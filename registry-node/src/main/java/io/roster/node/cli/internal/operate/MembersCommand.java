@@ -13,6 +13,7 @@ import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.ListOptions;
 import io.roster.node.cli.internal.console.Watch;
+import io.roster.node.log.internal.LogHealth;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -21,6 +22,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,6 +32,7 @@ import picocli.CommandLine.Option;
     name = "members",
     description = {
       "Shows the members according to one node's gossip, links and Hazelcast, and the verdict on the cluster.",
+      "With a quorum, also shows the voters' leader, and how many entries each voter lags behind.",
       "Exits with 1 if a Hazelcast member is not a Roster node, or has been unknown to gossip for ten seconds."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
@@ -75,6 +78,7 @@ public final class MembersCommand implements RosterCommand {
       return Json.line(json) + System.lineSeparator();
     }
     return text(members, listed.rows())
+        + (json.has("log") ? voters(Json.read(json.get("log"), LogHealth.class)) : "")
         + verdict.line()
         + System.lineSeparator()
         + listed.hint("members").map(line -> line + System.lineSeparator()).orElse("");
@@ -127,6 +131,14 @@ public final class MembersCommand implements RosterCommand {
         members.views());
     out.flush();
     return text.toString();
+  }
+
+  /** One line, so that scripts still find one row for each member. */
+  private static String voters(LogHealth log) {
+    return log.voters().stream()
+        .map(
+            it -> it.name() + " " + it.role() + (it.lag() == null ? "" : " (lag " + it.lag() + ")"))
+        .collect(Collectors.joining(", ", "voters: ", System.lineSeparator()));
   }
 
   private static Object[] cells(NodeView.Members members, NodeView.MemberRow member) {

@@ -91,7 +91,8 @@ public final class PresentVoters {
     for (NodeName name : named) {
       var role = of(name).map(it -> role(it, source)).orElse(LogStatus.Role.ABSENT);
       String trouble = of(name).map(Status::trouble).orElse("");
-      seats.add(new LogStatus.Seat(name, role, lags.getOrDefault(name, 0L), trouble));
+      boolean inMemory = of(name).flatMap(Status::disk).filter(it -> !it.isDurable()).isPresent();
+      seats.add(new LogStatus.Seat(name, role, lags.getOrDefault(name, 0L), trouble, inMemory));
     }
     return new LogStatus(source.flatMap(Status::leader), List.copyOf(seats));
   }

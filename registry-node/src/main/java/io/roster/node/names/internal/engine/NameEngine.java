@@ -3,6 +3,7 @@ package io.roster.node.names.internal.engine;
 import io.roster.core.machine.Scheduler;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.transport.Transport;
+import io.roster.node.log.internal.LogStatus;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.table.Replica;
@@ -35,6 +36,9 @@ public interface NameEngine {
 
   /** Gives up this node's part in decisions, while it still has links. Thread-safe. */
   CompletableFuture<Boolean> leave();
+
+  /** Empty while no log decides. Thread-safe. */
+  Optional<LogStatus> logStatus();
 
   /** Completes with the reason if this node must stop. */
   CompletableFuture<String> refusal();
