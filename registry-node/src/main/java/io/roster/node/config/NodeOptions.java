@@ -290,7 +290,10 @@ public final class NodeOptions {
     return with(next -> next.httpAllowsPlain = isAllowed);
   }
 
-  /** Stores the incarnation, known addresses, gossip keys and the list of workers on disk. */
+  /**
+   * Stores a voter's log, the incarnation, known addresses, gossip keys and the list of workers on
+   * disk.
+   */
   public NodeOptions withDataDirectory(Path directory) {
     return with(next -> next.dataDirectory = Optional.of(directory));
   }
@@ -460,11 +463,10 @@ public final class NodeOptions {
   }
 
   /**
-   * Refuses leases with a longer time to live. In return, holders do not overlap however the voters
-   * restart: a starting voter that cannot get all records of leases waits until those have run out.
-   * Use the same on all nodes.
+   * Refuses leases with a longer time to live. In return, voters that found a log grant nothing
+   * until any forgotten lease has run out. Use the same on all nodes.
    *
-   * @param timeToLive from 15 s to 1 h; or zero, the default, for no wait
+   * @param timeToLive from 15 s to 1 h; or zero, the default, for no wait at a first start
    */
   public NodeOptions withLongestLease(Duration timeToLive) {
     checkArgument(

@@ -123,7 +123,7 @@ public final class NodeFlags {
             "--data-dir",
             "DIR",
             "data-dir",
-            "Directory for data that survives a restart. Default: none."),
+            "Directory for data that survives a restart, such as a voter's log. Default: none."),
         flag("--module", "JAR", "modules", ModulePath.HELP).type(List.class),
         number("--weight", "weight", "Share of the workers. 0: none. Default: 1."),
         list("--role", "WORD", "roles", "Role for placing workers. Repeatable."));
