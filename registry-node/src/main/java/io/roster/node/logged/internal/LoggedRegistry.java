@@ -156,6 +156,8 @@ public final class LoggedRegistry implements NameEngine {
   /** The host adds this node's limit to the digest. */
   private void announceBudget() {
     parts.thread().after(DIGEST_GAP, this::announceBudget);
+    budget.weighAsOnVoter(
+        parts.data().tenures().stream().mapToLong(it -> it.owners().size()).sum());
     parts.effects().accept(new NamesEffect.Send(List.copyOf(members), DIGEST));
   }
 

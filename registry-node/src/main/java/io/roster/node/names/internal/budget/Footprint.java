@@ -12,10 +12,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param everywhere bytes on each node, with half of what only the owner's node keeps
  * @param stored bytes of each of the name store's copies
+ * @param logged bytes on a voter, which count instead of the others
  */
-record Footprint(long everywhere, long stored) {
-  static final Footprint NONE = new Footprint(0, 0);
+record Footprint(long everywhere, long stored, long logged) {
+  static final Footprint NONE = new Footprint(0, 0, 0);
   static final int LEASE_BYTES = 2_400;
+
+  /** On a voter, for each process with names. */
+  static final int OWNER_BYTES = 270;
+
+  /** A voter has two tables, a snapshot, and as many bytes of entries and changes. */
+  private static final int LOGGED_BYTES = 320;
+
+  private static final int LOGGED_NAME_COPIES = 11;
+
+  /**
+   * One in the tables, and one more in a new snapshot, for which the rest of the heap is too small.
+   */
+  private static final int LOGGED_LABEL_COPIES = 4;
 
   private static final int COPIES = 3;
 
@@ -39,17 +53,22 @@ record Footprint(long everywhere, long stored) {
   static Footprint of(String name, NodeId node, Map<String, String> metadata, boolean isLeased) {
     int text = bytes(name);
     long everywhere = ROW_BYTES + 4L * text + (isLeased ? LEASED_BYTES + text : 0);
+    long logged =
+        LOGGED_BYTES + (long) LOGGED_NAME_COPIES * text + 2L * node.name().value().length();
     if (text != name.length() || name.contains("?")) {
       everywhere += UNPACKED_BYTES;
+      logged += 2 * UNPACKED_BYTES;
     }
     long stored = STORED_BYTES + 2L * (text + node.name().value().length());
     if (metadata instanceof PackedMetadata packed) {
       // An eighth more, for the parts of snapshots and the partitions that are under way.
       int labels = bytes(packed.texts()) * 9 / 8;
       everywhere += METADATA_BYTES + labels + (long) MOVING_LABEL_BYTES * packed.size();
-      stored += labels + (long) STORED_LABEL_BYTES * packed.size();
+      long encoded = labels + (long) STORED_LABEL_BYTES * packed.size();
+      stored += encoded;
+      logged += 2 * METADATA_BYTES + LOGGED_LABEL_COPIES * encoded;
     }
-    return new Footprint(everywhere, stored);
+    return new Footprint(everywhere, stored, logged);
   }
 
   /** Rival claims do not count, because they are brief. */
@@ -78,11 +97,13 @@ record Footprint(long everywhere, long stored) {
   }
 
   Footprint plus(Footprint other) {
-    return new Footprint(everywhere + other.everywhere, stored + other.stored);
+    return new Footprint(
+        everywhere + other.everywhere, stored + other.stored, logged + other.logged);
   }
 
   Footprint minus(Footprint other) {
-    return new Footprint(everywhere - other.everywhere, stored - other.stored);
+    return new Footprint(
+        everywhere - other.everywhere, stored - other.stored, logged - other.logged);
   }
 
   /** The bytes on the fullest of so many nodes. */

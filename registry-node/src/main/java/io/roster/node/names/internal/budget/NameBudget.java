@@ -69,6 +69,8 @@ public final class NameBudget implements ClaimTable.Observer {
   private volatile Limit own;
   private volatile Limit smallest;
   private volatile long tightUntilNanos;
+  private volatile boolean isLogged;
+  private volatile long owners;
 
   private record Limit(NodeName node, long bytes, long heardNanos) {}
 
@@ -101,6 +103,16 @@ public final class NameBudget implements ClaimTable.Observer {
       onEnded(name);
     }
     names = names.plus(Footprint.of(row)).minus(Footprint.of(before));
+  }
+
+  /** From now on, names weigh what they do on a voter, where so many processes have any. */
+  public void weighAsOnVoter(long processes) {
+    isLogged = true;
+    owners = processes;
+  }
+
+  private long weigh(Footprint footprint, int nodes) {
+    return isLogged ? footprint.logged() : footprint.onOneOf(nodes);
   }
 
   public void countLeases(int added) {
@@ -173,7 +185,10 @@ public final class NameBudget implements ClaimTable.Observer {
   }
 
   private long usedOnOneOf(int nodes) {
-    return names.onOneOf(nodes) + groups.get() + leases.get() * Footprint.LEASE_BYTES;
+    return weigh(names, nodes)
+        + owners * Footprint.OWNER_BYTES
+        + groups.get()
+        + leases.get() * Footprint.LEASE_BYTES;
   }
 
   private int nodes() {
@@ -197,7 +212,7 @@ public final class NameBudget implements ClaimTable.Observer {
         shown(name)
             .map(it -> Footprint.of(name.value(), self, it.metadata(), false))
             .orElse(Footprint.NONE);
-    return Math.max(0, next.minus(now).onOneOf(nodes() - 1));
+    return Math.max(0, weigh(next.minus(now), nodes() - 1));
   }
 
   /** Also finds a claim that is about to be removed. */
@@ -264,7 +279,7 @@ public final class NameBudget implements ClaimTable.Observer {
       return fill();
     }
     LargestPrefix largest = LargestPrefix.of(known.rows());
-    long ofPrefix = (long) (largest.share() * names.onOneOf(nodes() - 1));
+    long ofPrefix = (long) (largest.share() * weigh(names, nodes() - 1));
     return "%s, and more than that is refused. The largest prefix is \"%s\" with %s; leases take %s, and groups %s"
         .formatted(
             fill(),

@@ -76,6 +76,18 @@ class NameBudgetTest {
   }
 
   @Test
+  void a_voter_counts_its_tables_and_snapshots_however_large_the_cluster_is() {
+    IntStream.range(0, 99).forEach(i -> table.complete.add(node("n" + i)));
+    budget.weighAsOnVoter(0);
+    add(budget, 300_000);
+    assertThat(budget.admits(NEW, 400)).isTrue();
+    assertThat(budget.growth(NEW, Map.of("k", "v".repeat(1_000)))).isBetween(4_800L, 5_400L);
+
+    budget.weighAsOnVoter(100_000);
+    assertThat(budget.admits(NEW, 400)).isFalse();
+  }
+
+  @Test
   void the_smallest_limit_counts_until_its_node_has_been_silent_for_a_minute() {
     budget.onLimit(new NodeName("released"), 0);
     for (int i = 0; i < 3; i++) {
