@@ -8,9 +8,12 @@ import io.roster.core.server.CallResult;
 import io.roster.net.client.Lease;
 import io.roster.net.client.NameEntry;
 import io.roster.net.client.RosterClient;
+import io.roster.node.leases.internal.RegistryService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -40,6 +43,21 @@ class ConsistentLookupTest {
           .isInstanceOfSatisfying(
               CallResult.Failed.class,
               it -> assertThat(it.failure()).isInstanceOf(CallFailure.NotSent.class));
+    }
+  }
+
+  @Test
+  void a_node_limits_the_lookups_that_wait_for_the_voters() {
+    try (var cluster = TestCluster.start(TestCluster.optionsOf(3, true))) {
+      var directory = RegistryService.of(cluster.node("c").system()).directory();
+      List.of("a", "b").forEach(it -> cluster.find(it).inbox.close());
+
+      assertThat(
+              Stream.generate(() -> directory.currentNameAsync("web"))
+                  .limit(10_000)
+                  .filter(CompletableFuture::isCompletedExceptionally)
+                  .anyMatch(it -> it.exceptionNow().toString().contains("waiting lookups")))
+          .isTrue();
     }
   }
 

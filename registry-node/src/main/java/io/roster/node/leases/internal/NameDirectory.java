@@ -143,7 +143,7 @@ public final class NameDirectory {
   }
 
   /** Like {@link #currentName}, but does not block. */
-  CompletableFuture<Optional<RegistryReply.Entry>> currentNameAsync(String name) {
+  public CompletableFuture<Optional<RegistryReply.Entry>> currentNameAsync(String name) {
     var _ = votersEngine();
     return waiting
         .take(0)

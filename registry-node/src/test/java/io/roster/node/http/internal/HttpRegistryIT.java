@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.ImmutableSortedSet;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Sets;
@@ -435,7 +436,8 @@ class HttpRegistryIT {
                               method
                                   + path
                                   + at(operation, "#/x-verbs")
-                                  + parameters(file, operation, "query"));
+                                  + ImmutableSortedSet.copyOf(
+                                      parameters(file, operation, "query")));
                         }));
     try (var port = startingPort()) {
       assertThat(port.routes)
@@ -444,7 +446,8 @@ class HttpRegistryIT {
                   Ascii.toLowerCase(it.method().name())
                       + it.path()
                       + PortRequest.JSON.toJson(it.verbs())
-                      + Iterables.concat(it.query(), groups("\\{(id|name|group)}", it.path())))
+                      + ImmutableSortedSet.copyOf(
+                          Iterables.concat(it.query(), groups("\\{(id|name|group)}", it.path()))))
           .containsExactlyInAnyOrderElementsOf(described);
     }
     assertThat(at(file, "#/components/schemas/Failure/properties/code/enum"))

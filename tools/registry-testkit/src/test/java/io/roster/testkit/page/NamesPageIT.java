@@ -93,6 +93,20 @@ class NamesPageIT {
     }
   }
 
+  @Test
+  void the_page_shows_the_leader_and_the_lag_of_each_voter(@TempDir Path folder) throws Exception {
+    var options = NodeOptions.loopback("a").withQuorum("a").withAdminToken(TOKEN);
+    try (var node = RosterNode.start(options);
+        var playwright = Chromium.playwright()) {
+      Page page = Chromium.open(playwright, folder, List.of("chromium"));
+
+      page.navigate("http://" + HostPort.of(node.adminAddress()) + "/#token=" + TOKEN);
+
+      assertThat(page.locator("#store dt:text-is('Leader') + dd")).hasText("a");
+      assertThat(page.locator("#store dt:text-is('Lag in entries') + dd")).hasText("a: 0");
+    }
+  }
+
   /** Repeats the registrations that time out on a slow machine. */
   private static void register(
       RosterNode node, List<String> names, Pid owner, Map<String, String> metadata)
