@@ -108,9 +108,13 @@ final class LeaseHomes {
   }
 
   void stopUnlessHome(LeaseKey key) {
-    if (!moving.contains(key)
-        && parts.data().lease(key).filter(it -> it.pid().equals(running.get(key))).isEmpty()) {
-      stop(key, new ExitReason.Shutdown("another node has adopted it"));
+    Optional<Pid> home = parts.data().lease(key).map(LiveLease::pid);
+    if (!moving.contains(key) && home.filter(it -> it.equals(running.get(key))).isEmpty()) {
+      stop(
+          key,
+          isLeaving && home.isPresent()
+              ? new ExitReason.Moved(home.get())
+              : new ExitReason.Shutdown("another node has adopted it"));
     }
   }
 

@@ -62,6 +62,9 @@ class VotersLeasesTest {
     Claim after = claim(d, "web");
     assertThat(cluster.nodeOf("web")).isNotEqualTo(home);
     assertThat(cluster.node(cluster.nodeOf("web")).system().isAlive(after.owner())).isTrue();
+    if (fault.equals("leave")) {
+      assertThat(down.join().reason()).isEqualTo(new ExitReason.Moved(after.owner()));
+    }
     assertThat(after.epoch()).isGreaterThan(before.epoch());
     assertThat(after.metadata()).isEqualTo(ADDRESS);
     await().atMost(TIMEOUT).until(() -> !events.isEmpty());
