@@ -23,6 +23,26 @@ public final class Loggers {
     return new QueuedLogger(LoggerFactory.getLogger(name), QUEUE, IS_DIRECT::get);
   }
 
+  /**
+   * Silences a library that bypasses the queue, unless the application has set its level. SLF4J
+   * cannot set a level, so other backends than Logback get a warning.
+   */
+  public static void turnOff(String library) {
+    Logger logger = LoggerFactory.getLogger(library);
+    try {
+      var level = logger.getClass().getMethod("getLevel");
+      if (level.invoke(logger) == null) {
+        Class<?> type = level.getReturnType();
+        logger
+            .getClass()
+            .getMethod("setLevel", type)
+            .invoke(logger, type.getField("OFF").get(null));
+      }
+    } catch (ReflectiveOperationException otherBackend) {
+      of(library).warn("turn the logger {} off, or a blocked log can stall this node", library);
+    }
+  }
+
   /** Waits for the lines so far, unless the log is blocked. */
   public static void flush() {
     QUEUE.flush();

@@ -2,6 +2,7 @@ package io.roster.node.log.internal;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -14,7 +15,7 @@ import java.util.function.Consumer;
  *
  * <p>A <i>change</i> goes to the {@link LogView} of every node. A command without changes, such as
  * a renewal, costs the other nodes nothing. A change has at most {@link
- * ReplicatedLog#ITEM_BYTES_MAX} bytes. A reply has at most 8 KiB, because 1,000 can share a frame.
+ * ReplicatedLog#ITEM_BYTES_MAX} bytes. A reply has at most 8 KiB, because 800 can share a frame.
  */
 public interface LogState {
 
@@ -45,6 +46,14 @@ public interface LogState {
 
   /** The whole state, in chunks of any size. */
   List<ByteString> snapshot();
+
+  /**
+   * The present {@link #snapshot}, which the voter reads between later calls. A large state encodes
+   * each chunk only then, so that commands do not wait.
+   */
+  default Iterator<ByteString> frozen() {
+    return snapshot().iterator();
+  }
 
   /** Loads a snapshot. It is the first call on a new instance, except at the first founding. */
   void restore(List<ByteString> chunks);

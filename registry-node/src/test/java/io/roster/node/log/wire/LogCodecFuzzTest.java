@@ -17,11 +17,15 @@ import io.roster.node.log.internal.message.LogMessage.Fetch;
 import io.roster.node.log.internal.message.LogMessage.Follow;
 import io.roster.node.log.internal.message.LogMessage.Invite;
 import io.roster.node.log.internal.message.LogMessage.Pledge;
+import io.roster.node.log.internal.message.LogMessage.Progress;
+import io.roster.node.log.internal.message.LogMessage.Raft;
 import io.roster.node.log.internal.message.LogMessage.Receipt;
 import io.roster.node.log.internal.message.LogMessage.Release;
 import io.roster.node.log.internal.message.LogMessage.Status;
 import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.LogStep;
+import io.roster.node.log.internal.message.RaftEntry;
+import io.roster.node.log.internal.message.RaftPacket;
 import io.roster.node.log.internal.message.Seats;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterId;
@@ -30,8 +34,6 @@ import io.roster.node.names.internal.NamesMessage;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.wire.QuorumCodec;
-import io.roster.proto.log.LogProto;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,14 +46,14 @@ class LogCodecFuzzTest {
   private static final Lineage LINEAGE = new Lineage(List.of(4L, 5L));
   private static final List<ByteString> ITEMS = List.of(ByteString.copyFromUtf8("item"));
   private static final VoterDisk DISK =
-      new VoterDisk(ID, true, LINEAGE, 2, 9, SEATS, SEATS.at(8), List.of(4L));
+      new VoterDisk(ID, true, LINEAGE, 2, 9, 3, SEATS, SEATS.at(8), List.of(4L));
   private static final Pledge PLEDGE = new Pledge(6, ID, new VoterId(NAME, 8));
   private static final Batch BATCH = new Batch(new NodeId(NAME, 1), 2, ITEMS);
   private static final Receipt RECEIPT = new Receipt(BATCH.proposer(), 2, 3, ITEMS);
   private static final LogSnapshot SNAPSHOT =
       new LogSnapshot(LINEAGE, 9, 2, SEATS, ITEMS.getFirst());
-  private static final LogProto.Entry ENTRY =
-      LogProto.Entry.newBuilder().setIndex(3).setSeats(StoredLogCodec.toProto(SEATS)).build();
+  private static final RaftEntry ENTRY = new RaftEntry(3, 2, ByteString.EMPTY, Optional.of(SEATS));
+  private static final RaftPacket.Head HEAD = new RaftPacket.Head(5, ID, 2);
   private static final List<LogMessage> SAMPLES =
       List.of(
           new Status(
@@ -61,49 +63,46 @@ class LogCodecFuzzTest {
               Optional.of(NAME),
               Map.of(NAME, 1L),
               "full",
-              true),
+              true,
+              Optional.of(new Progress(ID, 5, 8))),
           Status.unusable(List.of(NAME), ""),
           new Invite(PLEDGE, DISK, LINEAGE),
           PLEDGE,
           new Release(6, ID),
           new Fetch(Fetch.FOR_VIEW, 1),
-          SNAPSHOT.replyTo(new Fetch(6, 1)),
+          SNAPSHOT.replyTo(new Fetch(6, 1), 2),
           BATCH,
           new Follow(5, 3, true),
           new Changes(5, 2, ITEMS, Optional.of(RECEIPT)),
+          new Progress(ID, 5, 8),
+          new Raft(ID, 9, new RaftPacket.Append(HEAD, 2, 1, 2, List.of(ENTRY), 0, 4)),
+          new Raft(ID, 9, new RaftPacket.Appended(HEAD, 3, 0, 4)),
+          new Raft(ID, 9, new RaftPacket.NotAppended(HEAD, 3, 0, 4)),
+          new Raft(ID, 9, new RaftPacket.Compacted(HEAD, 3, 4)),
+          new Raft(ID, 9, new RaftPacket.AskPreVote(HEAD, 3, 1)),
+          new Raft(ID, 9, new RaftPacket.PreVote(HEAD, true)),
+          new Raft(ID, 9, new RaftPacket.AskVote(HEAD, 3, 1, true)),
+          new Raft(ID, 9, new RaftPacket.Vote(HEAD, true)),
+          new Raft(ID, 9, new RaftPacket.TakeOver(HEAD, 3, 1)),
           new Behind());
 
-  /** The library's messages have no {@code equals}, so this compares their encodings. */
   @Test
-  void messages_between_nodes() throws WireException {
-    var samples = new ArrayList<>(SAMPLES);
-    var raft =
-        LogProto.Raft.newBuilder()
-            .setFrom(StoredLogCodec.toProto(ID))
-            .setTo(StoredLogCodec.toProto(ID))
-            .addEntries(ENTRY)
-            .setChunkCount(1)
-            .setChunk(ITEMS.getFirst());
-    for (int kind = 1; kind <= LogProto.Raft.Kind.TAKE_OVER_VALUE; kind++) {
-      samples.add(RaftCodec.decode(raft.setKindValue(kind).build()));
-    }
+  void messages_between_nodes() {
     Fuzz.codec(
-        samples.stream().map(it -> LogCodec.encode(it).toByteArray()).toList(),
-        bytes -> LogCodec.encode(LogCodec.decode(ByteString.copyFrom(bytes))),
-        ByteString::toByteArray,
+        SAMPLES.stream().map(it -> LogCodec.encode(it).toByteArray()).toList(),
+        bytes -> LogCodec.decode(ByteString.copyFrom(bytes)),
+        it -> LogCodec.encode(it).toByteArray(),
         WireException.class);
   }
 
   @Test
-  void stored_records() throws WireException {
+  void stored_records() {
     var voter = new VoterRecord(ID, List.of(4L), Optional.of(PLEDGE), 2, Optional.of(ID));
-    assertThat(StoredLogCodec.voter(StoredLogCodec.encode(voter))).isEqualTo(voter);
-
-    fuzz(StoredLogCodec.encode(voter), StoredLogCodec::voter);
-    fuzz(ENTRY.toByteString(), StoredLogCodec::entry);
-    fuzz(StoredLogCodec.encode(SNAPSHOT), StoredLogCodec::snapshot);
-    fuzz(StoredLogCodec.encode(new LogStep(1, List.of(BATCH))), StoredLogCodec::step);
-    fuzz(StoredLogCodec.encode(new LogImage(1, 2, List.of(RECEIPT), ITEMS)), StoredLogCodec::image);
+    fuzz(LogCodec.RECORDS, voter);
+    fuzz(LogCodec.RECORDS, ENTRY);
+    fuzz(LogCodec.RECORDS, SNAPSHOT);
+    fuzz(LogCodec.STEPS, new LogStep(1, List.of(BATCH)));
+    fuzz(LogCodec.IMAGES, new LogImage(1, 2, List.of(RECEIPT)));
   }
 
   @Test
@@ -118,10 +117,11 @@ class LogCodecFuzzTest {
     }
   }
 
-  private static void fuzz(ByteString sample, StoredLogCodec.Decoder<ByteString, Object> decoder) {
+  private static <T> void fuzz(LogCodec<T> codec, T sample) {
+    assertThat(codec.read(codec.write(sample))).isEqualTo(sample);
     Fuzz.decoder(
-        List.of(sample.toByteArray()),
-        bytes -> decoder.decode(ByteString.copyFrom(bytes)),
-        WireException.class);
+        List.of(codec.write(sample).toByteArray()),
+        bytes -> codec.read(ByteString.copyFrom(bytes)),
+        IllegalArgumentException.class);
   }
 }

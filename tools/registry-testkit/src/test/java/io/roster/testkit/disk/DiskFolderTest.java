@@ -1,7 +1,6 @@
 package io.roster.testkit.disk;
 
 import static io.roster.testkit.disk.SampleLogs.VOTER;
-import static io.roster.testkit.disk.SampleLogs.bytes;
 import static io.roster.testkit.disk.SampleLogs.load;
 import static io.roster.testkit.disk.SampleLogs.opened;
 import static io.roster.testkit.disk.SampleLogs.reopened;
@@ -11,11 +10,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.junit.internal.SimFolder;
 import io.roster.node.log.internal.file.DiskFolder;
-import io.roster.node.log.internal.file.LogContents;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,24 +48,8 @@ class DiskFolderTest {
     try (var _ = opened(folder)) {
       first.close();
       assertThatThrownBy(first::sync).hasMessageContaining("closed");
-      assertThatThrownBy(() -> opened(alias)).hasMessageContaining("another node is using");
+      assertThatThrownBy(() -> reopened(alias)).hasMessageContaining("another node is using");
     }
-    assertThat(reopened(alias)).isEqualTo(LogContents.empty(VOTER));
-  }
-
-  @Test
-  void the_largest_record_can_be_read_and_a_larger_one_is_refused(@TempDir Path data)
-      throws IOException {
-    var largest = bytes(1, 1 << 20);
-    while (largest.size() < 64 << 20) {
-      largest = largest.concat(largest);
-    }
-    var larger = largest.concat(bytes(1, 1));
-    var folder = new DiskFolder(data);
-    try (var log = opened(folder)) {
-      log.replace(LogContents.empty(largest));
-      assertThatThrownBy(() -> log.setVoter(larger)).hasMessageContaining("at most 67108864 bytes");
-    }
-    assertThat(reopened(folder).voter().size()).isEqualTo(64 << 20);
+    assertThat(reopened(alias)).isEqualTo(List.of(VOTER));
   }
 }

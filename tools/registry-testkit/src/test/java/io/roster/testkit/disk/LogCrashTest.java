@@ -2,14 +2,11 @@ package io.roster.testkit.disk;
 
 import static io.roster.testkit.disk.SampleLogs.VOTER;
 import static io.roster.testkit.disk.SampleLogs.bytes;
-import static io.roster.testkit.disk.SampleLogs.entry;
+import static io.roster.testkit.disk.SampleLogs.fileIn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.roster.junit.internal.SimFolder;
-import io.roster.node.log.internal.file.LogContents;
-import io.roster.node.log.internal.file.LogContents.Entry;
-import io.roster.node.log.internal.file.LogContents.Snapshot;
 import io.roster.node.log.internal.file.LogFile;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,7 +18,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Stops seeded histories at each file operation, and each recovery at each of its own. */
 class LogCrashTest {
   private static final int SEEDS = Integer.getInteger("disk.seeds", 4);
-  private static final LogFile.Limits LIMITS = new LogFile.Limits(1 << 20, 3000);
 
   enum Crash {
     POWER_CUT,
@@ -70,8 +66,8 @@ class LogCrashTest {
     final SimFolder folder = new SimFolder();
     final String name;
     private final SplittableRandom random;
-    private LogContents confirmed = LogContents.empty(VOTER);
-    private LogContents attempted = confirmed;
+    private List<ByteString> confirmed = List.of(VOTER);
+    private List<ByteString> attempted = confirmed;
 
     History(String name, int seed) {
       this.name = name;
@@ -81,15 +77,16 @@ class LogCrashTest {
     /** Recovers, checks the contents, and makes changes. Returns false if the disk fails. */
     boolean completes(int steps) {
       try {
-        var opened = LogFile.open(folder, "shop", "a", VOTER, LIMITS);
-        assertThat(opened.contents()).as(name).isIn(confirmed, attempted);
-        attempted = opened.contents();
+        var log = fileIn(folder);
+        var records = log.open(VOTER);
+        assertThat(List.of(confirmed, attempted)).as(name).contains(records);
+        attempted = records;
         confirmed = attempted;
         for (int i = 0; i < steps; i++) {
-          switch (random.nextInt(8)) {
-            case 0 -> snapshot(opened.file());
-            case 1 -> replace(opened.file());
-            default -> commit(opened.file());
+          if (random.nextInt(4) == 0) {
+            replace(log);
+          } else {
+            commit(log);
           }
           confirmed = attempted;
         }
@@ -101,42 +98,17 @@ class LogCrashTest {
     }
 
     private void commit(LogFile log) throws IOException {
-      var entries = new ArrayList<>(confirmed.entries());
-      ByteString voter = confirmed.voter();
+      attempted = new ArrayList<>(confirmed);
       for (int left = random.nextInt(1, 5); left > 0; left--) {
-        long next = confirmed.snapshot().index() + entries.size() + 1;
-        switch (random.nextInt(6)) {
-          case 0 -> {
-            voter = value();
-            log.setVoter(voter);
-          }
-          case 1 -> {
-            long first = next - random.nextInt(4);
-            entries.removeIf(it -> it.index() >= first);
-            log.truncateFrom(first);
-          }
-          default -> {
-            entries.add(new Entry(next, 1, value()));
-            log.append(entries.getLast());
-          }
-        }
+        attempted.add(value());
+        log.append(attempted.getLast());
       }
-      attempted = new LogContents(voter, confirmed.snapshot(), entries);
       log.sync();
     }
 
-    private void snapshot(LogFile log) throws IOException {
-      long index = confirmed.snapshot().index() + random.nextInt(1, 4);
-      var snapshot = new Snapshot(index, 1, List.of(value(), value()));
-      var later = confirmed.entries().stream().filter(it -> it.index() > index).toList();
-      attempted = new LogContents(confirmed.voter(), snapshot, later);
-      log.saveSnapshot(snapshot);
-    }
-
     private void replace(LogFile log) throws IOException {
-      log.setVoter(value());
-      var snapshot = new Snapshot(random.nextInt(9), 1, List.of(value()));
-      attempted = new LogContents(value(), snapshot, List.of(entry(snapshot.index() + 1, 9)));
+      log.append(value());
+      attempted = List.of(value(), value(), value());
       log.replace(attempted);
     }
 

@@ -2,7 +2,6 @@ package io.roster.testkit.disk;
 
 import static io.roster.testkit.disk.SampleLogs.VOTER;
 import static io.roster.testkit.disk.SampleLogs.bytes;
-import static io.roster.testkit.disk.SampleLogs.entry;
 import static io.roster.testkit.disk.SampleLogs.load;
 import static io.roster.testkit.disk.SampleLogs.opened;
 import static io.roster.testkit.disk.SampleLogs.reopened;
@@ -14,8 +13,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.roster.junit.internal.SimFolder;
-import io.roster.node.log.internal.file.LogContents;
-import io.roster.node.log.internal.file.LogContents.Snapshot;
 import io.roster.node.log.internal.file.LogFile;
 import io.roster.node.log.internal.file.UnusableLogException;
 import java.io.IOException;
@@ -28,7 +25,7 @@ class LogDamageTest {
   private static final int LAST_COMMIT = 1536;
 
   private final SimFolder folder = new SimFolder();
-  private final LogContents contents;
+  private final List<ByteString> contents;
   private final byte[] file;
 
   LogDamageTest() throws IOException {
@@ -71,7 +68,7 @@ class LogDamageTest {
   void a_missing_file_is_no_first_start() throws IOException {
     folder.delete("log");
 
-    assertThatThrownBy(() -> opened(folder))
+    assertThatThrownBy(() -> reopened(folder))
         .isInstanceOf(UnusableLogException.class)
         .hasMessageContainingAll("simulated/log", "missing", "move the file's folder away");
     assertThat(folder.exists("log")).isFalse();
@@ -89,9 +86,11 @@ class LogDamageTest {
     foreign.failAfter(0);
 
     for (var names : List.of(List.of("bank", "a"), List.of("shop", "b"))) {
-      assertThatThrownBy(() -> LogFile.open(foreign, names.get(0), names.get(1), VOTER))
-          .isInstanceOf(UnusableLogException.class)
-          .hasMessageContaining("got that of node \"a\" of cluster \"shop\". Correct");
+      try (var log = new LogFile(foreign, names.get(0), names.get(1), LogFile.BYTES_MAX)) {
+        assertThatThrownBy(() -> log.open(VOTER))
+            .isInstanceOf(UnusableLogException.class)
+            .hasMessageContaining("got that of node \"a\" of cluster \"shop\". Correct");
+      }
     }
   }
 
@@ -99,12 +98,10 @@ class LogDamageTest {
   void a_torn_commit_is_dropped_as_a_whole() throws IOException {
     byte[] unsynced = withEarlierHeader();
     var before = reopened(store(Arrays.copyOf(unsynced, LAST_COMMIT)));
-    assertThat(before.voter()).isEqualTo(VOTER);
+    assertThat(before).isEqualTo(contents.subList(0, 3));
 
     for (int length = LAST_COMMIT; length < file.length; length++) {
-      var opened = LogFile.open(store(Arrays.copyOf(unsynced, length)), "shop", "a", VOTER);
-      assertThat(opened.contents()).isEqualTo(before);
-      assertThat(opened.tornBytes()).isEqualTo(length - LAST_COMMIT);
+      assertThat(reopened(store(Arrays.copyOf(unsynced, length)))).isEqualTo(before);
     }
     for (int from : List.of(0, 100, 512, 600)) {
       byte[] holed = unsynced.clone();
@@ -135,12 +132,11 @@ class LogDamageTest {
   void a_snapshot_does_not_hide_that_the_open_file_lost_a_commit() throws IOException {
     try (var log = opened(folder);
         var raw = folder.open("log")) {
-      log.append(entry(10, 1));
+      log.append(bytes(10, 1));
       log.sync();
       raw.write(0, Arrays.copyOf(file, file.length + 512), file.length + 512);
 
-      assertThatThrownBy(() -> log.saveSnapshot(new Snapshot(8, 2, List.of())))
-          .isInstanceOf(UnusableLogException.class);
+      assertThatThrownBy(() -> log.replace(contents)).isInstanceOf(UnusableLogException.class);
     }
   }
 
@@ -153,7 +149,7 @@ class LogDamageTest {
     var folder = store(file);
     folder.open("log.next").close();
 
-    assertThatThrownBy(() -> opened(folder))
+    assertThatThrownBy(() -> reopened(folder))
         .isInstanceOf(UnusableLogException.class)
         .hasMessageStartingWith("simulated/log: ")
         .hasMessageContaining(finding);

@@ -28,7 +28,7 @@ class LogFileFuzzTest {
     for (int i = 0; i < inputs; i++) {
       byte[] input = file.clone();
       for (int left = random.nextInt(1, 4); left > 0; left--) {
-        int at = Math.floorMod(512 * random.nextInt(5) + random.nextInt(-10, 170), file.length);
+        int at = Math.floorMod(512 * random.nextInt(5) + random.nextInt(-10, 60), file.length);
         input[at] = (byte) random.nextInt(random.nextBoolean() ? 12 : 256);
       }
       try {

@@ -2,9 +2,6 @@ package io.roster.testkit.disk;
 
 import com.google.protobuf.ByteString;
 import io.roster.junit.internal.SimFolder;
-import io.roster.node.log.internal.file.LogContents;
-import io.roster.node.log.internal.file.LogContents.Entry;
-import io.roster.node.log.internal.file.LogContents.Snapshot;
 import io.roster.node.log.internal.file.LogFile;
 import io.roster.node.log.internal.file.LogFolder;
 import java.io.IOException;
@@ -25,36 +22,36 @@ final class SampleLogs {
     return ByteString.copyFrom(bytes);
   }
 
-  static Entry entry(long index, int length) {
-    return new Entry(index, 1, bytes(index, length));
+  static LogFile fileIn(LogFolder folder) {
+    return new LogFile(folder, "shop", "a", LogFile.BYTES_MAX);
   }
 
   static LogFile opened(LogFolder folder) throws IOException {
-    return LogFile.open(folder, "shop", "a", VOTER).file();
+    var log = fileIn(folder);
+    log.open(VOTER);
+    return log;
   }
 
-  static LogContents reopened(LogFolder folder) throws IOException {
-    var opened = LogFile.open(folder, "shop", "a", VOTER);
-    opened.file().close();
-    return opened.contents();
+  static List<ByteString> reopened(LogFolder folder) throws IOException {
+    try (var log = fileIn(folder)) {
+      return log.open(VOTER);
+    }
   }
 
-  /** Writes each kind of record, in commits that end at the bytes 1,024, 1,536 and 2,560. */
-  static LogContents sample(LogFolder folder) throws IOException {
-    var snapshot = new Snapshot(7, 2, List.of(ByteString.copyFromUtf8("one"), ByteString.EMPTY));
-    var kept = new Entry(8, 2, ByteString.copyFromUtf8("kept"));
-    var zeros = new Entry(9, 3, ByteString.copyFrom(new byte[600]));
-    var voter = ByteString.copyFromUtf8("voted");
+  /** Writes commits that end at the bytes 1,024, 1,536 and 2,560. The last has two records. */
+  static List<ByteString> sample(LogFolder folder) throws IOException {
+    var records =
+        List.of(
+            VOTER, ByteString.EMPTY, bytes(1, 7), bytes(2, 5), ByteString.copyFrom(new byte[600]));
     try (var log = opened(folder)) {
-      log.replace(new LogContents(VOTER, snapshot, List.of(kept)));
-      log.append(new Entry(9, 2, ByteString.copyFromUtf8("dropped")));
+      log.replace(records.subList(0, 2));
+      log.append(records.get(2));
       log.sync();
-      log.setVoter(voter);
-      log.truncateFrom(9);
-      log.append(zeros);
+      log.append(records.get(3));
+      log.append(records.get(4));
       log.sync();
     }
-    return new LogContents(voter, snapshot, List.of(kept, zeros));
+    return records;
   }
 
   static byte[] load(LogFolder folder) throws IOException {

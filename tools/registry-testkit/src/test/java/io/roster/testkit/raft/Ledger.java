@@ -1,10 +1,12 @@
 package io.roster.testkit.raft;
 
+import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.node.log.internal.LogState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -17,9 +19,11 @@ final class Ledger implements LogState {
   static final long POISON = 0;
 
   private final RaftSim cluster;
+  private final Runnable onChunk;
   private final List<ByteString> items = new ArrayList<>();
 
-  Ledger(RaftSim cluster) {
+  Ledger(RaftSim cluster, Runnable onChunk) {
+    this.onChunk = onChunk;
     this.cluster = cluster;
   }
 
@@ -53,7 +57,7 @@ final class Ledger implements LogState {
       items.add(command);
       changes.accept(command);
     }
-    return bytes(items.size() - 1, Long.BYTES);
+    return bytes(items.size() - 1, cluster.replyBytes);
   }
 
   @Override
@@ -64,6 +68,16 @@ final class Ledger implements LogState {
   @Override
   public List<ByteString> snapshot() {
     return List.copyOf(items);
+  }
+
+  @Override
+  public Iterator<ByteString> frozen() {
+    return Iterators.transform(
+        snapshot().iterator(),
+        it -> {
+          onChunk.run();
+          return it;
+        });
   }
 
   @Override

@@ -10,8 +10,10 @@ import io.roster.node.log.internal.message.LogMessage.Changes;
 import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.LogStep;
 import io.roster.node.log.internal.protocol.AppliedLog;
-import io.roster.node.log.wire.StoredLogCodec;
+import io.roster.node.log.wire.LogCodec;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
@@ -125,12 +127,12 @@ class LogFeedTest {
 
   @Test
   void the_last_batches_of_1024_nodes_are_remembered() {
-    var applied = new AppliedLog(new Ledger(cluster), LogSnapshot.NONE);
+    var applied = new AppliedLog(new Ledger(cluster, () -> {}), LogSnapshot.NONE);
     LongConsumer propose =
         node -> {
           var batch =
               new Batch(new NodeId(outsider.name, node), 1, List.of(Ledger.bytes(1, Long.BYTES)));
-          applied.apply(StoredLogCodec.encode(new LogStep(0, List.of(batch))), _ -> {}, _ -> {});
+          applied.apply(LogCodec.STEPS.write(new LogStep(0, List.of(batch))), _ -> {}, _ -> {});
         };
     LongStream.rangeClosed(1, 1025).forEach(propose);
 
@@ -138,5 +140,19 @@ class LogFeedTest {
     assertThat(applied.position()).isEqualTo(1025);
     propose.accept(1);
     assertThat(applied.position()).isEqualTo(1026);
+  }
+
+  @Test
+  void the_largest_replies_and_changes_fit_the_lowest_frame_limit() {
+    cluster.replyBytes = 8192;
+    var sizes = new ArrayList<Integer>();
+    cluster.stall(it -> !sizes.add(it.frame().payload().size()));
+
+    IntStream.rangeClosed(1, 1000)
+        .mapToObj(it -> outsider.write(it == 1000 ? LARGE : 190, RaftSim.PATIENCE))
+        .toList()
+        .forEach(cluster::confirm);
+
+    assertThat(Collections.max(sizes)).isBetween(6 << 20, (8 << 20) - 2 * LARGE);
   }
 }

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -99,6 +100,7 @@ class LogFoundingTest {
 
   @Test
   void without_directories_a_majority_founds_again_and_a_foreign_voter_readmits_itself() {
+    var warnings = LoggedFailures.warnings();
     cluster.hasDisks = false;
     cluster.started().kill(cluster.node("a"));
     cluster.confirm(cluster.start("b").write());
@@ -111,25 +113,59 @@ class LogFoundingTest {
     cluster.recover();
 
     assertThat(cluster.foundings).containsExactly(false, true, false);
+    assertThat(warnings.toString()).contains("has no data directory", "changes may be lost");
   }
 
   @Test
   void a_voter_with_an_earlier_backup_becomes_a_new_member() throws IOException {
     var voter = cluster.started().followers().getFirst();
-    byte[] backup;
-    try (var file = voter.disk.open("log")) {
-      backup = new byte[(int) file.size()];
-      file.read(0, backup, backup.length);
-    }
+    var backup = copyOf(voter);
     cluster.commit(5);
 
-    var restored = cluster.start(voter.name, folderWith(backup));
+    var restored = cluster.start(voter.name, backup);
     cluster.runMillis(1000);
     cluster.recover();
 
     assertThat(restored.stored().id()).isNotEqualTo(voter.stored().id());
     cluster.leader().crash();
     cluster.settle();
+  }
+
+  @Test
+  void a_restored_voter_does_not_help_a_stale_one_to_lead() throws IOException {
+    var leader = cluster.started().leader();
+    var voter = cluster.followers().getFirst();
+    var backup = copyOf(voter);
+    cluster.separate(cluster.followers().getLast());
+    cluster.commit(5);
+    cluster.runMillis(500);
+    cluster.kill(leader);
+    cluster.network.heal();
+
+    var restored = cluster.start(voter.name, backup);
+    cluster.runMillis(5000);
+
+    assertThat(restored.sees().waitingFor()).containsExactly(leader.name);
+    cluster.restart(leader);
+    cluster.recover();
+    assertThat(cluster.foundings).containsExactly(false);
+  }
+
+  @Test
+  void voters_that_are_all_restored_beside_a_running_node_found_again() throws IOException {
+    var backups = new TreeMap<NodeName, SimFolder>();
+    for (var voter : cluster.started().voters()) {
+      backups.put(voter.name, copyOf(voter));
+    }
+    cluster.commit(5);
+    cluster.runMillis(500);
+    cluster.voters().forEach(cluster::kill);
+
+    backups.forEach(cluster::start);
+    cluster.runMillis(1000);
+    cluster.recover();
+
+    assertThat(cluster.foundings).containsExactly(false, true);
   }
 
   @Test
@@ -240,6 +276,14 @@ class LogFoundingTest {
     cluster.recover();
 
     assertThat(cluster.foundings).containsExactly(false, true);
+  }
+
+  private static SimFolder copyOf(SimLogNode voter) throws IOException {
+    try (var file = voter.disk.open("log")) {
+      byte[] bytes = new byte[(int) file.size()];
+      file.read(0, bytes, bytes.length);
+      return folderWith(bytes);
+    }
   }
 
   private static SimFolder folderWith(byte[] log) throws IOException {

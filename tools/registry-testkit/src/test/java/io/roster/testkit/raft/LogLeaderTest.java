@@ -56,6 +56,22 @@ class LogLeaderTest {
   }
 
   @Test
+  void a_blocked_disk_without_a_healthy_majority_fails_writes_promptly_and_is_named() {
+    cluster.kill(cluster.followers().getFirst());
+    var write = cluster.outsider().write();
+    leader.beforeSync =
+        () -> {
+          leader.beforeSync = () -> {};
+          cluster.runMillis(2200);
+        };
+
+    assertThat(cluster.outcome(write))
+        .isInstanceOf(LogOutcome.Unknown.class)
+        .asString()
+        .contains(leader.name + ": its disk is blocked");
+  }
+
+  @Test
   void one_full_disk_is_tolerated_and_two_fail_writes_promptly_until_there_is_space() {
     leader.disk.setCapacity(0);
     assertThat(cluster.confirm(leader.write(500_000, TWO_SECONDS))).isLessThan(TWO_SECONDS);
@@ -141,7 +157,7 @@ class LogLeaderTest {
     long before = leader.disk.syncs();
     cluster.runMillis(3000);
 
-    Stream.generate(cluster.outsider()::write).limit(1000).toList().forEach(cluster::confirm);
+    Stream.generate(cluster.outsider()::write).limit(800).toList().forEach(cluster::confirm);
 
     assertThat(leader.disk.syncs()).isEqualTo(before + 1);
   }

@@ -5,6 +5,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.read.ListAppender;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -12,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Reports the exceptions that MicroRaft only logs. */
 final class LoggedFailures implements AfterEachCallback {
-  private static final Logger LIBRARY = (Logger) LoggerFactory.getLogger("io.microraft");
+  static final Logger LIBRARY = (Logger) LoggerFactory.getLogger("io.microraft");
   private static final Logger OWN = (Logger) LoggerFactory.getLogger("io.roster.node.log");
 
   /** Lasts until the next call, or the end of the test. */
@@ -34,10 +36,20 @@ final class LoggedFailures implements AfterEachCallback {
     OWN.setLevel(Level.ERROR);
   }
 
+  /** Collects the log's own warnings from now on. */
+  static List<ILoggingEvent> warnings() {
+    var appender = new ListAppender<ILoggingEvent>();
+    appender.start();
+    OWN.addAppender(appender);
+    OWN.setLevel(Level.WARN);
+    return appender.list;
+  }
+
   @Override
   public void afterEach(ExtensionContext context) {
     LIBRARY.detachAndStopAllAppenders();
     LIBRARY.setAdditive(true);
+    OWN.detachAndStopAllAppenders();
     OWN.setLevel(null);
   }
 }

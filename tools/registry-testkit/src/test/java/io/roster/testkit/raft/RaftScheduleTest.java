@@ -28,6 +28,7 @@ class RaftScheduleTest {
     CRASH,
     FAILED_DISK,
     SLOW_DISK,
+    SLOW_SNAPSHOTS,
     CRASH_IN_RECOVERY,
     POWER_CUT,
     PAUSE,
@@ -180,6 +181,11 @@ class RaftScheduleTest {
       case SLOW_DISK -> {
         node.syncTime = Duration.ofMillis(random.nextInt(700));
         yield () -> node.syncTime = Duration.ZERO;
+      }
+      case SLOW_SNAPSHOTS -> {
+        // It lasts until the node restarts, so that other faults interrupt snapshots.
+        all.forEach(it -> it.chunkTime = Duration.ofNanos(random.nextInt(1_000_000)));
+        yield () -> {};
       }
       case CRASH_IN_RECOVERY -> {
         var next = cluster.restart(node);

@@ -41,6 +41,7 @@ final class RaftSim {
   /** For each founding, whether it continued an earlier log. */
   final List<Boolean> foundings = new ArrayList<>();
 
+  int replyBytes = Long.BYTES;
   long logNanos;
   long dueNanos = Long.MAX_VALUE;
 

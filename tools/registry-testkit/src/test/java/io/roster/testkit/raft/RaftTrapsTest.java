@@ -3,7 +3,6 @@ package io.roster.testkit.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.microraft.model.message.AppendEntriesRequest;
-import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteResponse;
@@ -66,24 +65,22 @@ class RaftTrapsTest {
   }
 
   @Test
-  void a_former_leader_sends_no_chunk_of_a_snapshot() {
+  void a_snapshot_from_a_former_leader_is_used() {
     var cluster = RaftSim.of(3).started();
     var former = cluster.leader();
     var behind = cluster.followers().getFirst();
     cluster.separate(behind);
     cluster.commit(RaftSim.SNAPSHOT);
     cluster.followers().getLast().crash();
-    var resume =
-        cluster.stall(it -> it.to().equals(former) && it.is(InstallSnapshotResponse.class));
+    var resume = cluster.stall(it -> it.to().equals(former) && it.is(Fetch.class));
     cluster.stall(it -> it.is(PreVoteRequest.class));
     cluster.network.heal();
     cluster.runMillis(2000);
 
-    var before = behind.stored();
     resume.run();
     cluster.runMillis(1000);
 
-    assertThat(behind.stored()).isEqualTo(before);
+    assertThat(behind.stored().snapshotIndex()).isEqualTo(former.stored().snapshotIndex());
   }
 
   @Test
@@ -218,6 +215,17 @@ class RaftTrapsTest {
     cluster.leader().crash();
 
     assertThat(cluster.settle()).isLessThan(SECOND);
+  }
+
+  @Test
+  void the_library_logs_only_if_the_application_sets_its_level() {
+    var cluster = RaftSim.of(3);
+    cluster.start("a");
+    assertThat(LoggedFailures.LIBRARY.isErrorEnabled()).isTrue();
+
+    LoggedFailures.LIBRARY.setLevel(null);
+    cluster.start("b");
+    assertThat(LoggedFailures.LIBRARY.isErrorEnabled()).isFalse();
   }
 
   private static SimLogNode crashAfterSnapshot(RaftSim cluster, SimLogNode voter) {

@@ -45,6 +45,7 @@ final class SimLogNode implements Transport {
 
   Duration syncTime = Duration.ZERO;
   Duration loadTime = Duration.ZERO;
+  Duration chunkTime = Duration.ZERO;
   Runnable beforeSync = () -> {};
   Runnable afterRewrite = () -> {};
   double fill;
@@ -77,7 +78,7 @@ final class SimLogNode implements Transport {
 
   private LogState newState() {
     voterThread.spend(loadTime);
-    return new Ledger(cluster);
+    return new Ledger(cluster, () -> voterThread.spend(chunkTime));
   }
 
   private void sync() {

@@ -3,182 +3,131 @@ package io.roster.node.log.internal.file;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
-import io.roster.node.log.internal.file.LogContents.Entry;
-import io.roster.node.log.internal.file.LogContents.Snapshot;
+import io.roster.core.internal.log.Loggers;
 import io.roster.node.log.internal.file.LogFolder.Handle;
+import io.roster.node.log.internal.message.ByteRecords;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * Stores a voter's record, snapshot and entries in one file. Not thread-safe.
+ * Stores a list of records in one file. Not thread-safe.
  *
- * <p>After an {@link IOException}, the failed change may or may not be stored, and all later reads
- * and writes fail. Close the log, open it again, and continue from the contents that this returns.
+ * <p>After an {@link IOException}, the failed change may or may not be stored, and all later writes
+ * fail. Close the file, and continue from what a new instance reads.
  */
 public final class LogFile implements AutoCloseable {
+  public static final long BYTES_MAX = 2L << 30;
+
+  private static final Logger LOGGER = Loggers.of(LogFile.class);
   private static final String LOG = "log";
   private static final String NEXT = "log.next";
 
   /** An empty file. It distinguishes a lost log from a first start. */
   private static final String CREATED = "created";
 
-  /**
-   * Bounds the file.
-   *
-   * @param fileBytes a write beyond this size fails
-   * @param slackBytes the file is compacted when it exceeds twice its last compact size by this
-   *     much
-   */
-  public record Limits(long fileBytes, long slackBytes) {
-    public static final Limits DEFAULT = new Limits(2L << 30, 16 << 20);
-  }
-
-  /**
-   * The result of recovery.
-   *
-   * @param contents durable, even if their sync had failed
-   * @param tornBytes the size of the incomplete commit that was dropped, or 0
-   */
-  public record Opened(LogFile file, LogContents contents, long tornBytes) {}
-
   private final LogFolder folder;
-  private final LogRecords.Owner owner;
-  private final Limits limits;
+  private final String owner;
+  private final long bytesMax;
   private @Nullable Closeable lock;
   private @Nullable Handle file;
   private @Nullable SectorWriter writer;
   private @Nullable Throwable failure;
-  private Sectors.End end;
-  private long compactAbove;
-  private long snapshotIndex;
-  private long lastIndex;
+  private Sectors.End end = Sectors.End.ofHeader(0);
 
-  private LogFile(LogFolder folder, LogRecords.Owner owner, Limits limits, int seed) {
+  /** Work on a disk. */
+  @FunctionalInterface
+  public interface Work {
+    void run() throws IOException;
+  }
+
+  public LogFile(LogFolder folder, String cluster, String node, long bytesMax) {
     this.folder = folder;
-    this.owner = owner;
-    this.limits = limits;
-    this.end = Sectors.End.ofHeader(seed);
+    this.owner = "node \"" + node + "\" of cluster \"" + cluster + "\"";
+    this.bytesMax = bytesMax;
   }
 
   /**
-   * Locks the folder and recovers its log. A folder that never had one gets an empty log with
-   * {@code firstVoter}.
+   * Locks the folder, and returns its records. They are durable, even if their sync had failed. A
+   * folder that never had a file gets one with {@code first}.
    *
    * @throws UnusableLogException if the log needs an operator. Other failures may be temporary.
    */
-  public static Opened open(LogFolder folder, String cluster, String node, ByteString firstVoter)
-      throws IOException {
-    return open(folder, cluster, node, firstVoter, Limits.DEFAULT);
+  public List<ByteString> open(ByteString first) throws IOException {
+    var records = new ArrayList<ByteString>();
+    run(() -> records.addAll(recover(first)));
+    return records;
   }
 
-  public static Opened open(
-      LogFolder folder, String cluster, String node, ByteString firstVoter, Limits limits)
-      throws IOException {
-    var log =
-        new LogFile(
-            folder,
-            new LogRecords.Owner(cluster, node),
-            limits,
-            Arrays.hashCode(firstVoter.toByteArray()));
-    try {
-      return log.call(() -> log.recover(firstVoter));
-    } catch (Throwable e) {
-      log.close();
-      throw e;
-    }
-  }
-
-  private Opened recover(ByteString firstVoter) throws IOException {
+  private List<ByteString> recover(ByteString first) throws IOException {
     lock = folder.lock();
-    var contents = LogContents.empty(firstVoter);
-    long tornBytes = 0;
+    List<ByteString> records = List.of(first);
     if (folder.exists(LOG)) {
       file = folder.open(LOG);
-      var reader = new SectorReader(file);
-      contents = LogRecords.replay(reader, owner, 0);
-      continueAt(reader.end(), contents);
-      tornBytes = file().size() - size();
-      if (!reader.isSynced() || size() > compactAbove) {
+      var payloads = ByteString.newOutput();
+      var scan = SectorScan.of(file, payloads);
+      records = recordsOf(payloads.toByteString().substring(0, scan.payloadBytes()));
+      continueAt(scan.end());
+      if (!scan.isSynced()) {
         // After a failed sync, the cache can show bytes that no later sync would write.
-        rewrite(contents);
-      } else {
-        folder.delete(NEXT);
-        folder.sync(); // The last process may have ended right after a rename.
+        rewrite(records);
+        LOGGER.info("repaired an interrupted write in {}", folder.path());
       }
+      folder.delete(NEXT);
+      folder.sync(); // The last process may have ended right after a rename.
     } else if (folder.exists(CREATED)) {
       throw UnusableLogException.damaged("the file is missing");
     } else {
-      rewrite(contents);
+      end = Sectors.End.ofHeader(Arrays.hashCode(first.toByteArray()));
+      rewrite(records);
     }
     folder.open(CREATED).close();
     folder.sync();
-    return new Opened(this, contents, tornBytes);
+    return records;
   }
 
-  /** Replaces the voter's record at the next {@link #sync}. */
-  public void setVoter(ByteString voter) throws IOException {
-    run(() -> LogRecords.writeVoter(writer(), voter));
+  private List<ByteString> recordsOf(ByteString bytes) throws UnusableLogException {
+    List<ByteString> records;
+    try {
+      records = ByteRecords.split(bytes);
+    } catch (IndexOutOfBoundsException _) {
+      throw UnusableLogException.damaged("a record is incomplete");
+    }
+    String found = records.removeFirst().toStringUtf8();
+    if (!found.equals(owner)) {
+      throw new UnusableLogException(
+          "expected the log of %s, got that of %s. Correct the names or the data directory, or move the file's folder away to start as an empty voter"
+              .formatted(owner, found));
+    }
+    return records;
   }
 
-  /** Adds an entry at the next {@link #sync}. It must follow {@link #lastIndex}. */
-  public void append(Entry entry) throws IOException {
-    run(
-        () -> {
-          entry.checkFollows(lastIndex);
-          LogRecords.writeEntry(writer(), entry);
-          lastIndex++;
-        });
+  /** Adds a record at the next {@link #sync}. */
+  public void append(ByteString record) throws IOException {
+    run(() -> writer().append(record));
   }
 
-  /** Removes the entries from this index on at the next {@link #sync}. The snapshot stays. */
-  public void truncateFrom(long index) throws IOException {
-    run(
-        () -> {
-          long first = Math.max(index, snapshotIndex + 1);
-          if (first <= lastIndex) {
-            LogRecords.writeTruncation(writer(), first);
-            lastIndex = first - 1;
-          }
-        });
-  }
-
-  /** Makes the changes since the last sync durable. A crash keeps all of them or none. */
+  /** Makes the records since the last sync durable. A crash keeps all of them or none. */
   public void sync() throws IOException {
     run(this::commit);
   }
 
   /**
-   * Syncs, and then stores a snapshot atomically and durably, unless the stored one is as new.
-   * Drops the entries that it covers, and all others if the entry at its index has another term.
+   * Replaces all records, including unsynced ones, atomically and durably, unless they are damaged.
    */
-  public void saveSnapshot(Snapshot snapshot) throws IOException {
-    sync();
-    if (snapshot.index() > snapshotIndex) {
-      run(() -> rewrite(replay(snapshot.index()).after(snapshot)));
-    }
-  }
-
-  /** Replaces everything, including unsynced changes, atomically and durably. */
-  public void replace(LogContents contents) throws IOException {
-    run(() -> rewrite(contents));
-  }
-
-  /** Syncs, and then reads the whole file. */
-  public LogContents read() throws IOException {
-    sync();
-    return call(() -> replay(0));
-  }
-
-  /** The index of the last entry, synced or not, or else that of the snapshot. */
-  public long lastIndex() {
-    return lastIndex;
-  }
-
-  /** The synced bytes of the file. */
-  public long size() {
-    return end.position();
+  public void replace(List<ByteString> records) throws IOException {
+    run(
+        () -> {
+          if (!SectorScan.of(file(), OutputStream.nullOutputStream()).end().equals(end)) {
+            throw UnusableLogException.damaged("it changed while this node was using it");
+          }
+          rewrite(records);
+        });
   }
 
   /** Discards unsynced changes, and unlocks the folder. */
@@ -200,38 +149,30 @@ public final class LogFile implements AutoCloseable {
       file().sync();
       writer().writeHeader(); // The next commit syncs it.
       end = next;
-      if (size() > compactAbove) {
-        rewrite(replay(0));
-      }
     }
   }
 
-  private LogContents replay(long covered) throws IOException {
-    var reader = new SectorReader(file());
-    if (!reader.end().equals(end)) {
-      throw UnusableLogException.damaged("it changed while this node was using it");
-    }
-    return LogRecords.replay(reader, owner, covered);
-  }
-
-  private void rewrite(LogContents contents) throws IOException {
-    var written = writeNext(contents);
+  private void rewrite(List<ByteString> records) throws IOException {
+    var written = writeNext(records);
     if (file != null) {
       file.close(); // Windows cannot replace an open file.
     }
     folder.rename(NEXT, LOG);
     folder.sync();
     file = folder.open(LOG);
-    continueAt(written, contents);
+    continueAt(written);
   }
 
-  private Sectors.End writeNext(LogContents contents) throws IOException {
+  private Sectors.End writeNext(List<ByteString> records) throws IOException {
     // The stamp is odd, and so differs from zeros as well as from the blocks of earlier files.
     var start = Sectors.End.ofHeader((end.stamp() | 1) + 2);
     folder.delete(NEXT);
     try (var next = folder.open(NEXT)) {
-      var out = new SectorWriter(next, start, limits.fileBytes());
-      LogRecords.writeAll(out, owner, contents);
+      var out = new SectorWriter(next, start, bytesMax);
+      out.append(ByteString.copyFromUtf8(owner));
+      for (ByteString record : records) {
+        out.append(record);
+      }
       var written = out.endCommit();
       out.writeHeader();
       next.sync();
@@ -246,12 +187,9 @@ public final class LogFile implements AutoCloseable {
     }
   }
 
-  private void continueAt(Sectors.End next, LogContents contents) {
+  private void continueAt(Sectors.End next) {
     end = next;
-    writer = new SectorWriter(file(), next, limits.fileBytes());
-    compactAbove = 2 * LogRecords.sizeOf(contents) + limits.slackBytes();
-    snapshotIndex = contents.snapshot().index();
-    lastIndex = contents.lastIndex();
+    writer = new SectorWriter(file(), next, bytesMax);
   }
 
   private Handle file() {
@@ -262,27 +200,12 @@ public final class LogFile implements AutoCloseable {
     return requireNonNull(writer);
   }
 
-  private interface Action {
-    void run() throws IOException;
-  }
-
-  private interface Query<T> {
-    T call() throws IOException;
-  }
-
-  private void run(Action action) throws IOException {
-    call(
-        () -> {
-          action.run();
-          return this;
-        });
-  }
-
   /** Any failure, even a lack of heap, can leave half a record. So the first one is final. */
-  private <T> T call(Query<T> query) throws IOException {
+  private void run(Work work) throws IOException {
     if (failure == null) {
       try {
-        return query.call();
+        work.run();
+        return;
       } catch (IOException e) {
         failure = e;
       } catch (RuntimeException | Error e) {

@@ -1,13 +1,14 @@
 package io.roster.node.log.internal.file;
 
+import com.google.protobuf.ByteString;
 import io.roster.node.log.internal.file.LogFolder.Handle;
+import io.roster.node.log.internal.message.ByteRecords;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Appends a stream of bytes to a file as commits. Each commit begins a new sector. */
-final class SectorWriter extends OutputStream {
+/** Appends records to a file as commits. Each commit begins a new sector. */
+final class SectorWriter {
   private final ByteBuffer buffer = ByteBuffer.allocate(Sectors.BUFFER);
   private final Handle file;
   private final long limit;
@@ -28,20 +29,15 @@ final class SectorWriter extends OutputStream {
     this.checksum = end.checksum();
   }
 
-  @Override
-  public void write(int value) throws IOException {
-    write(new byte[] {(byte) value}, 0, 1);
-  }
-
-  @Override
-  public void write(byte[] bytes, int offset, int length) throws IOException {
+  void append(ByteString record) throws IOException {
+    byte[] bytes = ByteRecords.withLength(record).toByteArray();
     int done = 0;
-    while (done < length) {
+    while (done < bytes.length) {
       if (used == Sectors.PAYLOAD) {
         endSector(false);
       }
-      int count = Math.min(length - done, Sectors.PAYLOAD - used);
-      buffer.put(start + used, bytes, offset + done, count);
+      int count = Math.min(bytes.length - done, Sectors.PAYLOAD - used);
+      buffer.put(start + used, bytes, done, count);
       used += count;
       done += count;
     }

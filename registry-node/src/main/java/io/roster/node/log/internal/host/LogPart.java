@@ -107,6 +107,8 @@ public final class LogPart {
         context.voters().contains(context.self().name())
             ? Optional.of(new LogVoter(context, this::send, this::announce))
             : Optional.empty();
+    // MicroRaft also warns of ordinary events.
+    voter.ifPresent(_ -> Loggers.turnOff("io.microraft"));
   }
 
   public ReplicatedLog log() {
@@ -115,9 +117,7 @@ public final class LogPart {
 
   /** Returns the listener for {@link Feature#NAMES}, which passes other frames to {@code next}. */
   public Transport.FrameListener start(Transport.FrameListener next) {
-    transport.onLinks(
-        Transport.LinkListener.of(
-            peer -> toVoter(0, it -> it.linkUp(peer.name())), this::linkDown));
+    transport.onLinks(Transport.LinkListener.of(this::linkUp, this::linkDown));
     viewThread.execute(() -> every(viewThread, Duration.ofMillis(100), this::tick));
     toVoter(0, it -> every(context.scheduler(), Duration.ofMillis(50), it::tick));
     return (from, frame) -> {
@@ -182,6 +182,11 @@ public final class LogPart {
       LOG.warn("{}: {}", context.self(), next);
     }
     warning = next;
+  }
+
+  private void linkUp(NodeId peer) {
+    clientInbox.offer(0, () -> client.linkUp(peer.name()));
+    toVoter(0, it -> it.linkUp(peer.name()));
   }
 
   private void linkDown(NodeId peer) {

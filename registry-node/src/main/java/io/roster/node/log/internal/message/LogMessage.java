@@ -1,7 +1,6 @@
 package io.roster.node.log.internal.message;
 
 import com.google.protobuf.ByteString;
-import io.microraft.model.message.RaftMessage;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import java.util.List;
@@ -23,7 +22,7 @@ public sealed interface LogMessage {
    * @param stored from a leader, the last index that the receiver has acknowledged; from others,
    *     their own last index
    */
-  record Raft(VoterId to, long stored, RaftMessage message) implements LogMessage {}
+  record Raft(VoterId to, long stored, RaftPacket message) implements LogMessage {}
 
   /**
    * From each voter to all nodes, regularly.
@@ -40,11 +39,13 @@ public sealed interface LogMessage {
       Optional<NodeName> leader,
       Map<NodeName, Long> lags,
       String trouble,
-      boolean givesWay)
+      boolean givesWay,
+      Optional<Progress> progress)
       implements LogMessage {
 
     public static Status unusable(List<NodeName> voters, String trouble) {
-      return new Status(Optional.empty(), voters, 0, Optional.empty(), Map.of(), trouble, true);
+      return new Status(
+          Optional.empty(), voters, 0, Optional.empty(), Map.of(), trouble, true, Optional.empty());
     }
 
     public Lineage lineage() {
@@ -53,6 +54,16 @@ public sealed interface LogMessage {
 
     public boolean leads() {
       return leader.isPresent() && leader.equals(disk.map(it -> it.id().name()));
+    }
+  }
+
+  /**
+   * A member has stored the committed entries up to this index. Nodes send it back on each new
+   * link, so that the member notices if it was restored from a backup.
+   */
+  record Progress(VoterId id, long log, long index) implements LogMessage {
+    public Progress then(Progress next) {
+      return id.equals(next.id) && log == next.log && index > next.index ? this : next;
     }
   }
 
@@ -76,8 +87,12 @@ public sealed interface LogMessage {
     public static final long FOR_JOINING = -2;
   }
 
-  /** A snapshot with only a piece of its image, which has {@code total} bytes. */
-  record Piece(Fetch fetch, int total, LogSnapshot part) implements LogMessage {}
+  /**
+   * A snapshot with only a piece of its image, which has {@code total} bytes.
+   *
+   * @param term the sender's. A leader of an earlier term may lack entries of the snapshot
+   */
+  record Piece(Fetch fetch, int total, LogSnapshot part, int term) implements LogMessage {}
 
   /** Commands, which are applied unless the proposer's last applied number is as high. */
   record Batch(NodeId proposer, long number, List<ByteString> commands) implements LogMessage {

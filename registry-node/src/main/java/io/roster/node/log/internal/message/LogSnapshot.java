@@ -9,9 +9,10 @@ import java.util.stream.IntStream;
 /**
  * A log up to one entry.
  *
- * @param image an encoded {@link LogImage}
+ * @param image see {@link LogImage}
  */
-public record LogSnapshot(Lineage lineage, long index, int term, Seats seats, ByteString image) {
+public record LogSnapshot(Lineage lineage, long index, int term, Seats seats, ByteString image)
+    implements LogRecord {
   public static final LogSnapshot NONE =
       new LogSnapshot(Lineage.NONE, 0, 0, Seats.NONE, ByteString.EMPTY);
 
@@ -22,18 +23,18 @@ public record LogSnapshot(Lineage lineage, long index, int term, Seats seats, By
   }
 
   /** The image in at least one piece. The pieces share its memory. */
-  public List<ByteString> pieces() {
+  public List<LogSnapshot> pieces() {
     return IntStream.rangeClosed(0, image.size() / PIECE_BYTES)
         .mapToObj(it -> pieceAt(it * PIECE_BYTES))
         .toList();
   }
 
-  public Piece replyTo(Fetch fetch) {
-    return new Piece(fetch, image.size(), withImage(pieceAt(fetch.offset())));
+  public Piece replyTo(Fetch fetch, int sendersTerm) {
+    return new Piece(fetch, image.size(), pieceAt(fetch.offset()), sendersTerm);
   }
 
-  private ByteString pieceAt(int offset) {
+  private LogSnapshot pieceAt(int offset) {
     int from = Math.clamp(offset, 0, image.size());
-    return image.substring(from, from + Math.min(PIECE_BYTES, image.size() - from));
+    return withImage(image.substring(from, from + Math.min(PIECE_BYTES, image.size() - from)));
   }
 }

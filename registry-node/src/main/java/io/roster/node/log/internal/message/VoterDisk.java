@@ -17,6 +17,7 @@ public record VoterDisk(
     Lineage lineage,
     int lastTerm,
     long lastIndex,
+    long snapshotIndex,
     Seats committed,
     Seats latest,
     List<Long> retired) {

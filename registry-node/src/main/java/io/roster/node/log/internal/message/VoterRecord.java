@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 
 /** What a voter stores beside its copy of the log. */
 public record VoterRecord(
-    VoterId id, List<Long> retired, Optional<Pledge> pledge, int term, Optional<VoterId> vote) {
+    VoterId id, List<Long> retired, Optional<Pledge> pledge, int term, Optional<VoterId> vote)
+    implements LogRecord {
 
   /** A new member, which has promised nothing. */
   public static VoterRecord fresh(NodeName name, RandomGenerator random) {

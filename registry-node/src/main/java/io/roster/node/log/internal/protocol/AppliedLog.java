@@ -1,16 +1,19 @@
 package io.roster.node.log.internal.protocol;
 
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
-import io.roster.net.wire.WireException;
 import io.roster.node.log.internal.LogState;
+import io.roster.node.log.internal.message.ByteRecords;
 import io.roster.node.log.internal.message.LogImage;
 import io.roster.node.log.internal.message.LogMessage.Batch;
 import io.roster.node.log.internal.message.LogMessage.Receipt;
 import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.LogStep;
-import io.roster.node.log.wire.StoredLogCodec;
+import io.roster.node.log.wire.LogCodec;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -33,30 +36,18 @@ public final class AppliedLog {
   public AppliedLog(LogState state, LogSnapshot snapshot) {
     this.state = state;
     if (!snapshot.lineage().isEmpty()) {
-      LogImage image = imageOf(snapshot);
+      List<ByteString> chunks = ByteRecords.split(snapshot.image());
+      LogImage image = LogCodec.IMAGES.read(chunks.removeFirst());
       nanos = image.nanos();
       position = image.position();
       image.receipts().forEach(it -> receipts.put(it.proposer(), it));
-      state.restore(image.chunks());
-    }
-  }
-
-  static LogImage imageOf(LogSnapshot snapshot) {
-    try {
-      return StoredLogCodec.image(snapshot.image());
-    } catch (WireException e) {
-      throw new IllegalStateException(e);
+      state.restore(chunks);
     }
   }
 
   /** Applies an encoded {@link LogStep}. */
   public void apply(ByteString entry, Consumer<ByteString> changes, Consumer<Receipt> replies) {
-    LogStep step;
-    try {
-      step = StoredLogCodec.step(entry);
-    } catch (WireException e) {
-      throw new IllegalStateException(e);
-    }
+    LogStep step = LogCodec.STEPS.read(entry);
     Consumer<ByteString> counted = changes.andThen(_ -> position++);
     nanos += step.elapsedNanos();
     state.advance(nanos, counted);
@@ -85,8 +76,14 @@ public final class AppliedLog {
     return position;
   }
 
-  public ByteString image() {
-    return StoredLogCodec.encode(
-        new LogImage(nanos, position, List.copyOf(receipts.values()), state.snapshot()));
+  /** The present image in parts, each encoded when it is read. */
+  public Iterator<ByteString> image() {
+    var head = LogCodec.IMAGES.write(new LogImage(nanos, position, List.copyOf(receipts.values())));
+    return Iterators.transform(
+        Iterators.concat(List.of(head).iterator(), state.frozen()), ByteRecords::withLength);
+  }
+
+  public ByteString wholeImage() {
+    return ByteString.copyFrom(Lists.newArrayList(image()));
   }
 }

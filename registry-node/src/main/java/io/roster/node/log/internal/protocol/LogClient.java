@@ -8,6 +8,7 @@ import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.LogView;
 import io.roster.node.log.internal.ReplicatedLog;
+import io.roster.node.log.internal.message.ByteRecords;
 import io.roster.node.log.internal.message.Lineage;
 import io.roster.node.log.internal.message.LogImage;
 import io.roster.node.log.internal.message.LogMessage;
@@ -16,11 +17,15 @@ import io.roster.node.log.internal.message.LogMessage.Changes;
 import io.roster.node.log.internal.message.LogMessage.Fetch;
 import io.roster.node.log.internal.message.LogMessage.Follow;
 import io.roster.node.log.internal.message.LogMessage.Piece;
+import io.roster.node.log.internal.message.LogMessage.Progress;
 import io.roster.node.log.internal.message.LogMessage.Receipt;
 import io.roster.node.log.internal.message.LogMessage.Status;
 import io.roster.node.log.internal.message.LogSnapshot;
+import io.roster.node.log.wire.LogCodec;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +46,7 @@ public final class LogClient implements ReplicatedLog {
   private final LogView view;
   private final PresentVoters present;
   private final Proposals proposals;
+  private final Map<NodeName, Progress> witnessed = new HashMap<>();
   private volatile LogStatus status;
   private @Nullable Source source;
   private @Nullable SnapshotDownload download;
@@ -107,6 +113,7 @@ public final class LogClient implements ReplicatedLog {
       case Changes changes when changes.log() == lineage.log() -> apply(changes);
       case Status voter -> {
         present.heard(from.name(), voter);
+        voter.progress().ifPresent(it -> witnessed.merge(from.name(), it, Progress::then));
         chooseSource();
       }
       case Behind() when download == null && source != null && source.name.equals(from.name()) ->
@@ -115,6 +122,10 @@ public final class LogClient implements ReplicatedLog {
           Optional.ofNullable(download).flatMap(it -> it.add(from, piece)).ifPresent(this::restore);
       default -> {}
     }
+  }
+
+  public void linkUp(NodeName peer) {
+    Optional.ofNullable(witnessed.get(peer)).ifPresent(it -> sender.send(peer, it));
   }
 
   public void linkDown(NodeName peer) {
@@ -167,11 +178,12 @@ public final class LogClient implements ReplicatedLog {
   }
 
   private void restore(LogSnapshot snapshot) {
-    LogImage image = AppliedLog.imageOf(snapshot);
+    List<ByteString> chunks = ByteRecords.split(snapshot.image());
+    LogImage image = LogCodec.IMAGES.read(chunks.removeFirst());
     boolean isNewLog = !snapshot.lineage().equals(lineage);
     download = null;
     if (isNewLog || image.position() > position) {
-      view.restore(image.chunks(), isNewLog);
+      view.restore(chunks, isNewLog);
       lineage = snapshot.lineage();
       position = image.position();
       receipt = null;

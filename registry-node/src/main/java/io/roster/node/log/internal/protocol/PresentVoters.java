@@ -85,7 +85,7 @@ public final class PresentVoters {
                 .thenComparing(it -> !it.givesWay()));
   }
 
-  LogStatus summary(List<NodeName> named, Optional<Status> source) {
+  public LogStatus summary(List<NodeName> named, Optional<Status> source) {
     var lags = source.map(Status::lags).orElse(Map.of());
     var seats = new ArrayList<LogStatus.Seat>();
     for (NodeName name : named) {

@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class Proposals {
   private static final int BYTES_MAX = 16 << 20;
   private static final int BATCH_BYTES = 256 * 1024;
-  private static final int BATCH_COMMANDS = 1000;
+
+  /** Their replies and a window of changes fit in 8 MiB, the lowest {@code message-max}. */
+  private static final int BATCH_COMMANDS = 800;
 
   private final NodeId self;
   private final Queue<Request> waiting = new ArrayDeque<>();

@@ -1,6 +1,7 @@
 package io.roster.node.log.internal.voter;
 
 import io.roster.core.time.Ticker;
+import io.roster.node.log.internal.file.LogFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -17,17 +18,12 @@ final class DiskWatch {
   private String trouble = "";
   private long troubleNanos;
 
-  @FunctionalInterface
-  interface Work {
-    void run() throws IOException;
-  }
-
   DiskWatch(Ticker clock) {
     this.clock = clock;
   }
 
   /** Returns the duration in nanoseconds. */
-  long run(Work work) {
+  long run(LogFile.Work work) {
     long start = clock.nowNanos();
     busySinceNanos = start;
     try {

@@ -23,6 +23,7 @@ import io.roster.node.log.internal.protocol.FoundingPlan;
 import io.roster.node.log.internal.protocol.PresentVoters;
 import io.roster.node.log.internal.protocol.SnapshotDownload;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ import org.slf4j.Logger;
 
 /**
  * Gets a voter its copy of the log, by founding or joining: rules 1 to 5 of {@code founding.pml}.
+ * It also fetches the snapshot for a member that is far behind.
  */
 final class LogFounder {
   private static final Logger LOG = Loggers.of(LogFounder.class);
@@ -69,7 +71,7 @@ final class LogFounder {
     return attempt == null && store.voter().pledge().isEmpty();
   }
 
-  void review() {
+  void review(long neededSnapshot) {
     long now = clock.nowNanos();
     if (attempt != null) {
       if (now - sinceNanos > ATTEMPT_NANOS) {
@@ -78,8 +80,14 @@ final class LogFounder {
       return;
     }
     var sources =
-        present.disks().stream()
-            .filter(it -> mayJoin(it.lineage(), it.committed()))
+        present.all().stream()
+            .sorted(Comparator.comparing(it -> !it.leads()))
+            .flatMap(it -> it.disk().stream())
+            .filter(
+                it ->
+                    mayJoin(it.lineage(), it.committed())
+                        || (it.snapshotIndex() >= neededSnapshot
+                            && isMember(it.lineage(), it.committed())))
             .map(it -> it.id().name())
             .toList();
     if (download == null || !sources.contains(download.source())) {
@@ -130,12 +138,14 @@ final class LogFounder {
         reset();
       }
       case Fetch fetch when isPledgedTo(fetch.purpose()) ->
-          sender.send(from.name(), complete().replyTo(fetch));
+          sender.send(from.name(), complete().replyTo(fetch, store.voter().term()));
       case Fetch fetch when fetch.purpose() < 0 && !store.snapshot().lineage().isEmpty() ->
-          sender.send(from.name(), store.snapshot().replyTo(fetch));
+          sender.send(from.name(), store.snapshot().replyTo(fetch, store.voter().term()));
       case Piece piece -> {
         sinceNanos = clock.nowNanos();
-        Optional.ofNullable(download).flatMap(it -> it.add(from, piece)).ifPresent(this::use);
+        Optional.ofNullable(download)
+            .flatMap(it -> it.add(from, piece))
+            .ifPresent(it -> use(it, piece.term()));
       }
       default -> {}
     }
@@ -160,7 +170,7 @@ final class LogFounder {
       sinceNanos = clock.nowNanos();
       VoterId newest = open.plan.newest().id();
       if (open.missing.isEmpty() && newest.equals(open.plan.chair())) {
-        use(complete());
+        use(complete(), 0);
       } else if (open.missing.isEmpty()) {
         download = new SnapshotDownload(newest.name(), open.id, sender);
       }
@@ -180,26 +190,34 @@ final class LogFounder {
       }
       complete =
           new LogSnapshot(
-              disk.lineage(), disk.lastIndex(), disk.lastTerm(), disk.latest(), applied.image());
+              disk.lineage(),
+              disk.lastIndex(),
+              disk.lastTerm(),
+              disk.latest(),
+              applied.wholeImage());
     }
     return complete;
   }
 
-  private void use(LogSnapshot snapshot) {
+  private void use(LogSnapshot snapshot, int term) {
     if (attempt != null) {
       LogState state = context.states().get();
       var applied = new AppliedLog(state, snapshot);
       state.founded(!snapshot.lineage().isEmpty());
-      adopt(attempt.plan.snapshot(attempt.id, applied.image()));
+      LogSnapshot first = attempt.plan.snapshot(attempt.id, applied.wholeImage());
+      adopt(first, first.term());
     } else if (mayJoin(snapshot.lineage(), snapshot.seats())) {
-      adopt(snapshot);
+      adopt(snapshot, term);
+    } else if (isMember(snapshot.lineage(), snapshot.seats())
+        && snapshot.index() > store.snapshot().index()) {
+      store.adopt(snapshot, term);
     }
     reset();
   }
 
-  private void adopt(LogSnapshot snapshot) {
+  private void adopt(LogSnapshot snapshot, int term) {
     boolean isFoundedAgain = !isFree() && snapshot.lineage().ids().size() > 1;
-    store.adopt(snapshot);
+    store.adopt(snapshot, term);
     complete = null;
     if (isFoundedAgain) {
       LOG.warn(
@@ -212,6 +230,10 @@ final class LogFounder {
 
   private boolean mayJoin(Lineage log, Seats seats) {
     return (isFree() || isPledgedTo(log.log())) && store.disk().mayJoin(log, seats);
+  }
+
+  private boolean isMember(Lineage log, Seats seats) {
+    return isFree() && store.disk().isSeatedIn(log) && seats.has(store.voter().id());
   }
 
   private boolean isPledgedTo(long id) {

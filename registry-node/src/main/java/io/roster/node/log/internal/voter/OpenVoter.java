@@ -54,19 +54,20 @@ final class OpenVoter {
     SeatRules rules = rules();
     if (founder.isFree() && rules.mustForget(context.voters().size())) {
       renewId("its log in memory is not that of the other voters");
-      store.adopt(LogSnapshot.NONE);
+      store.adopt(LogSnapshot.NONE, 0);
     } else if (founder.isFree() && rules.needsNewId()) {
       renewId("the log has continued without it");
     } else {
+
       raft.ifPresent(it -> it.review(rules, givesWay, holdsTime));
-      founder.review();
+      founder.review(raft.map(RaftHost::neededSnapshot).orElse(Long.MAX_VALUE));
     }
   }
 
   /** Starts, stops or continues Raft after an input. */
   void proceed() {
     if (raft.filter(it -> it.isCurrent() && it.hasLostSeat()).isPresent()) {
-      renewId("its copy is older than the leader expects");
+      renewId("its copy is older than the other nodes remember");
     }
     VoterDisk disk = store.disk();
     boolean mayRun =
@@ -104,7 +105,7 @@ final class OpenVoter {
         it ->
             it.id().equals(now.id())
                 && it.lineage().equals(now.lineage())
-                && it.committed().equals(now.committed());
+                && it.snapshotIndex() == now.snapshotIndex();
     return !last.leader().equals(leader())
         || last.term() != store.voter().term()
         || last.disk().filter(isSame).isEmpty();
@@ -125,7 +126,8 @@ final class OpenVoter {
         leader(),
         raft.map(RaftHost::lags).orElse(Map.of()),
         trouble,
-        givesWay);
+        givesWay,
+        raft.map(RaftHost::progress));
   }
 
   void close() {

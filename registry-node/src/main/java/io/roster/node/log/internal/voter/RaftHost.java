@@ -1,11 +1,12 @@
 package io.roster.node.log.internal.voter;
 
+import static io.microraft.RaftConfig.DEFAULT_MAX_PENDING_LOG_ENTRY_COUNT;
+
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.statemachine.InternalCommitAware;
 import io.microraft.model.message.AppendEntriesRequest;
-import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.statemachine.StateMachine;
@@ -15,11 +16,13 @@ import io.roster.core.identity.NodeName;
 import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Batch;
 import io.roster.node.log.internal.message.LogMessage.Follow;
+import io.roster.node.log.internal.message.LogMessage.Progress;
 import io.roster.node.log.internal.message.LogMessage.Raft;
 import io.roster.node.log.internal.message.LogStep;
+import io.roster.node.log.internal.message.RaftPacket;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.protocol.SeatRules;
-import io.roster.node.log.wire.StoredLogCodec;
+import io.roster.node.log.wire.LogCodec;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
@@ -38,17 +41,19 @@ final class RaftHost {
   private final LogMessage.Sender sender;
   private final VoterId id;
   private final long log;
+  private final int adoptions;
   private final RaftTiming timing;
   private final RaftNodeImpl node;
   private final RaftRepairs repairs;
-  private VoterReplica replica;
+  private final VoterReplica replica;
   private @Nullable RaftLeader lastTerm;
   private @Nullable Throwable failure;
-  private boolean isStarted;
+
   private boolean isStopped;
   private boolean hasLostSeat;
   private boolean givesWay;
   private long ledNanos;
+  private long compactedIndex;
 
   /** The library's timers run through {@code turn}. */
   RaftHost(VoterContext context, VoterStore store, LogMessage.Sender sender, Executor turn) {
@@ -58,14 +63,18 @@ final class RaftHost {
     id = store.voter().id();
     log = store.snapshot().lineage().log();
     ledNanos = context.scheduler().nowNanos();
-    replica = new VoterReplica(context, store, sender);
+    adoptions = store.adoptions();
     timing = new RaftTiming(context.scheduler(), task -> turn.execute(() -> run(task)));
+    replica = new VoterReplica(context, store, sender, timing::submit);
     var storage = new RaftStorage(store, this::guard);
     var callbacks = new Callbacks();
     var config =
         RaftTiming.config()
             .setCommitCountToTakeSnapshot(context.snapshotEntries())
-            .setTransferSnapshotsFromFollowersEnabled(false);
+            // The library's ring must also hold the entries of a snapshot that a crash has
+            // interrupted.
+            .setMaxPendingLogEntryCount(
+                DEFAULT_MAX_PENDING_LOG_ENTRY_COUNT + store.entries().size());
     node =
         (RaftNodeImpl)
             RaftNode.newBuilder()
@@ -81,21 +90,30 @@ final class RaftHost {
                 .build();
     repairs = new RaftRepairs(node);
     run(() -> node.start().join());
-    isStarted = true;
   }
 
   void stop() {
     isStopped = true;
   }
 
-  /** Whether the store still has the member and the log of this run. */
+  /** Whether the store still has the member and the copy of this run. */
   boolean isCurrent() {
-    return id.equals(store.voter().id()) && log == store.snapshot().lineage().log();
+    return id.equals(store.voter().id()) && adoptions == store.adoptions();
+  }
+
+  /** The least index of the snapshot that this member must fetch, or {@link Long#MAX_VALUE}. */
+  long neededSnapshot() {
+    return compactedIndex > node.state().commitIndex() ? compactedIndex : Long.MAX_VALUE;
   }
 
   /** Whether this member was removed, or lacks entries that it has acknowledged. */
   boolean hasLostSeat() {
     return hasLostSeat || !store.latestSeats().has(id) || !store.snapshot().seats().has(id);
+  }
+
+  /** Followers can commit a leader's last entry before its own sync. */
+  Progress progress() {
+    return new Progress(id, log, node.state().commitIndex() - 1);
   }
 
   Optional<NodeName> leader() {
@@ -114,6 +132,8 @@ final class RaftHost {
     switch (message) {
       case Raft raft when raft.to().equals(id) && raft.message().getGroupId().equals(log) ->
           deliver(raft);
+      case Progress past when past.id().equals(id) && past.log() == log ->
+          hasLostSeat |= past.index() > store.lastIndex();
       case Follow follow ->
           replica.feed.follow(from.name(), follow, context.scheduler().nowNanos());
       case Batch batch when leading().isPresent() -> leading().orElseThrow().add(batch);
@@ -126,7 +146,10 @@ final class RaftHost {
   private void deliver(Raft raft) {
     RaftMessage message = raft.message();
     boolean isFromLeader =
-        message instanceof AppendEntriesRequest || message instanceof InstallSnapshotRequest;
+        message instanceof AppendEntriesRequest || message instanceof RaftPacket.Compacted;
+    if (message instanceof RaftPacket.Compacted notice) {
+      compactedIndex = notice.index();
+    }
     hasLostSeat |=
         isFromLeader
             && message.getTerm() >= node.state().term()
@@ -149,6 +172,8 @@ final class RaftHost {
   void review(SeatRules rules, boolean shouldGiveWay, boolean holdsTime) {
     long now = context.scheduler().nowNanos();
     givesWay = shouldGiveWay;
+    timing.expectSlowDisks(
+        rules.present().summary(context.voters(), Optional.empty()).isStoppedByTrouble());
     replica.feed.forgetSilent(now);
     if (leader().isPresent()) {
       ledNanos = now;
@@ -197,12 +222,9 @@ final class RaftHost {
       guard(() -> replica.apply(node.state().log(), index));
     }
 
+    /** Reached only at the start, when the replica has already loaded it. */
     @Override
-    public void installSnapshot(long index, List<Object> chunks) {
-      if (isStarted) {
-        guard(() -> replica = new VoterReplica(context, store, sender));
-      }
-    }
+    public void installSnapshot(long index, List<Object> chunks) {}
 
     /** Reached only in the last call of a run, because the replica takes each snapshot first. */
     @Override
@@ -212,16 +234,15 @@ final class RaftHost {
     public Object getNewTermOperation() {
       repairs.elected();
       lastTerm = new RaftLeader(node, context.scheduler());
-      return StoredLogCodec.encode(new LogStep(0, List.of()));
+      return LogCodec.STEPS.write(new LogStep(0, List.of()));
     }
 
     @Override
     public void send(RaftEndpoint member, RaftMessage message) {
       var to = (VoterId) member;
-      if (repairs.maySend(to, message)) {
-        long stored = leading().map(it -> it.acknowledged(to)).orElse(store.lastIndex());
-        guard(() -> sender.send(to.name(), new Raft(to, stored, message)));
-      }
+      repairs.sending(to, message);
+      long stored = leading().map(it -> it.acknowledged(to)).orElse(store.lastIndex());
+      guard(() -> sender.send(to.name(), new Raft(to, stored, RaftPacket.of(message))));
     }
 
     @Override

@@ -7,12 +7,12 @@ import io.microraft.model.log.BaseLogEntry;
 import io.roster.core.identity.NodeName;
 import io.roster.core.time.Ticker;
 import io.roster.node.log.internal.message.LogMessage.Batch;
+import io.roster.node.log.internal.message.RaftPacket;
 import io.roster.node.log.internal.message.Seats;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.protocol.NextEntry;
 import io.roster.node.log.internal.protocol.SeatRules;
-import io.roster.node.log.wire.RaftCodec;
-import io.roster.node.log.wire.StoredLogCodec;
+import io.roster.node.log.wire.LogCodec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,23 +80,17 @@ final class RaftLeader {
         && change.get().index() == node.getCommittedMembers().getLogIndex()) {
       var _ = node.replicate(change.get().at(last.getIndex() + 1));
     } else if (next.isReady()) {
-      var _ = node.replicate(StoredLogCodec.encode(next.take(clock.nowNanos())));
+      var _ = node.replicate(LogCodec.STEPS.write(next.take(clock.nowNanos())));
     }
   }
 
   /** The library's own transfer blocks all writes if its target loses its seat. */
   private void handOver(VoterId successor, BaseLogEntry last) {
     successors = List.of();
-    node.send(
-        successor,
-        RaftCodec.MODELS
-            .createTriggerLeaderElectionRequestBuilder()
-            .setGroupId(node.getGroupId())
-            .setSender(node.getLocalEndpoint())
-            .setTerm(node.state().term())
-            .setLastLogTerm(last.getTerm())
-            .setLastLogIndex(last.getIndex())
-            .build());
+    var head =
+        new RaftPacket.Head(
+            (Long) node.getGroupId(), (VoterId) node.getLocalEndpoint(), last.getTerm());
+    node.send(successor, new RaftPacket.TakeOver(head, last.getIndex(), last.getTerm()));
   }
 
   long acknowledged(RaftEndpoint member) {

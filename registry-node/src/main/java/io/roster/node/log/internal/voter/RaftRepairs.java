@@ -1,21 +1,18 @@
 package io.roster.node.log.internal.voter;
 
-import static io.roster.node.log.wire.RaftCodec.MODELS;
-
 import io.microraft.RaftEndpoint;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.FollowerState;
 import io.microraft.impl.state.RaftState;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
-import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.roster.node.log.internal.message.LogMessage.Raft;
+import io.roster.node.log.internal.message.RaftPacket;
 import io.roster.node.log.internal.message.VoterId;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -42,15 +39,13 @@ final class RaftRepairs {
     held.clear();
   }
 
-  boolean maySend(VoterId to, RaftMessage message) {
+  void sending(VoterId to, RaftMessage message) {
     if (message instanceof PreVoteRequest) {
       hasYielded = false;
     } else if (message instanceof PreVoteResponse reply && reply.isGranted()) {
       // Two voters that ask at the same time would split the vote. The first name goes ahead.
       hasYielded |= to.name().compareTo(((VoterId) reply.getSender()).name()) < 0;
     }
-    // A chunk from a former leader makes a receiver without a leader throw.
-    return !(message instanceof InstallSnapshotRequest chunk) || chunk.isSenderLeader();
   }
 
   void deliver(Raft raft) {
@@ -60,9 +55,9 @@ final class RaftRepairs {
       case AppendEntriesFailureResponse refusal when isToLeader ->
           skipProbes(refusal, raft.stored());
       case PreVoteResponse refusal when refusal.getTerm() > state.term() + 1 -> adoptTerm(refusal);
-      case PreVoteResponse _ when hasYielded -> {}
-      case InstallSnapshotRequest offer when offer.getSnapshotIndex() < state.commitIndex() ->
-          reportProgress(offer);
+      // The library would count a late reply for the present term toward the next.
+      case PreVoteResponse reply when hasYielded || reply.getTerm() <= state.term() -> {}
+      case RaftPacket.Compacted notice -> node.handle(notice.heartbeat());
       default -> node.handle(raft.message());
     }
   }
@@ -99,18 +94,5 @@ final class RaftRepairs {
   /** The library would ask for its own next term forever. */
   private void adoptTerm(PreVoteResponse refusal) {
     node.toFollower(refusal.getTerm());
-  }
-
-  /** The library ignores an old snapshot, so its leader would offer it forever. */
-  private void reportProgress(InstallSnapshotRequest offer) {
-    node.handle(
-        MODELS
-            .createAppendEntriesRequestBuilder()
-            .setGroupId(offer.getGroupId())
-            .setSender(offer.getSender())
-            .setTerm(offer.getTerm())
-            .setLogEntries(List.of())
-            .setFlowControlSequenceNumber(offer.getFlowControlSequenceNumber())
-            .build());
   }
 }

@@ -1,31 +1,33 @@
 package io.roster.node.log.internal.voter;
 
-import static io.roster.node.log.wire.RaftCodec.MODELS;
-
-import com.google.protobuf.ByteString;
+import io.microraft.model.RaftModelFactory;
+import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
+import io.microraft.model.log.SnapshotEntry;
 import io.microraft.model.persistence.RaftEndpointPersistentState;
 import io.microraft.model.persistence.RaftTermPersistentState;
 import io.microraft.persistence.RaftStore;
 import io.microraft.persistence.RestoredRaftState;
 import io.roster.node.log.internal.message.LogSnapshot;
+import io.roster.node.log.internal.message.RaftEntry;
 import io.roster.node.log.internal.message.Seats;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.message.VoterRecord;
-import io.roster.node.log.wire.RaftCodec;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
 
-/** A {@link VoterStore} as MicroRaft needs it. The library always starts from a snapshot. */
+/**
+ * A {@link VoterStore} as MicroRaft needs it. The library always starts from a snapshot, but knows
+ * only its index, term and seats.
+ */
 final class RaftStorage implements RaftStore {
+  private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
+
   private final VoterStore store;
   private final Executor guard;
-  private final Map<Integer, ByteString> received = new TreeMap<>();
 
   /** The guard runs each write at once, and notices its failure. */
   RaftStorage(VoterStore store, Executor guard) {
@@ -50,8 +52,18 @@ final class RaftStorage implements RaftStore {
             .setTerm(voter.term())
             .setVotedFor(voter.vote().orElse(null))
             .build(),
-        RaftCodec.toEntry(store.snapshot()),
-        store.entries());
+        entryOf(store.snapshot()),
+        List.copyOf(store.entries()));
+  }
+
+  static SnapshotEntry entryOf(LogSnapshot snapshot) {
+    return MODELS
+        .createSnapshotEntryBuilder()
+        .setIndex(snapshot.index())
+        .setTerm(snapshot.term())
+        .setGroupMembersView(snapshot.seats())
+        .setSnapshotChunks(List.of())
+        .build();
   }
 
   @Override
@@ -62,42 +74,25 @@ final class RaftStorage implements RaftStore {
 
   @Override
   public void persistLogEntries(List<LogEntry> entries) {
-    guard.execute(() -> entries.forEach(store::append));
+    guard.execute(() -> entries.forEach(it -> store.append(RaftEntry.of(it))));
   }
 
+  /** The library next appends an entry at this index, which replaces them. */
   @Override
-  public void truncateLogEntriesFrom(long index) {
-    guard.execute(() -> store.truncateFrom(index));
-  }
+  public void truncateLogEntriesFrom(long index) {}
 
   @Override
   public void flush() {
     guard.execute(store::sync);
   }
 
-  /** Gets only the chunks of a leader. The file drops conflicting entries in the same write. */
-  @Override
-  public void persistSnapshotChunk(SnapshotChunk chunk) {
-    received.put(chunk.getSnapshotChunkIndex(), (ByteString) chunk.getOperation());
-    if (received.size() == chunk.getSnapshotChunkCount()) {
-      var snapshot =
-          new LogSnapshot(
-              store.snapshot().lineage(),
-              chunk.getIndex(),
-              chunk.getTerm(),
-              (Seats) chunk.getGroupMembersView(),
-              ByteString.copyFrom(received.values()));
-      received.clear();
-      guard.execute(() -> store.save(snapshot));
-    }
-  }
+  // The stored snapshot covers the rest.
 
   @Override
-  public void deleteSnapshotChunks(long index, int count) {
-    received.clear();
-  }
+  public void persistSnapshotChunk(SnapshotChunk chunk) {}
 
-  // The stored snapshot covers these three.
+  @Override
+  public void deleteSnapshotChunks(long index, int count) {}
 
   @Override
   public void truncateLogEntriesUntil(long index) {}

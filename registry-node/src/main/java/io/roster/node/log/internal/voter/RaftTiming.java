@@ -19,13 +19,18 @@ final class RaftTiming implements RaftNodeExecutor, InstantSource {
   private static final int SCALE = 10;
   private static final int TIMEOUT_SECONDS = 5;
 
+  /** Longer timeouts let disks commit whose syncs take up to a second. */
+  private static final int STRETCH = 3;
+
   private final Scheduler scheduler;
   private final Ticker clock;
   private final Executor turn;
 
   /** Starts well after zero, which the library takes as the time of its last heartbeat. */
-  private long offsetSeconds = 3600;
+  private Instant now = Instant.ofEpochSecond(3600);
 
+  private long readNanos;
+  private int stretch = 1;
   private int candidacies;
 
   /** Deferred tasks run through {@code turn}. */
@@ -58,7 +63,11 @@ final class RaftTiming implements RaftNodeExecutor, InstantSource {
 
   /** Ends a follower's wait for its leader. */
   void skipTimeout() {
-    offsetSeconds += TIMEOUT_SECONDS;
+    now = now.plusSeconds(TIMEOUT_SECONDS);
+  }
+
+  void expectSlowDisks(boolean areSlow) {
+    stretch = areSlow ? STRETCH : 1;
   }
 
   void leaderKnown() {
@@ -67,7 +76,10 @@ final class RaftTiming implements RaftNodeExecutor, InstantSource {
 
   @Override
   public Instant instant() {
-    return Instant.ofEpochSecond(offsetSeconds, clock.nowNanos() * SCALE);
+    long nanos = clock.nowNanos();
+    now = now.plusNanos((nanos - readNanos) * SCALE / stretch);
+    readNanos = nanos;
+    return now;
   }
 
   /** Only the host's own calls lead here, and they are on the right thread. */
@@ -84,8 +96,9 @@ final class RaftTiming implements RaftNodeExecutor, InstantSource {
   @Override
   public void schedule(Runnable task, long delay, TimeUnit unit) {
     // A vote takes two syncs. With a fixed timeout, slow disks would never elect anybody.
-    int doublings = task instanceof LeaderElectionTimeoutTask ? Math.min(candidacies++, 3) : 0;
+    int factor =
+        task instanceof LeaderElectionTimeoutTask ? stretch << Math.min(candidacies++, 3) : 1;
     scheduler.after(
-        Duration.ofNanos((unit.toNanos(delay) / SCALE) << doublings), () -> turn.execute(task));
+        Duration.ofNanos(unit.toNanos(delay) / SCALE * factor), () -> turn.execute(task));
   }
 }

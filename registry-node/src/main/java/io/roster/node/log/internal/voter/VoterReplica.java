@@ -8,27 +8,40 @@ import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.Seats;
 import io.roster.node.log.internal.protocol.AppliedLog;
 import io.roster.node.log.internal.protocol.LogFeed;
-import io.roster.node.log.wire.RaftCodec;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.concurrent.Executor;
 
 /**
  * Applies committed entries, feeds their changes to the nodes, and takes snapshots. The library's
  * own snapshots count only entries, and one on request can corrupt its log in memory.
  */
 final class VoterReplica {
-  /** Entries and changes of this size cause a snapshot, once they also exceed the last one. */
+  /** Entries and changes of this size cause a snapshot, once they also exceed half the last one. */
   private static final int SNAPSHOT_BYTES = 4 << 20;
+
+  /** Other tasks run between such slices of a snapshot's encoding. */
+  private static final long SLICE_NANOS = 5_000_000L;
 
   final AppliedLog applied;
   final LogFeed feed;
   private final VoterStore store;
-  private final int snapshotEntries;
+  private final VoterContext context;
+  private final Executor later;
+
+  /** Its image grows until nothing is unread. Then it is stored. */
+  private LogSnapshot latest;
+
+  private Iterator<ByteString> unread = Collections.emptyIterator();
   private long entryBytes;
 
   /** Starts from the stored snapshot. */
-  VoterReplica(VoterContext context, VoterStore store, LogMessage.Sender sender) {
+  VoterReplica(VoterContext context, VoterStore store, LogMessage.Sender sender, Executor later) {
     this.store = store;
-    snapshotEntries = context.snapshotEntries();
+    this.context = context;
+    this.later = later;
+    latest = store.snapshot();
     applied = new AppliedLog(context.states().get(), store.snapshot());
     feed = new LogFeed(store.snapshot().lineage().log(), applied.position(), sender);
   }
@@ -44,21 +57,41 @@ final class VoterReplica {
     applied.apply(step, feed::add, receipts::add);
     feed.publish(receipts);
     entryBytes += LogMessage.weight(step);
-    long bytesMax = Math.max(SNAPSHOT_BYTES, store.snapshot().image().size());
+    long bytesMax = Math.max(SNAPSHOT_BYTES, store.snapshot().image().size() / 2);
     // At such a multiple, the library would take a snapshot unless it finds one.
-    if (index % snapshotEntries == 0 || entryBytes + feed.bytesSinceSnapshot() > bytesMax) {
-      snapshot(log, index, store.snapshot().seats());
+    if (index % context.snapshotEntries() == 0
+        || entryBytes + feed.bytesSinceSnapshot() > bytesMax) {
+      snapshot(log, index, latest.seats());
     }
   }
 
   private void snapshot(RaftLog log, long index, Seats seats) {
-    LogSnapshot previous = store.snapshot();
+    encode(Long.MAX_VALUE); // Entries must not outrun the snapshots.
+    LogSnapshot previous = latest;
     int term = log.getLogEntry(index).getTerm();
-    store.save(new LogSnapshot(previous.lineage(), index, term, seats, applied.image()));
+    latest = new LogSnapshot(previous.lineage(), index, term, seats, ByteString.EMPTY);
+    unread = applied.image();
     // A follower that lags a little then needs no snapshot.
-    int kept = RaftLog.getMaxLogEntryCountToKeepAfterSnapshot(snapshotEntries);
-    log.setSnapshot(RaftCodec.toEntry(store.snapshot()), Math.max(previous.index(), index - kept));
+    int kept = RaftLog.getMaxLogEntryCountToKeepAfterSnapshot(context.snapshotEntries());
+    log.setSnapshot(RaftStorage.entryOf(latest), Math.max(previous.index(), index - kept));
     feed.snapshotTaken();
     entryBytes = 0;
+    encode(SLICE_NANOS);
+  }
+
+  private void encode(long nanos) {
+    if (!unread.hasNext()) {
+      return;
+    }
+    long start = context.scheduler().nowNanos();
+    do {
+      latest = latest.withImage(latest.image().concat(unread.next()));
+    } while (unread.hasNext() && context.scheduler().nowNanos() - start < nanos);
+    if (unread.hasNext()) {
+      later.execute(() -> encode(SLICE_NANOS));
+    } else {
+      unread = Collections.emptyIterator(); // Frees the state's copy.
+      store.save(latest);
+    }
   }
 }

@@ -1,37 +1,42 @@
 package io.roster.node.log.internal.voter;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import io.microraft.model.log.LogEntry;
-import io.roster.core.internal.log.Loggers;
-import io.roster.net.wire.WireException;
-import io.roster.node.log.internal.file.LogContents;
 import io.roster.node.log.internal.file.LogFile;
-import io.roster.node.log.internal.file.LogFolder;
+import io.roster.node.log.internal.message.LogRecord;
 import io.roster.node.log.internal.message.LogSnapshot;
+import io.roster.node.log.internal.message.RaftEntry;
 import io.roster.node.log.internal.message.Seats;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterRecord;
-import io.roster.node.log.wire.StoredLogCodec;
+import io.roster.node.log.wire.LogCodec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * A voter's record and copy of the log: in memory, and in a file if it has a folder. After an
  * {@code UncheckedIOException}, close it and open another.
  */
 final class VoterStore {
-  private static final Logger LOG = Loggers.of(VoterStore.class);
+  /** Replaced records of this size cause a new file, so that elections cannot fill the disk. */
+  static final int OBSOLETE_BYTES_MAX = 4 << 20;
+
+  /** Each sync begins a new sector. */
+  private static final int PADDING_BYTES = 512;
 
   private final DiskWatch watch;
-  private final List<LogEntry> entries = new ArrayList<>();
-  private @Nullable LogFile file;
+  private final List<RaftEntry> entries = new ArrayList<>();
+  private final @Nullable LogFile file;
   private VoterRecord voter;
   private LogSnapshot snapshot = LogSnapshot.NONE;
+  private long obsoleteBytes;
+  private int adoptions;
 
   /** The changes of seats among the entries. */
   private final List<Seats> changes = new ArrayList<>();
@@ -44,29 +49,20 @@ final class VoterStore {
   VoterStore(VoterContext context, DiskWatch watch) {
     this.watch = watch;
     voter = VoterRecord.fresh(context.self().name(), context.random());
-    context.folder().ifPresent(folder -> watch.run(() -> open(folder, context.cluster())));
-  }
-
-  private void open(LogFolder folder, String cluster) throws IOException {
-    var opened =
-        LogFile.open(folder, cluster, voter.id().name().value(), StoredLogCodec.encode(voter));
-    file = opened.file();
-    if (opened.tornBytes() > 0) {
-      LOG.info("dropped an incomplete write of {} bytes in {}", opened.tornBytes(), folder.path());
-    }
+    String node = context.self().name().value();
+    file =
+        context
+            .folder()
+            .map(it -> new LogFile(it, context.cluster(), node, LogFile.BYTES_MAX))
+            .orElse(null);
+    ByteString first = LogCodec.RECORDS.write(voter);
+    var records = new ArrayList<ByteString>();
     try {
-      voter = StoredLogCodec.voter(opened.contents().voter());
-      List<ByteString> chunks = opened.contents().snapshot().chunks();
-      if (!chunks.isEmpty()) {
-        var image = ByteString.copyFrom(chunks.subList(1, chunks.size()));
-        snapshot = StoredLogCodec.snapshot(chunks.getFirst()).withImage(image);
-      }
-      for (var entry : opened.contents().entries()) {
-        remember(StoredLogCodec.entry(entry.bytes()));
-      }
-    } catch (WireException e) {
+      write(it -> records.addAll(it.open(first)));
+      records.forEach(it -> remember(LogCodec.RECORDS.read(it)));
+    } catch (Throwable e) {
       close();
-      throw new IllegalStateException(folder.path() + ": " + e.getMessage(), e);
+      throw e;
     }
   }
 
@@ -79,8 +75,12 @@ final class VoterStore {
   }
 
   /** Those after the snapshot. */
-  List<LogEntry> entries() {
+  List<RaftEntry> entries() {
     return Collections.unmodifiableList(entries);
+  }
+
+  int adoptions() {
+    return adoptions;
   }
 
   long lastIndex() {
@@ -99,64 +99,82 @@ final class VoterStore {
         snapshot.lineage(),
         lastTerm,
         lastIndex(),
+        snapshot.index(),
         snapshot.seats(),
         latestSeats(),
         voter.retired());
   }
 
-  /** Durable only after {@link #sync}, as is a truncation. */
-  void append(LogEntry entry) {
-    write(
-        it ->
-            it.append(
-                new LogContents.Entry(
-                    entry.getIndex(), entry.getTerm(), StoredLogCodec.encode(entry))));
-    remember(entry);
+  /** Durable only after {@link #sync}. */
+  void append(LogRecord record) {
+    remember(record);
+    write(it -> it.append(LogCodec.RECORDS.write(record)));
   }
 
-  private void remember(LogEntry entry) {
-    entries.add(entry);
-    if (entry.getOperation() instanceof Seats seats) {
-      changes.add(seats);
+  private void remember(LogRecord record) {
+    switch (record) {
+      case VoterRecord next -> {
+        voter = next;
+        obsoleteBytes += PADDING_BYTES;
+      }
+      case LogSnapshot piece -> snapshot = piece.withImage(snapshot.image().concat(piece.image()));
+      case RaftEntry entry -> {
+        long index = entry.getIndex();
+        checkArgument(
+            index > snapshot.index() && index <= lastIndex() + 1,
+            "entry %s is out of order",
+            index);
+        while (lastIndex() >= index) {
+          obsoleteBytes += entries.removeLast().step().size() + PADDING_BYTES;
+        }
+        changes.removeIf(it -> it.index() >= index);
+        entries.add(entry);
+        entry.seats().ifPresent(changes::add);
+      }
     }
-  }
-
-  void truncateFrom(long index) {
-    write(it -> it.truncateFrom(index));
-    entries.removeIf(it -> it.getIndex() >= index);
-    changes.removeIf(it -> it.index() >= index);
   }
 
   void sync() {
     watch.synced(write(LogFile::sync));
+    if (obsoleteBytes > OBSOLETE_BYTES_MAX) {
+      rewrite();
+    }
   }
 
   void save(VoterRecord next) {
-    write(it -> it.setVoter(StoredLogCodec.encode(next)));
+    append(next);
     sync();
-    voter = next;
   }
 
-  /** Stores a later snapshot of the same log. */
+  /** Keeps later entries only if they continue the snapshot's history, as Raft requires. */
   void save(LogSnapshot next) {
-    write(it -> it.saveSnapshot(stored(next)));
+    boolean continues =
+        next.lineage().equals(snapshot.lineage())
+            && entries.stream()
+                .anyMatch(it -> it.getIndex() == next.index() && it.getTerm() == next.term());
+    entries.removeIf(it -> !continues || it.getIndex() <= next.index());
+    changes.removeIf(it -> !continues || it.index() <= next.index());
     snapshot = next;
-    entries.removeIf(it -> it.getIndex() <= next.index());
-    changes.removeIf(it -> it.index() <= next.index());
+    rewrite();
   }
 
-  /** Replaces the copy and ends any pledge, in one write. */
-  void adopt(LogSnapshot next) {
-    boolean keepsVote = next.lineage().equals(snapshot.lineage()) && voter.term() >= next.term();
-    VoterRecord joined =
-        (keepsVote ? voter : voter.withTerm(next.term(), Optional.empty()))
-            .withPledge(Optional.empty());
-    write(
-        it -> it.replace(new LogContents(StoredLogCodec.encode(joined), stored(next), List.of())));
-    voter = joined;
-    snapshot = next;
-    entries.clear();
-    changes.clear();
+  /**
+   * Stores a snapshot from outside Raft with its sender's term, and ends any pledge, in one write.
+   */
+  void adopt(LogSnapshot next, int term) {
+    boolean keepsVote = next.lineage().equals(snapshot.lineage()) && voter.term() >= term;
+    voter =
+        (keepsVote ? voter : voter.withTerm(term, Optional.empty())).withPledge(Optional.empty());
+    adoptions++;
+    save(next);
+  }
+
+  private void rewrite() {
+    var records = new ArrayList<LogRecord>(snapshot.pieces());
+    records.add(voter);
+    records.addAll(entries);
+    write(it -> it.replace(Lists.transform(records, LogCodec.RECORDS::write)));
+    obsoleteBytes = 0;
   }
 
   void close() {
@@ -166,11 +184,5 @@ final class VoterStore {
   private long write(Write write) {
     LogFile open = file;
     return open == null ? 0 : watch.run(() -> write.to(open));
-  }
-
-  private static LogContents.Snapshot stored(LogSnapshot snapshot) {
-    var chunks = new ArrayList<>(snapshot.pieces());
-    chunks.addFirst(StoredLogCodec.encode(snapshot.withImage(ByteString.EMPTY)));
-    return new LogContents.Snapshot(snapshot.index(), snapshot.term(), chunks);
   }
 }

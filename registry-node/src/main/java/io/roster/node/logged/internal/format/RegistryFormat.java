@@ -9,7 +9,6 @@ import com.google.protobuf.CodedOutputStream;
 import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -35,7 +34,7 @@ public final class RegistryFormat<T> {
   private static final int VERSION = 1;
 
   /** The last item of a chunk exceeds this by a few kilobytes. */
-  private static final int CHUNK_BYTES = 128 << 10;
+  private static final int CHUNK_BYTES = 32 << 10;
 
   private final RegistryWire<T> wire;
 
@@ -61,24 +60,29 @@ public final class RegistryFormat<T> {
     return new String(text.getBytes(UTF_8), UTF_8);
   }
 
-  /** A chunk is the version and then items, each after its length. */
-  public static List<ByteString> chunksOf(Iterator<SnapshotItem> items) {
-    var chunks = new ArrayList<ByteString>();
+  /**
+   * A chunk is the version and then items, each after its length. It is encoded when it is read.
+   */
+  public static Iterator<ByteString> chunksOf(Iterator<SnapshotItem> items) {
+    return Stream.generate(() -> items)
+        .takeWhile(Iterator::hasNext)
+        .map(RegistryFormat::nextChunk)
+        .iterator();
+  }
+
+  private static ByteString nextChunk(Iterator<SnapshotItem> items) {
     try {
-      while (items.hasNext()) {
-        ByteString.Output bytes = ByteString.newOutput();
-        var out = CodedOutputStream.newInstance(bytes);
-        out.writeUInt32NoTag(VERSION);
-        while (items.hasNext() && out.getTotalBytesWritten() < CHUNK_BYTES) {
-          out.writeBytesNoTag(ITEMS.encode(items.next()));
-        }
-        out.flush();
-        chunks.add(bytes.toByteString());
+      ByteString.Output bytes = ByteString.newOutput();
+      var out = CodedOutputStream.newInstance(bytes);
+      out.writeUInt32NoTag(VERSION);
+      while (items.hasNext() && out.getTotalBytesWritten() < CHUNK_BYTES) {
+        out.writeBytesNoTag(ITEMS.encode(items.next()));
       }
+      out.flush();
+      return bytes.toByteString();
     } catch (IOException e) {
       throw new IllegalStateException("invariant: writing to memory does not fail", e);
     }
-    return chunks;
   }
 
   /** Decodes one chunk at a time. */

@@ -249,13 +249,16 @@ public final class RegistryData {
   /** The changes that build this data from nothing. Read them before the next change. */
   public Iterator<RegistryChange> facts() {
     return Iterators.concat(
+        tenures.values().stream()
+            .map(it -> new TenureSet(it.node, it.number, it.isLeaving))
+            .toList()
+            .iterator(),
+        leases.values().stream()
+            .map(it -> new LeaseOpened(it.key, it.ttlNanos, it.origin, it.pid, it.tenure))
+            .toList()
+            .iterator(),
         Iterators.transform(
-            tenures.values().iterator(), it -> new TenureSet(it.node, it.number, it.isLeaving)),
-        Iterators.transform(
-            leases.values().iterator(),
-            it -> new LeaseOpened(it.key, it.ttlNanos, it.origin, it.pid, it.tenure)),
-        Iterators.transform(
-            table.sortedRows(), it -> factOf((Packed) it, ((Packed) it).rest().metadata())));
+            table.frozenRows(), it -> factOf((Packed) it, ((Packed) it).rest().metadata())));
   }
 
   static NameSetTo factOf(Packed row, Map<String, String> metadata) {

@@ -1,5 +1,6 @@
 package io.roster.node.logged.internal.state;
 
+import com.google.common.collect.ImmutableList;
 import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
@@ -60,6 +61,7 @@ import io.roster.node.names.internal.table.ClaimRow.Packed;
 import io.roster.node.names.internal.table.ClaimTable;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -378,12 +380,17 @@ public final class RegistryState implements LogState {
 
   @Override
   public List<ByteString> snapshot() {
+    return ImmutableList.copyOf(frozen());
+  }
+
+  @Override
+  public Iterator<ByteString> frozen() {
     return RegistryFormat.chunksOf(
         Iterators.concat(
             List.of(new Counters(nowNanos, lastToken, grantsFromNanos, keptToken, awaitsHolders))
                 .iterator(),
             Iterators.transform(data.facts(), Fact::new),
-            clocks.items()));
+            ImmutableList.copyOf(clocks.items()).iterator()));
   }
 
   @Override

@@ -125,7 +125,7 @@ class RegistryFormatFuzzTest {
                 COMMANDS.stream().map(RegistryFormat.COMMANDS::encode),
                 DECISIONS.stream().map(RegistryFormat.DECISIONS::encode),
                 CHANGES.stream().map(RegistryFormat.CHANGES::encode),
-                RegistryFormat.chunksOf(ITEMS.iterator()).stream())
+                Streams.stream(RegistryFormat.chunksOf(ITEMS.iterator())))
             .map(it -> HexFormat.of().formatHex(it.toByteArray()))
             .toList();
 
@@ -162,6 +162,6 @@ class RegistryFormatFuzzTest {
   private static byte[] chunk(List<SnapshotItem> items) {
     return items.isEmpty()
         ? new byte[] {1}
-        : RegistryFormat.chunksOf(items.iterator()).getFirst().toByteArray();
+        : RegistryFormat.chunksOf(items.iterator()).next().toByteArray();
   }
 }

@@ -81,7 +81,10 @@ class RegistryHistoryTest {
             });
     open();
     for (int i = 0; i < 600; i++) {
+      var before = rig.state.snapshot();
+      var frozen = rig.state.frozen();
       step();
+      assertThat(ImmutableList.copyOf(frozen)).isEqualTo(before);
       check();
       if (random.nextInt(20) == 0) {
         rig.restartTwin();
