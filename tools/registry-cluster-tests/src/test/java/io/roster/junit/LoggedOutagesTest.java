@@ -187,7 +187,7 @@ class LoggedOutagesTest {
     List.of("a", "b").forEach(cluster::addNode);
     cluster.advance(Duration.ofSeconds(5));
 
-    assertThat(late.ended().join()).contains("lost one of its grants");
+    assertThat(late.ended()).succeedsWithin(Duration.ofMinutes(1)).asString().contains("lost one of its grants");
     assertThat(early.isAlive()).isTrue();
   }
 
