@@ -2,6 +2,7 @@ package io.roster.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Lists;
 import io.roster.core.identity.NodeName;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -143,6 +145,21 @@ class LoggedOutagesTest {
   }
 
   @Test
+  void a_starting_node_shows_no_former_owner() {
+    var events = new ConcurrentLinkedQueue<String>();
+    put(holder, "web/gone", LATEST);
+    ask(new Release(holder, "web/gone", false, 0));
+    put(holder, "web/kept", LATEST);
+    cluster.split("a");
+    var _ = cluster.addNode("d").names().watchPrefix("web/", it -> events.add(it.name().value()));
+
+    cluster.heal();
+
+    await().atMost(TTL).until(() -> events.contains("web/kept"));
+    assertThat(events).containsOnly("web/kept");
+  }
+
+  @Test
   void repeated_elections_keep_no_dead_holder_alive() {
     assertThat(lock(holder)).isInstanceOf(Granted.class);
     // Each step takes at least 12 s.
@@ -187,7 +204,10 @@ class LoggedOutagesTest {
     List.of("a", "b").forEach(cluster::addNode);
     cluster.advance(Duration.ofSeconds(5));
 
-    assertThat(late.ended()).succeedsWithin(Duration.ofMinutes(1)).asString().contains("lost one of its grants");
+    assertThat(late.ended())
+        .succeedsWithin(Duration.ofMinutes(1))
+        .asString()
+        .contains("lost one of its grants");
     assertThat(early.isAlive()).isTrue();
   }
 

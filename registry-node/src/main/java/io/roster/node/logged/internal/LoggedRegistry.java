@@ -1,5 +1,7 @@
 package io.roster.node.logged.internal;
 
+import static java.util.Objects.requireNonNullElse;
+
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -8,6 +10,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.HybridClock;
 import io.roster.net.transport.Transport;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.leases.internal.LeaseEngine;
@@ -59,6 +62,7 @@ public final class LoggedRegistry implements NameEngine {
   private final LoggedTenures tenures;
   private final ShownNames shown;
   private final LoggedNames names;
+  private final View view = new View();
   private final Set<NodeId> members = new HashSet<>();
 
   /** The members whose link has worked since they came up. */
@@ -80,7 +84,7 @@ public final class LoggedRegistry implements NameEngine {
   public LoggedRegistry(Setup setup, Ports ports) {
     budget = setup.budget();
     voters = setup.voters();
-    var view = new View();
+
     logPart = setup.log().apply(view);
     parts =
         new EngineParts(
@@ -200,7 +204,12 @@ public final class LoggedRegistry implements NameEngine {
         .thread()
         .execute(
             () ->
-                parts.log().barrier(timeout, it -> then.accept(it instanceof LogOutcome.Applied)));
+                parts
+                    .log()
+                    .barrier(
+                        timeout,
+                        it ->
+                            then.accept(it instanceof LogOutcome.Applied && view.replay == null)));
   }
 
   @Override
@@ -261,19 +270,38 @@ public final class LoggedRegistry implements NameEngine {
 
   private final class View implements LogView, RegistryData.Observer {
 
+    /** Gets the log until this node's first tenure, so that nobody sees the owners of the past. */
+    private @Nullable RegistryData replay;
+
+    private boolean hasShown;
+
     @Override
     public void restore(List<ByteString> chunks, boolean isNewLog) {
       if (isNewLog) {
         tenures.logChanged();
       }
-      parts.data().restore(chunks);
+      boolean isFirst = isNewLog && !hasShown;
+      replay =
+          isFirst
+              ? new RegistryData(
+                  new ClaimTable(0, ProtocolLimits.USUAL), new RegistryData.Observer() {})
+              : null;
+      hasShown = !isFirst;
+      requireNonNullElse(replay, parts.data()).restore(chunks);
       tenuresChanged();
     }
 
     @Override
     public void apply(ByteString bytes) {
       RegistryChange change = RegistryFormat.CHANGES.decode(bytes);
-      parts.data().apply(change);
+      if (replay != null
+          && change instanceof RegistryChange.TenureSet it
+          && it.node().equals(parts.self())) {
+        replay.facts().forEachRemaining(parts.data()::apply);
+        replay = null;
+        hasShown = true;
+      }
+      requireNonNullElse(replay, parts.data()).apply(change);
       if (change instanceof RegistryChange.TenureSet
           || change instanceof RegistryChange.TenureEnded) {
         tenuresChanged();
