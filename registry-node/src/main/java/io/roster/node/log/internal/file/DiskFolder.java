@@ -1,5 +1,7 @@
 package io.roster.node.log.internal.file;
 
+import com.google.common.io.Closer;
+import io.roster.node.log.internal.file.LogFolder.Handle;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -43,31 +45,17 @@ public final class DiskFolder implements LogFolder {
     if (!LOCKED.add(file)) {
       throw inUse();
     }
+    var lock = Closer.create();
+    lock.<Closeable>register(() -> LOCKED.remove(file));
     try {
-      var channel = lockedChannel(file);
-      return () -> {
-        try {
-          channel.close();
-        } finally {
-          LOCKED.remove(file);
-        }
-      };
-    } catch (IOException | RuntimeException e) {
-      LOCKED.remove(file);
-      throw e;
-    }
-  }
-
-  private static Closeable lockedChannel(Path file) throws IOException {
-    var channel =
-        AsynchronousFileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    try {
-      if (channel.tryLock() == null) {
+      var channel =
+          AsynchronousFileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      if (lock.register(channel).tryLock() == null) {
         throw inUse();
       }
-      return channel;
+      return lock;
     } catch (IOException | RuntimeException e) {
-      channel.close();
+      lock.close();
       throw e;
     }
   }

@@ -148,17 +148,8 @@ public final class LogPart {
    * two seconds while the node's parts run, with false if the disk is blocked.
    */
   public CompletableFuture<Boolean> stop() {
-    var stopped = new CompletableFuture<Boolean>();
+    var stopped = voter.map(LogVoter::stop).orElse(CompletableFuture.completedFuture(true));
     viewThread.after(Duration.ofSeconds(2), () -> stopped.complete(false));
-    voter.ifPresentOrElse(
-        it ->
-            context
-                .scheduler()
-                .execute(
-                    () -> {
-                      var _ = it.stop().thenAccept(stopped::complete);
-                    }),
-        () -> stopped.complete(true));
     return stopped;
   }
 

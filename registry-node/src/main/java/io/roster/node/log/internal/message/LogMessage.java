@@ -97,11 +97,7 @@ public sealed interface LogMessage {
   /** Commands, which are applied unless the proposer's last applied number is as high. */
   record Batch(NodeId proposer, long number, List<ByteString> commands) implements LogMessage {
     public long bytes() {
-      long bytes = weight(ByteString.EMPTY);
-      for (ByteString command : commands) {
-        bytes += weight(command);
-      }
-      return bytes;
+      return weight(ByteString.EMPTY) + commands.stream().mapToLong(LogMessage::weight).sum();
     }
   }
 

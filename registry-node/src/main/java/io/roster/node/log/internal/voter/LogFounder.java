@@ -1,7 +1,5 @@
 package io.roster.node.log.internal.voter;
 
-import com.google.protobuf.ByteString;
-import io.microraft.model.log.LogEntry;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.time.Ticker;
@@ -183,11 +181,9 @@ final class LogFounder {
         || complete.index() != disk.lastIndex()
         || complete.term() != disk.lastTerm()) {
       var applied = new AppliedLog(context.states().get(), store.snapshot());
-      for (LogEntry entry : store.entries()) {
-        if (entry.getOperation() instanceof ByteString step) {
-          applied.apply(step, _ -> {}, _ -> {});
-        }
-      }
+      store.entries().stream()
+          .filter(it -> it.seats().isEmpty())
+          .forEach(it -> applied.apply(it.step(), _ -> {}, _ -> {}));
       complete =
           new LogSnapshot(
               disk.lineage(),

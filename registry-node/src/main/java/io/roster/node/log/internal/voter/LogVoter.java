@@ -35,7 +35,7 @@ public final class LogVoter {
   private long failedNanos;
   private String fatal = "";
   private boolean isSick;
-  private boolean isStopping;
+  private volatile boolean isStopping;
   private volatile boolean holdsTime;
 
   /** The announcer sends a status to all nodes. */
@@ -106,12 +106,15 @@ public final class LogVoter {
     turn(this::review);
   }
 
-  /** Closes the store once another voter leads or none can, and after a second at the latest. */
+  /**
+   * Closes the store once another voter leads or none can, and after a second at the latest.
+   * Thread-safe.
+   */
   public CompletableFuture<Boolean> stop() {
     isStopping = true;
     context.scheduler().after(Duration.ofSeconds(1), this::close);
-    turn(this::review);
-    return stopped;
+    context.scheduler().execute(() -> turn(this::review));
+    return stopped.copy();
   }
 
   /** Waits for the current input, so any thread may call it. */
