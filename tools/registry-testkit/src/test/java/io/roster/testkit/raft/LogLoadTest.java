@@ -27,12 +27,13 @@ class LogLoadTest {
     cluster.voters().forEach(it -> it.chunkTime = Duration.ofMillis(5));
     int term = cluster.leader().status.term();
 
-    while (cluster.leader().stored().snapshotIndex() < 100) {
+    for (int i = 0; i < 190; i++) {
       assertThat(cluster.confirm(cluster.outsider().write())).isLessThan(Duration.ofMillis(50));
       cluster.runMillis(100);
     }
 
     assertThat(cluster.leader().status.term()).isEqualTo(term);
+    assertThat(cluster.voters()).allMatch(it -> it.stored().snapshotIndex() == 100);
   }
 
   /** As in hashicorp/raft#212. */
