@@ -8,13 +8,13 @@ import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.table.NameSpan;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
-import java.util.stream.IntStream;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Which reads of node a may say that a name is gone. The names are those of node c. */
 class DoubtsTest {
   private final Simulation simulation = new Simulation(1);
-  private final QuorumSim cluster = new QuorumSim(simulation, 3, _ -> 3, (_, least) -> least);
+  private final QuorumSim cluster = new QuorumSim(simulation, 3, _ -> 3);
   private final SimQuorumNode a = cluster.nodes.get(0);
   private final SimQuorumNode b = cluster.nodes.get(1);
   private final SimQuorumNode c = cluster.nodes.get(2);
@@ -38,9 +38,13 @@ class DoubtsTest {
   }
 
   @Test
-  void no_list_waits_for_a_lock_or_a_reserved_name() {
-    register(Claim.LOCK_PREFIX + "l", "leased");
-    a.deliver(new NamesInput.Reserve(a.table.winner(new ProcessName("leased")).orElseThrow()));
+  void no_list_waits_for_a_lock_or_a_leased_name() {
+    register(Claim.LOCK_PREFIX + "l");
+    var holder = new SimHolder(cluster, new LeaseChecker(cluster), "lease", List.of(2));
+    runFor(200);
+    holder.acquire("leased", 0);
+    runFor(200);
+    assertThat(holder.names).containsKey("leased");
     crash();
 
     assertThat(a.isCertain("")).isTrue();
@@ -56,23 +60,11 @@ class DoubtsTest {
   }
 
   @Test
-  void names_beyond_the_limit_put_their_range_in_doubt() {
-    String[] names =
-        IntStream.range(10, 30).mapToObj(it -> "n" + it + "x".repeat(200)).toArray(String[]::new);
-    register(names);
-    crash();
-
-    assertThat(names).noneMatch(it -> a.isCertain(NameSpan.of(it)));
-    assertThat(a.isCertain(NameSpan.of("n28"))).isFalse();
-    assertThat(a.isCertain("m") && a.isCertain("o")).isTrue();
-  }
-
-  @Test
   void the_doubt_ends_when_the_claims_of_a_living_node_are_back() {
-    var owner = c.register(new ProcessName("svc"), new NamesInput.Mode.Unique());
+    c.register(new ProcessName("svc"), new NamesInput.Mode.Unique());
     runFor(500);
     a.setMember(c.id, false);
-    c.kill(owner.pid);
+
     runFor(6_000);
     assertThat(a.isCertain("svc")).isFalse();
 
@@ -93,18 +85,18 @@ class DoubtsTest {
   }
 
   @Test
-  void a_node_without_the_claims_of_most_voters_doubts_all_names() {
-    a.deliver(new NamesInput.MemberDown(b.id));
-    a.deliver(new NamesInput.MemberDown(c.id));
-    runFor(1_000);
+  void a_node_without_a_leader_doubts_all_names() {
+    List.of(b, c).forEach(SimQuorumNode::stallVoter);
+    runFor(2_000);
 
     assertThat(a.status.isHeld()).isTrue();
     assertThat(a.isCertain("other/")).isFalse();
   }
 
   @Test
-  void a_node_that_regains_the_quorum_doubts_all_names_until_each_holder_confirms_its_claims() {
-    Runnable resume = c.stallNames();
+  void a_node_that_regains_the_quorum_doubts_all_names_until_it_has_caught_up_with_the_log() {
+    var _ = b.stallVoter();
+    Runnable resume = c.stallVoter();
     loseAndRegain();
     assertThat(a.isCertain("other/")).isFalse();
 
@@ -114,40 +106,18 @@ class DoubtsTest {
   }
 
   @Test
-  void a_node_that_regains_the_quorum_doubts_all_names_until_it_has_the_leases_of_a_majority() {
-    a.deliver(new NamesInput.Merged(b.id, false));
-    a.deliver(new NamesInput.Merged(c.id, false));
-    loseAndRegain();
-    assertThat(a.isCertain("other/")).isFalse();
-
-    a.deliver(new NamesInput.Merged(b.id, true));
-    runFor(500);
-    assertThat(a.isCertain("other/")).isTrue();
-  }
-
-  @Test
-  void a_node_that_has_started_doubts_all_names_until_it_has_the_leases_of_a_majority() {
+  void a_node_that_has_started_doubts_all_names_until_it_has_caught_up_with_the_log() {
     cluster.restart(0);
     SimQuorumNode started = cluster.nodes.getFirst();
-    started.clients.thread.pause();
+    var _ = b.stallVoter();
+    Runnable resume = c.stallVoter();
     runFor(7_000);
     assertThat(started.status.isHeld()).isTrue();
     assertThat(started.isCertain("")).isFalse();
 
-    started.clients.thread.resume();
+    resume.run();
     runFor(1_500);
     assertThat(started.isCertain("")).isTrue();
-  }
-
-  @Test
-  void a_resumed_node_doubts_all_names_even_if_its_leases_learn_late_of_the_lost_links() {
-    loseAndRegain();
-
-    a.deliver(new NamesInput.Merged(b.id, false));
-    a.deliver(new NamesInput.Merged(c.id, false));
-    runFor(1);
-
-    assertThat(a.isCertain("")).isFalse();
   }
 
   private void loseAndRegain() {

@@ -3,21 +3,19 @@ package io.roster.testkit.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.internal.NamesInput.Mode;
-import io.roster.node.names.internal.gate.NameGate;
 import io.roster.testkit.quorum.Owners.Candidate;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/**
- * What happens between the admission of a registration and the grant of the name store. The only
- * node has nobody to ask, so it admits a registration at once.
- */
+/** What happens between a registration and its commit, on the only voter. */
 class LateGrantTest {
   private static final ProcessName NAME = new ProcessName("n");
-  private static final Registration NO_QUORUM = new Registration.Refused(NAME, NameGate.NO_QUORUM);
+  private static final Registration NO_QUORUM =
+      new Registration.Unknown(NAME, NodeCondition.NO_QUORUM);
 
   private final Simulation simulation = new Simulation(1);
   private final QuorumSim cluster = new QuorumSim(simulation, 1, _ -> 1);
@@ -31,7 +29,8 @@ class LateGrantTest {
     simulation.runFor(Duration.ofMillis(millis));
   }
 
-  private Candidate admit(ProcessName name) {
+  private Candidate propose(ProcessName name) {
+    cluster.after(5, node.stallVoter());
     var candidate = node.register(name, new Mode.Unique());
     simulation.runFor(Duration.ofNanos(500_000));
     assertThat(candidate.outcome).isNull();
@@ -41,7 +40,7 @@ class LateGrantTest {
   @Test
   void a_grant_that_is_handled_late_waits_for_the_renewals_behind_it() {
     for (String name : new String[] {"first", "second"}) {
-      var candidate = admit(new ProcessName(name));
+      var candidate = propose(new ProcessName(name));
       Runnable resume = node.stallNames();
       runFor(4_000);
 
@@ -53,8 +52,8 @@ class LateGrantTest {
   }
 
   @Test
-  void a_grant_that_is_handled_before_the_news_of_an_expired_tenure_is_refused() {
-    var candidate = admit(NAME);
+  void a_grant_that_is_handled_before_the_news_of_an_expired_tenure_is_not_reported() {
+    var candidate = propose(NAME);
     Runnable resume = node.pause();
     runFor(3_300);
 
@@ -65,8 +64,8 @@ class LateGrantTest {
   }
 
   @Test
-  void a_grant_that_arrives_after_the_end_of_the_tenure_is_refused() {
-    var candidate = admit(NAME);
+  void a_grant_that_arrives_after_the_end_of_the_tenure_is_not_reported() {
+    var candidate = propose(NAME);
 
     node.leave();
     runFor(200);
@@ -76,7 +75,7 @@ class LateGrantTest {
 
   @Test
   void a_process_that_exits_before_its_grant_gives_way_to_the_next() {
-    var first = admit(NAME);
+    var first = propose(NAME);
     var second = node.register(NAME, new Mode.Unique());
 
     node.kill(first.pid);

@@ -17,6 +17,7 @@ import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
+import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.testkit.sim.Simulation;
@@ -42,14 +43,16 @@ class LeaseFailoverTest {
   private QuorumSim cluster;
 
   @Test
-  void repeated_failovers_give_a_dead_holder_only_one_more_time_to_live() {
+  void repeated_failovers_keep_no_dead_holder_alive() {
     start(3);
     openWithName(0, "dead");
-
+    restartHost();
+    restartHost();
     for (int i = 0; i < 4; i++) {
-      restartHost();
+      restartNode(cluster.leader());
     }
-    simulation.runFor(Duration.ofSeconds(30));
+    assertThat(cluster.nodes).allMatch(LeaseFailoverTest::showsName);
+    simulation.runFor(Duration.ofSeconds(22));
 
     assertThat(cluster.nodes).noneMatch(LeaseFailoverTest::showsName);
   }
@@ -226,14 +229,15 @@ class LeaseFailoverTest {
     assertThat(simulation.runUntil("left", TTL, left::isDone)).isLessThan(Duration.ofSeconds(1));
   }
 
-  @Test
-  void a_token_grows_across_a_stop_of_all_nodes() {
-    start(3);
+  @ParameterizedTest(name = "with disks: {0}")
+  @ValueSource(booleans = {false, true})
+  void a_token_grows_across_a_stop_of_all_nodes(boolean hasDisks) {
+    cluster = new QuorumSim(simulation, 3, _ -> 3, ProtocolLimits.USUAL, hasDisks);
+    simulation.runFor(Duration.ofSeconds(11));
     open(0, "before");
     var before = (Granted) ask(0, acquire("before", 0, 0));
 
-    List.of(0, 1, 2).forEach(cluster::crash);
-    cluster.loseRecords();
+    assertThat(ask(0, new Revoke("before"))).isEqualTo(new Done());
     List.of(0, 1, 2).forEach(cluster::restart);
     simulation.runFor(Duration.ofSeconds(20));
 
@@ -273,8 +277,13 @@ class LeaseFailoverTest {
     }
 
     assertThat(cluster.nodes).allMatch(LeaseFailoverTest::showsName);
-    cluster.nodes.forEach(
-        node -> assertThat(former).filteredOn(node.table::isRetired).hasSizeBetween(1, 2));
+    if (voters == 0) {
+      cluster.nodes.forEach(
+          node ->
+              assertThat(former)
+                  .filteredOn(node.table.table().reservations::isRetired)
+                  .hasSizeBetween(1, 2));
+    }
   }
 
   private void restartNode(int node) {

@@ -43,14 +43,14 @@ class LeaseRecoveryTest {
     var _ = script.renew(1, "large");
 
     assertThat(script.cluster.sentBytes()).isLessThan(BYTES / 20);
-    assertThat(slowestRenewalUntil(() -> claimsOn(1) == NAMES)).isLessThan(SECOND);
+    assertThat(slowestRenewalUntil(() -> claimsOn(1) + claimsOn(2) == NAMES)).isLessThan(SECOND);
     assertThat(script.cluster.sentBytes()).as("with each new claim once").isLessThan(BYTES * 3 / 2);
   }
 
   @ParameterizedTest(name = "adopted by node {0}")
   @ValueSource(ints = {1, 2})
   void an_adoption_between_unequal_records_sends_the_difference(int adopter) {
-    start(3);
+    start(0);
     fill(0, NAMES - 10);
     keepChangesFromLastNode();
     script.send(0, new Release("large", "large", false, 0), _ -> {});
@@ -64,11 +64,9 @@ class LeaseRecoveryTest {
     assertThat(script.cluster.nodes.get(2).table.reservation(new ProcessName("large"))).isEmpty();
   }
 
-  @ParameterizedTest(name = "{0} voters")
-  @ValueSource(ints = {0, 3})
-  void a_peer_without_the_record_counts_for_other_leases_at_once_and_for_that_one_when_it_has_it(
-      int voters) {
-    startWithMissingRecord(voters);
+  @Test
+  void a_peer_without_the_record_counts_for_other_leases_at_once_and_for_that_one_when_it_has_it() {
+    startWithMissingRecord();
     var replies = new ArrayList<RegistryReply>();
 
     Duration slowest =
@@ -86,7 +84,7 @@ class LeaseRecoveryTest {
   @ParameterizedTest(name = "beside link protocol {0}")
   @ValueSource(ints = {SimCluster.WITHOUT_SKIPPING, SimCluster.CURRENT})
   void an_expiry_sends_no_metadata(int protocol) {
-    script = new LeaseScript(3, protocol);
+    script = new LeaseScript(0, protocol);
     script.open(0, "large");
     fill(0, NAMES);
     script.run(90_000);
@@ -98,23 +96,8 @@ class LeaseRecoveryTest {
   }
 
   @Test
-  void an_adopter_that_has_no_time_left_claims_no_names() {
-    start(3);
-    fill(0, 10);
-    List.of(1, 2).forEach(peer -> script.cluster.delay(0, peer, 100));
-    var processes = script.cluster.nodes.getFirst().clients.processes;
-    script.simulation.runUntil("the expiry", Duration.ofSeconds(200), processes::isEmpty);
-    crashHost();
-    script.simulation.invariant(
-        "no claim",
-        () -> assertThat(script.cluster.nodes).noneMatch(it -> it.clients.isRegistering()));
-
-    runUntil(() -> reservationsOn(1) + reservationsOn(2) == 0);
-  }
-
-  @Test
   void a_transfer_goes_on_where_a_broken_link_has_stopped_it() {
-    startWithMissingRecord(3);
+    startWithMissingRecord();
     script.send(1, new Renew("large"), _ -> {});
     runUntil(() -> script.cluster.sentBytes() > BYTES * 3 / 4);
 
@@ -130,7 +113,7 @@ class LeaseRecoveryTest {
 
   @Test
   void a_new_link_carries_no_names_of_a_large_lease_that_both_nodes_have() {
-    start(3);
+    start(0);
     fill(0, NAMES);
     Runnable heal = script.cluster.cut(1, 2);
     script.run(5_000);
@@ -144,7 +127,7 @@ class LeaseRecoveryTest {
 
   @Test
   void a_node_that_returns_gets_no_names_of_small_leases_again() {
-    start(3);
+    start(0);
     var metadata = Map.of("k", "x".repeat(120));
     for (int i = 0; i < 200; i++) {
       script.open(0, "n" + i);
@@ -164,7 +147,7 @@ class LeaseRecoveryTest {
 
   @Test
   void a_requested_name_and_a_small_lease_are_restored_before_the_rest() {
-    start(3);
+    start(0);
     fill(0, NAMES);
     script.open(0, "late");
     crashHost();
@@ -180,16 +163,18 @@ class LeaseRecoveryTest {
                 .nodes
                 .get(1)
                 .table
-                .winner(new ProcessName("late"))
+                .table()
+                .claim("late")
                 .filter(it -> QuorumSim.index(it.owner().node()) != 0)
                 .isPresent());
 
     assertThat(claimsOn(1)).isLessThan(NAMES / 2);
   }
 
-  @Test
-  void renewals_do_not_queue_behind_the_adoptions_of_many_leases() {
-    start(3);
+  @ParameterizedTest(name = "{0} voters")
+  @ValueSource(ints = {0, 3})
+  void renewals_do_not_queue_behind_the_adoptions_of_many_leases(int voters) {
+    start(voters);
     var ids = IntStream.range(0, NAMES).mapToObj(it -> "n" + it).toList();
     ids.forEach(id -> script.open(0, id));
     crashHost();
@@ -205,8 +190,8 @@ class LeaseRecoveryTest {
     script.open(1, "small");
   }
 
-  private void startWithMissingRecord(int voters) {
-    script = new LeaseScript(voters);
+  private void startWithMissingRecord() {
+    script = new LeaseScript(0);
     script.open(1, "small");
     keepChangesFromLastNode();
     script.open(0, "large");
@@ -253,9 +238,8 @@ class LeaseRecoveryTest {
   }
 
   private long claimsOn(int node) {
-    return names()
-        .flatMap(it -> script.cluster.nodes.get(node).table.localOwner(it).stream())
-        .count();
+    SimQuorumNode host = script.cluster.nodes.get(node);
+    return names().flatMap(it -> host.table.table().claimOf(it.value(), host.id).stream()).count();
   }
 
   private long reservationsOn(int node) {

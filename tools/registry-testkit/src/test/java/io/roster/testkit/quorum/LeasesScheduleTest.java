@@ -1,5 +1,6 @@
 package io.roster.testkit.quorum;
 
+import io.roster.testkit.raft.LoggedFailures;
 import io.roster.testkit.sim.FaultSchedule;
 import io.roster.testkit.sim.SeedRange;
 import io.roster.testkit.sim.Simulation;
@@ -10,10 +11,12 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The leases of clients under random faults. {@code -Dsim.seed=42} repeats one run. */
+@ExtendWith(LoggedFailures.class)
 class LeasesScheduleTest {
   private static final Duration RECOVERY_MAX = Duration.ofSeconds(60);
 
@@ -39,7 +42,11 @@ class LeasesScheduleTest {
     SLOW_LINK,
     STALL_NAMES,
     /** Some nodes set a healthy one aside. */
-    BLAME
+    BLAME,
+    STALL_VOTER,
+    POWER_CUT,
+    /** All nodes lose power or stop. */
+    OUTAGE
   }
 
   static LongStream seeds() {
@@ -97,17 +104,16 @@ class LeasesScheduleTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void holders_never_overlap_with_a_quorum_and_every_heal_leaves_one_host(long seed) {
-    overlapping(seed).check(seed, (simulation, schedule) -> runTogether(simulation, schedule, 0));
+    overlapping(seed, 0)
+        .check(seed, (simulation, schedule) -> runTogether(simulation, schedule, 0));
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void beside_nodes_without_records_every_heal_leaves_one_host(long seed) {
-    overlapping(seed)
-        .check(
-            seed,
-            (simulation, schedule) ->
-                runTogether(simulation, schedule, 1 + Math.floorMod(seed, 2)));
+    int old = 1 + Math.floorMod(seed, 2);
+    overlapping(seed, old)
+        .check(seed, (simulation, schedule) -> runTogether(simulation, schedule, old));
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -126,10 +132,11 @@ class LeasesScheduleTest {
             });
   }
 
-  private static FaultSchedule<Fault> overlapping(long seed) {
+  private static FaultSchedule<Fault> overlapping(long seed, int old) {
+    var kinds = List.of(Fault.values());
     return FaultSchedule.random(
         new SplittableRandom(seed),
-        List.of(Fault.values()),
+        hasDisks(seed, old) ? kinds : kinds.subList(0, kinds.indexOf(Fault.STALL_VOTER)),
         Duration.ofSeconds(20),
         Duration.ofSeconds(5),
         Duration.ofMillis(FAULT_MILLIS_MAX));
@@ -137,14 +144,15 @@ class LeasesScheduleTest {
 
   private static void runTogether(Simulation simulation, FaultSchedule<Fault> schedule, int old) {
     var run = new Run(simulation, schedule, old);
-    run.checker.isExclusive = run.shape.voters > 0 && old == 0;
-    // Voters keep the records in memory. So a minority stops, and returns when it reaches the rest.
+    run.checker.isExclusive = run.shape.voters > 0;
+    // Without disks, only a minority stops, and returns when it reaches the rest.
     var restarts = new ArrayList<Runnable>();
 
     schedule.run(
         simulation,
         fault -> {
-          if (fault.kind() != Fault.CRASH && fault.kind() != Fault.LEAVE) {
+          if (run.cluster.hasDisks
+              || (fault.kind() != Fault.CRASH && fault.kind() != Fault.LEAVE)) {
             return run.inject(fault);
           }
           if (restarts.size() < (run.shape.nodes - 1) / 2) {
@@ -162,6 +170,10 @@ class LeasesScheduleTest {
     return SHAPES.get(Math.floorMod(seed, SHAPES.size()));
   }
 
+  private static boolean hasDisks(long seed, int old) {
+    return old == 0 && shape(seed).voters > 0 && seed % 7 != 0;
+  }
+
   private static final class Run {
     final Shape shape;
     final QuorumSim cluster;
@@ -171,13 +183,19 @@ class LeasesScheduleTest {
     /** For each node, from when its lookups count again. */
     private final long[] healthyNanos;
 
-    /** The first {@code old} nodes keep no records until they restart. */
+    /** The first {@code old} nodes keep no records until they restart. Then nobody votes. */
     Run(Simulation simulation, FaultSchedule<Fault> schedule, int old) {
       this.simulation = simulation;
-      shape = shape(simulation.seed());
+      long seed = simulation.seed();
+      shape = old == 0 ? shape(seed) : new Shape(shape(seed).nodes, 0);
       cluster =
           new QuorumSim(
-              simulation, shape.nodes, _ -> shape.voters, SimCluster.limitsOf(simulation.seed()));
+              simulation,
+              shape.nodes,
+              _ -> shape.voters,
+              SimCluster.limitsOf(seed),
+              hasDisks(seed, old));
+      cluster.failOnLoggedExceptions();
       cluster.isStoreShared = true;
       cluster
           .nodes
@@ -221,10 +239,11 @@ class LeasesScheduleTest {
           cluster.crash(one);
           yield () -> cluster.restart(one);
         }
-        case LEAVE -> {
-          node.clients.leave(() -> leave(node));
-          yield () -> cluster.restart(one);
-        }
+        case LEAVE -> cluster.stop(List.of(node));
+        case STALL_VOTER -> node.stallVoter();
+        case POWER_CUT -> cluster.cutPower(List.of(node, cluster.nodes.get(other)));
+        case OUTAGE ->
+            fault.other() % 2 == 0 ? cluster.cutPower(cluster.nodes) : cluster.stop(cluster.nodes);
         case PAUSE -> cluster.freeze(one);
         case SPLIT ->
             cluster.split(
@@ -245,19 +264,6 @@ class LeasesScheduleTest {
           yield () -> cluster.nodes.forEach(it -> it.setAside(Set.of()));
         }
       };
-    }
-
-    private void leave(SimQuorumNode node) {
-      if (shape.voters > 0) {
-        node.leave();
-      }
-      cluster.after(
-          600,
-          () -> {
-            if (cluster.nodes.contains(node)) {
-              cluster.crash(QuorumSim.index(node.id));
-            }
-          });
     }
 
     void finish() {

@@ -8,13 +8,18 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.internal.NamesInput.Mode;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Knows which running processes believe that they own a name, and checks that it is only one. */
 final class Owners {
   private final SetMultimap<ProcessName, Candidate> running = LinkedHashMultimap.create();
+
+  /** The log can still apply the registration of a process that has ended. */
+  private final Map<Pid, Candidate> unclaimed = new HashMap<>();
 
   /** A process that registers one name, and traps exits. */
   static final class Candidate {
@@ -28,7 +33,6 @@ final class Owners {
     String fence;
 
     private boolean isReplaced;
-    private boolean hasClaimed;
 
     Candidate(SimQuorumNode node, Pid pid, ProcessName name, Mode mode) {
       this.node = node;
@@ -64,6 +68,7 @@ final class Owners {
       }
     }
     running.put(candidate.name, candidate);
+    unclaimed.put(candidate.pid, candidate);
   }
 
   void ended(Candidate candidate) {
@@ -79,13 +84,13 @@ final class Owners {
   }
 
   /** The table has the claim. A process that it replaces on purpose keeps running. */
-  void claimed(Candidate successor) {
-    if (successor.hasClaimed) {
+  void claimed(Pid pid) {
+    Candidate successor = unclaimed.remove(pid);
+    if (successor == null) {
       return;
     }
-    successor.hasClaimed = true;
     for (var other : running.get(successor.name)) {
-      if (other != successor && other.hasClaimed) {
+      if (other != successor && !unclaimed.containsKey(other.pid)) {
         other.isReplaced |= successor.mayReplace(other);
       }
     }
@@ -93,7 +98,7 @@ final class Owners {
 
   /** Two owners can only begin to overlap here. */
   void registered(Candidate owner) {
-    claimed(owner);
+    claimed(owner.pid);
     for (var other : running.get(owner.name)) {
       if (other != owner && other.isOwner() && owner.isOwner()) {
         assertThat(other.node.isPaused())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.internal.NamesInput;
+import io.roster.testkit.raft.LoggedFailures;
 import io.roster.testkit.sim.FaultSchedule;
 import io.roster.testkit.sim.SeedRange;
 import io.roster.testkit.sim.Simulation;
@@ -16,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -23,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The healthy nodes serve in time while the faults of the others last. {@code -Dsim.seed=42}
  * repeats one run.
  */
+@ExtendWith(LoggedFailures.class)
 class ProgressScheduleTest {
   private record Shape(int nodes, int voters, int sick) {}
 
@@ -121,6 +124,7 @@ class ProgressScheduleTest {
     Run(Simulation simulation, int distanceMillis) {
       shape = SHAPES.get(Math.floorMod(simulation.seed(), SHAPES.size()));
       cluster = new LanSim(simulation, shape.nodes, shape.voters, ProtocolLimits.USUAL);
+      cluster.failOnLoggedExceptions();
       var hosts = new ArrayList<>(cluster.hosts);
       Collections.shuffle(hosts, cluster.random);
       sick = hosts.subList(0, shape.sick);

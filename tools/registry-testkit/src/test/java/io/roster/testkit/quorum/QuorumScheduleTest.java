@@ -6,6 +6,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.testkit.raft.LoggedFailures;
 import io.roster.testkit.sim.FaultSchedule;
 import io.roster.testkit.sim.SeedRange;
 import io.roster.testkit.sim.Simulation;
@@ -16,10 +17,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Registrations under random faults. {@code -Dsim.seed=42} repeats one run. */
+@ExtendWith(LoggedFailures.class)
 class QuorumScheduleTest {
   private static final List<ProcessName> NAMES =
       Stream.of("n1", "n2", Claim.LOCK_PREFIX + "l").map(ProcessName::new).toList();
@@ -54,8 +57,10 @@ class QuorumScheduleTest {
     LEAVE,
     PAUSE,
     STALL_NAMES,
-    LOSE_RECORDS,
-    SPLIT_STORE
+    STALL_VOTER,
+    POWER_CUT,
+    /** All nodes lose power or stop. */
+    OUTAGE
   }
 
   static LongStream seeds() {
@@ -66,7 +71,7 @@ class QuorumScheduleTest {
   @MethodSource("seeds")
   void a_name_never_has_two_owners_and_a_majority_goes_on(long seed) {
     var faults = new ArrayList<>(List.of(Fault.values()));
-    faults.addAll(List.of(Fault.SPLIT, Fault.BROKEN_LINK, Fault.BROKEN_LINK, Fault.SPLIT_STORE));
+    faults.addAll(List.of(Fault.SPLIT, Fault.BROKEN_LINK, Fault.BROKEN_LINK, Fault.SPLIT));
     FaultSchedule.random(
             new SplittableRandom(seed),
             faults,
@@ -83,8 +88,9 @@ class QuorumScheduleTest {
             simulation,
             shape.sides.size(),
             shape::votersOf,
-            SimCluster.limitsOf(simulation.seed()));
-    cluster.mixReleases();
+            SimCluster.limitsOf(simulation.seed()),
+            /* hasDisks= */ simulation.seed() % 5 != 0);
+    cluster.failOnLoggedExceptions();
     simulation.runUntil(
         "all holding the quorum",
         RECOVERY_MAX,
@@ -96,13 +102,12 @@ class QuorumScheduleTest {
       cluster.after(
           at, () -> operate(cluster, hasManyNames ? oneOfMany(cluster) : cluster.any(NAMES)));
     }
-    cluster.isStoreSlow = true;
+
     schedule.run(simulation, fault -> inject(cluster, shape, fault));
-    cluster.isStoreSlow = false;
+
     checkLastSplit(cluster, shape);
   }
 
-  /** Every node has asked for a hot name, so only a name that few have used lets one be skipped. */
   private static ProcessName oneOfMany(QuorumSim cluster) {
     long age = cluster.random.nextInt(cluster.random.nextBoolean() ? 2 : 40);
     long number = cluster.simulation.now().toMillis() / 250 - age;
@@ -157,11 +162,10 @@ class QuorumScheduleTest {
       }
       case PAUSE -> node.pause();
       case STALL_NAMES -> node.stallNames();
-      case LOSE_RECORDS -> cluster::loseRecords;
-      case SPLIT_STORE -> {
-        cluster.storeSplits++;
-        yield () -> cluster.storeSplits--;
-      }
+      case STALL_VOTER -> node.stallVoter();
+      case POWER_CUT -> cluster.cutPower(List.of(node, cluster.nodes.get(other)));
+      case OUTAGE ->
+          fault.other() % 2 == 0 ? cluster.cutPower(cluster.nodes) : cluster.stop(cluster.nodes);
     };
   }
 

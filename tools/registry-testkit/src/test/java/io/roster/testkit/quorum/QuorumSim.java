@@ -3,7 +3,6 @@ package io.roster.testkit.quorum;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.common.internal.ProtocolLimits;
-import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
@@ -28,12 +27,6 @@ import java.util.stream.Stream;
  */
 final class QuorumSim extends SimCluster {
 
-  /** While above zero, each node has a name store of its own. */
-  int storeSplits;
-
-  /** Whether the name store sometimes takes seconds. */
-  boolean isStoreSlow;
-
   /** Whether all nodes use one name store, which survives any crash. */
   boolean isStoreShared;
 
@@ -52,11 +45,16 @@ final class QuorumSim extends SimCluster {
 
   /** {@code voters} gives the number of voters that each node is configured with. */
   QuorumSim(Simulation simulation, int size, IntUnaryOperator voters) {
-    this(simulation, size, voters, ProtocolLimits.USUAL);
+    this(simulation, size, voters, ProtocolLimits.USUAL, true);
   }
 
-  QuorumSim(Simulation simulation, int size, IntUnaryOperator voters, ProtocolLimits limits) {
-    super(simulation, size, voters, limits);
+  QuorumSim(
+      Simulation simulation,
+      int size,
+      IntUnaryOperator voters,
+      ProtocolLimits limits,
+      boolean hasDisks) {
+    super(simulation, size, voters, limits, hasDisks);
     routes = new Route[size][size];
     for (int i = 0; i < size; i++) {
 
@@ -76,7 +74,7 @@ final class QuorumSim extends SimCluster {
     var old = nodes.get(index);
     old.crash();
     var id = new NodeId(old.id.name(), old.id.incarnation() + 1);
-    nodes.set(index, new SimQuorumNode(this, id, old.voters));
+    nodes.set(index, new SimQuorumNode(this, id, old.voters, old.disk));
     for (int other = 0; other < nodes.size(); other++) {
       routes[index][other].linked.clear();
       routes[index][other].members.clear();
@@ -89,6 +87,46 @@ final class QuorumSim extends SimCluster {
       }
     }
     updateRoutes();
+  }
+
+  /**
+   * Cuts the power of these nodes together, in the next sync of one of them or else after 300 ms.
+   * Returns the action that restarts them.
+   */
+  Runnable cutPower(List<SimQuorumNode> which) {
+    var victims = new ArrayList<>(which);
+    var indexes = which.stream().map(it -> index(it.id)).toList();
+    Runnable cut =
+        () -> {
+          victims.retainAll(nodes);
+          victims.forEach(it -> crash(index(it.id)));
+          victims.forEach(it -> it.disk.powerCut(random));
+          victims.clear();
+        };
+    victims.forEach(node -> node.log.ifPresent(it -> it.beforeSync = cut));
+    after(300, cut);
+    return () -> {
+      cut.run();
+      indexes.forEach(this::restart);
+    };
+  }
+
+  /** An orderly stop of these nodes. Returns the action that restarts them. */
+  Runnable stop(List<SimQuorumNode> which) {
+    var indexes = which.stream().map(it -> index(it.id)).toList();
+    which.forEach(node -> node.clients.leave(() -> finishStop(node)));
+    return () -> indexes.forEach(this::restart);
+  }
+
+  private void finishStop(SimQuorumNode node) {
+    node.log.ifPresent(_ -> node.leave());
+    after(
+        600,
+        () -> {
+          if (nodes.contains(node)) {
+            crash(index(node.id));
+          }
+        });
   }
 
   /** Drops what {@code from} sends to {@code to}. Returns the action that repairs it. */
@@ -178,7 +216,7 @@ final class QuorumSim extends SimCluster {
   @Override
   void submit(SimQuorumNode node, StoreOperation operation, Consumer<StoreAnswer> done) {
     int from = index(node.id);
-    int host = storeSplits > 0 ? from : 0;
+    int host = 0;
     while (!isStoreShared && host < from && !isOpen(from, host)) {
       host++;
     }
@@ -186,14 +224,7 @@ final class QuorumSim extends SimCluster {
     var applied = operation.apply(Optional.ofNullable(records.get(operation.name())));
     applied.next().ifPresent(next -> records.put(operation.name(), next));
     var reply = random.nextInt(50) == 0 ? new StoreAnswer.Indeterminate("lost") : applied.answer();
-    after(
-        random.nextInt(1, isStoreSlow && random.nextInt(20) == 0 ? 2_000 : 8),
-        () -> done.accept(reply));
-  }
-
-  void loseRecords() {
-    stores.clear();
-    after(1_500, () -> nodes.forEach(it -> it.deliver(new NamesInput.StoreRepaired(_ -> true))));
+    after(random.nextInt(1, 8), () -> done.accept(reply));
   }
 
   private boolean isOpen(int from, int to) {

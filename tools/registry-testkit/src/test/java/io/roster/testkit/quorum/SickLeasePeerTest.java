@@ -2,7 +2,6 @@ package io.roster.testkit.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -27,13 +26,13 @@ class SickLeasePeerTest {
 
   @Test
   void a_peer_that_keeps_being_late_is_awaited_ever_more_rarely() {
-    var script = new LeaseScript(3);
+    var script = new LeaseScript(0);
     script.open(0, "healthy");
     var _ = script.cluster.delay(2, 0, 400);
 
     int delayed = 0;
     for (int i = 0; i < 60; i++) {
-      delayed += script.renew(0, "healthy").compareTo(PROMPT) < 0 ? 0 : 1;
+      delayed += script.register(0, "healthy", "n" + i).compareTo(PROMPT) < 0 ? 0 : 1;
       script.run(500);
     }
 
@@ -66,9 +65,10 @@ class SickLeasePeerTest {
     assertThat(script.lookUp(0, "healthy")).isEqualTo(before);
   }
 
-  @Test
-  void a_node_that_is_set_aside_adopts_nothing_from_a_host_that_only_it_has_lost() {
-    var script = new LeaseScript(3);
+  @ParameterizedTest(name = "{0} voters")
+  @ValueSource(ints = {0, 3})
+  void a_node_that_is_set_aside_adopts_nothing_from_a_host_that_only_it_has_lost(int voters) {
+    var script = new LeaseScript(voters);
     script.open(0, "healthy");
     var before = script.lookUp(0, "healthy");
     setAside(script, 2);
@@ -79,9 +79,10 @@ class SickLeasePeerTest {
     assertThat(script.lookUp(0, "healthy")).isEqualTo(before);
   }
 
-  @Test
-  void a_flapping_node_deposes_no_healthy_host() {
-    var script = new LeaseScript(3);
+  @ParameterizedTest(name = "{0} voters")
+  @ValueSource(ints = {0, 3})
+  void a_flapping_node_deposes_no_healthy_host(int voters) {
+    var script = new LeaseScript(voters);
     script.open(0, "healthy");
     var before = script.lookUp(0, "healthy");
 
@@ -115,7 +116,7 @@ class SickLeasePeerTest {
   }
 
   private static void setAside(LeaseScript script, int index) {
-    var verdict = new ClientLeaseInput.Aside(Set.of(script.cluster.nodes.get(index).id.name()));
-    script.cluster.nodes.forEach(node -> node.clients.send(verdict));
+    var aside = Set.of(script.cluster.nodes.get(index).id.name());
+    script.cluster.nodes.forEach(node -> node.setAside(aside));
   }
 }

@@ -3,12 +3,15 @@ package io.roster.testkit.quorum;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.machine.Host;
+import io.roster.core.machine.Scheduler;
 import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryWire;
+import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.leases.internal.message.LeaseSummary;
 import io.roster.node.leases.internal.protocol.ClientLeaseEffect;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.node.leases.internal.protocol.ClientLeases;
@@ -19,8 +22,6 @@ import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.table.ClaimTable;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
-import io.roster.testkit.sim.SimScheduler;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -30,14 +31,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
-/** The host of one simulated node's {@link ClientLeases}. Their processes are only pids. */
+/** The host of one simulated node's engine of leases. Their processes are only pids. */
 final class SimClientLeases implements LeaseResources {
-  final SimScheduler thread;
+
   final Set<Pid> processes = new HashSet<>();
 
   private final SimCluster cluster;
   private final SimQuorumNode node;
-  private final Host<ClientLeaseInput, ClientLeaseEffect> host;
+  private final Scheduler thread;
+  private final Consumer<ClientLeaseInput> engine;
   private final Map<Long, Consumer<RegistryReply>> pending = new HashMap<>();
   private final Map<Long, ClientLeaseEffect.Register> registrations = new HashMap<>();
   private Runnable onLeft = () -> {};
@@ -46,16 +48,20 @@ final class SimClientLeases implements LeaseResources {
   SimClientLeases(SimCluster cluster, SimQuorumNode node, DriftingScheduler scheduler) {
     this.cluster = cluster;
     this.node = node;
-    thread = scheduler.thread();
-    var machine =
-        new ClientLeases(node.id, node.voters, this, scheduler.nowNanos(), cluster.limits);
-    host = new Host<>(machine, scheduler, this::perform);
+    thread = scheduler;
+    if (node.log.isPresent()) {
+      var ports = new LeaseEngine.Ports(this, new LeaseSummary.Observer() {}, this::perform);
+      engine = node.log.orElseThrow().registry.startLeases(ports).orElseThrow()::handle;
+    } else {
+      var machine = new ClientLeases(node.id, this, scheduler.nowNanos(), cluster.limits);
+      engine = new Host<>(machine, scheduler, this::perform)::handle;
+    }
     // A node's first input starts its timers.
     send(new ClientLeaseInput.Cancel(0));
   }
 
   void send(ClientLeaseInput input) {
-    host.send(input);
+    thread.execute(() -> engine.accept(input));
   }
 
   void ask(LongFunction<ClientLeaseInput> withTicket, Consumer<RegistryReply> then) {
@@ -65,10 +71,6 @@ final class SimClientLeases implements LeaseResources {
 
   int pendingCount() {
     return pending.size();
-  }
-
-  boolean isRegistering() {
-    return !registrations.isEmpty();
   }
 
   void leave(Runnable then) {
@@ -143,11 +145,6 @@ final class SimClientLeases implements LeaseResources {
   @Override
   public LineTable lines() {
     return node.lines.table;
-  }
-
-  @Override
-  public Optional<Duration> longestLease() {
-    return cluster.longestLease;
   }
 
   @Override

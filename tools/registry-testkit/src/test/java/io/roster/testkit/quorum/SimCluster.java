@@ -2,11 +2,13 @@ package io.roster.testkit.quorum;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.junit.internal.SimFolder;
 import io.roster.net.internal.SplitMix;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
+import io.roster.testkit.raft.LoggedFailures;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +38,7 @@ abstract class SimCluster {
   final Simulation simulation;
   final RandomGenerator random;
   final ProtocolLimits limits;
+  final boolean hasDisks;
   final Owners owners = new Owners();
 
   /** The latest incarnation of each node, including crashed ones. */
@@ -56,12 +59,20 @@ abstract class SimCluster {
   Consumer<Owners.Candidate> onRegistered = _ -> {};
 
   /** {@code voters} gives the number of voters that each node is configured with. */
-  SimCluster(Simulation simulation, int size, IntUnaryOperator voters, ProtocolLimits limits) {
+  SimCluster(
+      Simulation simulation,
+      int size,
+      IntUnaryOperator voters,
+      ProtocolLimits limits,
+      boolean hasDisks) {
+    this.hasDisks = hasDisks;
     this.simulation = simulation;
     this.limits = limits;
     random = simulation.fork();
     for (int i = 0; i < size; i++) {
-      nodes.add(new SimQuorumNode(this, new NodeId(name(i), 1), firstNames(voters.applyAsInt(i))));
+      nodes.add(
+          new SimQuorumNode(
+              this, new NodeId(name(i), 1), firstNames(voters.applyAsInt(i)), new SimFolder()));
     }
   }
 
@@ -99,12 +110,29 @@ abstract class SimCluster {
     return Math.min(older.getOrDefault(one, CURRENT), older.getOrDefault(other, CURRENT));
   }
 
-  /** In a quarter of the runs, one or two nodes are of the last release. */
+  /** In a quarter of the runs without voters, one or two nodes are of the last release. */
   void mixReleases() {
-    if (random.nextInt(4) == 0) {
+    if (nodes.getFirst().voters.isEmpty() && random.nextInt(4) == 0) {
       older.putIfAbsent(any(nodes).id, WITHOUT_SKIPPING);
       older.putIfAbsent(any(nodes).id, WITHOUT_SKIPPING);
     }
+  }
+
+  /** The leader of the log, as the first running node sees it. */
+  int leader() {
+    SimQuorumNode witness = nodes.stream().filter(SimQuorumNode::isUp).findFirst().orElseThrow();
+    return index(witness.log.orElseThrow().part().log().status().leader().orElseThrow());
+  }
+
+  /** The test needs the extension {@link LoggedFailures}. */
+  void failOnLoggedExceptions() {
+    LoggedFailures.reportTo(
+        line ->
+            after(
+                0,
+                () -> {
+                  throw new AssertionError(line);
+                }));
   }
 
   void after(long millis, Runnable action) {

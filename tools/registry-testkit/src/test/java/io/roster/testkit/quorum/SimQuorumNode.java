@@ -9,19 +9,20 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Host;
 import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
+import io.roster.core.time.HybridClock;
+import io.roster.junit.internal.SimFolder;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
-import io.roster.node.names.internal.gate.NameGate;
-import io.roster.node.names.internal.table.Doubts;
+import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.names.internal.table.NameSpan;
+import io.roster.node.names.internal.table.Replica;
+import io.roster.node.names.internal.table.WorkerNames;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.wire.NamesCodec;
-import io.roster.node.quorum.internal.protocol.GateEffect;
-import io.roster.node.quorum.internal.protocol.GateInput;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
 import io.roster.node.quorum.internal.protocol.TenureEffect;
 import io.roster.node.quorum.internal.protocol.TenureInput;
@@ -32,6 +33,8 @@ import io.roster.testkit.quorum.Owners.Candidate;
 import io.roster.testkit.sim.SimScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -39,12 +42,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 
 /**
- * One incarnation of a node: the real quorum, gate, name table and leases of clients, on three
- * threads. Without voters it has no quorum and no gate.
+ * One incarnation of a node: with voters the real quorum and the registry on its log, and otherwise
+ * the name table and the lease protocol.
  */
 final class SimQuorumNode {
   private static final long REGISTER_NANOS = 5_000_000_000L;
@@ -67,43 +70,66 @@ final class SimQuorumNode {
   private final SimCluster cluster;
   private final DriftingScheduler quorumThread;
   private final DriftingScheduler namesThread;
+  private final List<SimScheduler> threads = new ArrayList<>();
+  private final Map<SimScheduler, Integer> stalls = new HashMap<>();
+  private final DriftingScheduler thirdThread;
+  final SimFolder disk;
+  final HybridClock clock;
+
+  /** With voters, it only supplies the rows that {@link #log} writes. */
   final NameTable table;
+
+  final Optional<SimLog> log;
   final SimLines lines;
   final SimClientLeases clients;
   private final Host<TenureInput, TenureEffect> tenure;
-  private final Host<NamesInput, NamesEffect> names;
+  private final Consumer<NamesInput> names;
   private final Map<Pid, Candidate> alive = new LinkedHashMap<>();
   private final Map<Long, Candidate> requests = new HashMap<>();
   private final List<Pid> warned = new ArrayList<>();
   private boolean isInGrace;
-  private boolean isAside;
+
   private int pauses;
-  private int stalls;
+
   private long serial;
 
-  SimQuorumNode(SimCluster cluster, NodeId id, Set<NodeName> voters) {
+  SimQuorumNode(SimCluster cluster, NodeId id, Set<NodeName> voters, SimFolder disk) {
+    this.disk = disk;
     this.cluster = cluster;
     this.id = id;
     this.voters = voters;
     double rate = 1 + 0.05 * cluster.random.nextInt(-1, 2);
     long origin = cluster.random.nextLong(-1L << 50, 1L << 50);
-    Supplier<DriftingScheduler> threads =
-        () ->
-            new DriftingScheduler(
-                new SimScheduler(cluster.simulation), rate, origin, () -> taskTime);
-    quorumThread = threads.get();
-    namesThread = threads.get();
+    // Only a founding relies on the wall clocks.
+    long skewMillis = cluster.hasDisks && !voters.isEmpty() ? cluster.random.nextLong(1L << 30) : 0;
+    clock = new HybridClock(() -> skewMillis + cluster.simulation.now().toMillis());
+    quorumThread = startThread(rate, origin);
+    namesThread = startThread(rate, origin);
+    // It runs the voter, or else the lease protocol.
+    thirdThread = startThread(rate, origin);
     long now = namesThread.nowNanos();
     table = new NameTable(id, Resolver.KEEP_OLDER, now, cluster.limits);
-    var machine = voters.isEmpty() ? table : new NameGate(id, voters, table, now);
-    names = new Host<>(machine, namesThread, this::performForNames);
+    if (voters.isEmpty()) {
+      log = Optional.empty();
+      names = new Host<>(table, namesThread, this::performForNames)::handle;
+    } else {
+      var replica = new Replica(table.table(), new WorkerNames(id));
+      var ports = new NameEngine.Ports(namesThread, replica, this::performForNames);
+      log = Optional.of(new SimLog(cluster, this, ports, thirdThread));
+      names = log.orElseThrow().registry::handle;
+    }
     lines = new SimLines(cluster, this, namesThread);
     table.followWaiters(lines.table::hasLine);
-    clients = new SimClientLeases(cluster, this, threads.get());
+    clients = new SimClientLeases(cluster, this, log.isPresent() ? namesThread : thirdThread);
     tenure = new Host<>(new TenureMachine(id, voters, now), quorumThread, this::performForTenure);
     if (!voters.isEmpty()) {
       tenure.send(new TenureInput.Start());
     }
+  }
+
+  private DriftingScheduler startThread(double rate, long originNanos) {
+    threads.add(new SimScheduler(cluster.simulation));
+    return new DriftingScheduler(threads.getLast(), rate, originNanos, () -> taskTime);
   }
 
   boolean isUp() {
@@ -116,26 +142,23 @@ final class SimQuorumNode {
   }
 
   void crash() {
-    quorumThread.thread().crash();
-    namesThread.thread().crash();
-    clients.thread.crash();
+    if (isUp()) {
+      disk.kill();
+    }
+    threads.forEach(SimScheduler::crash);
     alive.values().forEach(cluster.owners::ended);
     alive.clear();
   }
 
-  /** Stops both threads. Returns the action that resumes them. */
+  /** Stops all threads. Returns the action that resumes them. */
   Runnable pause() {
     if (isPaused()) {
       return () -> {};
     }
     pauses++;
-    quorumThread.thread().pause();
-    clients.thread.pause();
-    Runnable resumeNames = stallNames();
+    List<Runnable> resumes = threads.stream().map(this::stall).toList();
     return () -> {
-      quorumThread.thread().resume();
-      clients.thread.resume();
-      resumeNames.run();
+      resumes.forEach(Runnable::run);
       cluster.after(
           20,
           () -> {
@@ -147,11 +170,20 @@ final class SimQuorumNode {
 
   /** Stops only the names thread, which excuses nothing. */
   Runnable stallNames() {
-    stalls++;
-    namesThread.thread().pause();
+    return stall(namesThread.thread());
+  }
+
+  /** Stops the thread that waits for the disk. */
+  Runnable stallVoter() {
+    return log.isPresent() ? stall(thirdThread.thread()) : () -> {};
+  }
+
+  private Runnable stall(SimScheduler thread) {
+    stalls.merge(thread, 1, Integer::sum);
+    thread.pause();
     return () -> {
-      if (--stalls == 0) {
-        namesThread.thread().resume();
+      if (stalls.merge(thread, -1, Integer::sum) == 0) {
+        thread.resume();
       }
     };
   }
@@ -164,11 +196,12 @@ final class SimQuorumNode {
     if (!voters.isEmpty()) {
       tenure.send(isUp ? new TenureInput.LinkUp(peer) : new TenureInput.LinkDown(peer));
     }
+    log.ifPresent(it -> it.setLink(peer, isUp));
     int protocol = cluster.protocol(id, peer);
     clients.send(
         isUp ? new ClientLeaseInput.LinkUp(peer, protocol) : new ClientLeaseInput.LinkDown(peer));
     lines.host.send(isUp ? new LineInput.LinkUp(peer, protocol) : new LineInput.LinkDown(peer));
-    names.send(isUp ? new NamesInput.LinkUp(peer) : new NamesInput.LinkDown(peer));
+    sendToNames(isUp ? new NamesInput.LinkUp(peer) : new NamesInput.LinkDown(peer));
   }
 
   void setMember(NodeId peer, boolean isUp) {
@@ -182,10 +215,7 @@ final class SimQuorumNode {
   }
 
   boolean isCertain(NameSpan span) {
-    Doubts doubts = table.table().doubts;
-    return voters.isEmpty()
-        || (doubts.isCertain(span, namesThread.nowNanos())
-            && (!isAside || doubts.reach() == Doubts.Reach.ALL));
+    return voters.isEmpty() || table.table().doubts.isCertain(span, namesThread.nowNanos());
   }
 
   boolean reportsFree(String name) {
@@ -197,16 +227,13 @@ final class SimQuorumNode {
   }
 
   void setAside(Set<NodeName> aside, Set<NodeName> silent) {
-    isAside = aside.contains(id.name());
-    if (!voters.isEmpty()) {
-      names.send(new NamesInput.ForGate(new GateInput.SetAside(silent.contains(id.name()))));
-    }
+    log.ifPresent(it -> it.part().giveWay(aside.contains(id.name())));
     clients.send(new ClientLeaseInput.Aside(aside));
     lines.host.send(new LineInput.Aside(silent));
   }
 
   void sendToNames(NamesInput input) {
-    names.send(input);
+    namesThread.execute(() -> names.accept(input));
   }
 
   /** A number for a pid or a registration. */
@@ -216,13 +243,13 @@ final class SimQuorumNode {
 
   void submit(
       long request, ProcessName name, Pid pid, Map<String, String> metadata, NamesInput.Mode mode) {
-    long time = cluster.simulation.now().toMillis() << 16;
+    long time = log.isPresent() ? clock.next() : cluster.simulation.now().toMillis() << 16;
     long deadline = namesThread.nowNanos() + REGISTER_NANOS;
-    names.send(new NamesInput.Register(request, name, pid, metadata, mode, time, deadline));
+    sendToNames(new NamesInput.Register(request, name, pid, metadata, mode, time, deadline));
   }
 
   void deliver(NamesInput input) {
-    namesThread.deliver(() -> names.handle(input));
+    namesThread.deliver(() -> names.accept(input));
   }
 
   Candidate register(ProcessName name, NamesInput.Mode mode) {
@@ -243,8 +270,13 @@ final class SimQuorumNode {
     var candidate = alive.remove(pid);
     if (candidate != null) {
       cluster.owners.ended(candidate);
-      names.send(new NamesInput.Exited(pid));
+      sendToNames(new NamesInput.Exited(pid));
     }
+  }
+
+  /** Sorts them, because the order of a set can differ between two runs of a seed. */
+  private void endAll(Collection<Pid> owners) {
+    owners.stream().sorted(Comparator.comparingLong(Pid::serial)).forEach(this::end);
   }
 
   /** As in a node, a lock's name is released at the warning, while its holder still runs. */
@@ -257,16 +289,12 @@ final class SimQuorumNode {
     }
     warned.add(pid);
     if (Claim.isLock(candidate.name)) {
-      names.send(new NamesInput.Exited(pid));
+      sendToNames(new NamesInput.Exited(pid));
     }
   }
 
-  private boolean isCurrent(NodeId peer) {
-    return cluster.protocol(id, peer) == SimCluster.CURRENT;
-  }
-
   private void send(NodeId to, QuorumMessage message) {
-    var input = new TenureInput.Received(id, isCurrent(to) ? message : OlderLink.pass(message));
+    var input = new TenureInput.Received(id, message);
     cluster.send(
         this,
         to,
@@ -277,26 +305,26 @@ final class SimQuorumNode {
   private void performForTenure(TenureEffect effect) {
     switch (effect) {
       case TenureEffect.Send(var to, var message) -> send(to, message);
-      case TenureEffect.ToGate(var input) -> {
-        isInGrace |= input instanceof GateInput.Lost;
-        if (input instanceof GateInput.Held held) {
-          clients.send(new ClientLeaseInput.Quorum(held.untilNanos()));
-        } else if (input instanceof GateInput.Lost) {
-          clients.send(new ClientLeaseInput.Quorum(Long.MIN_VALUE));
-        }
-        names.send(new NamesInput.ForGate(input));
+      case TenureEffect.Held(long until, var others) ->
+          sendToNames(new NamesInput.QuorumHeld(until, others));
+      case TenureEffect.Lost() -> {
+        isInGrace = true;
+        sendToNames(new NamesInput.QuorumLost());
       }
       case TenureEffect.Publish(var next) -> {
         cluster.simulation.note(() -> id + ": " + next);
         status = next;
       }
-      case TenureEffect.WarnOwners() -> table.localOwners().forEach(this::end);
+      case TenureEffect.WarnOwners() -> endAll(table.localOwners());
       case TenureEffect.KillOwners() -> {
         isInGrace = false;
         warned.forEach(this::kill);
         warned.clear();
       }
-      case TenureEffect.Left() -> cluster.simulation.note(() -> id + " has left");
+      case TenureEffect.Left() -> {
+        cluster.simulation.note(() -> id + " has left");
+        var _ = log.orElseThrow().registry.leave();
+      }
     }
   }
 
@@ -305,18 +333,12 @@ final class SimQuorumNode {
       case NamesEffect.Send(var peers, var message) -> {
         IntSupplier bytes = () -> NamesCodec.encode(message).size();
         for (NodeId to : peers) {
-          var input =
-              new NamesInput.Received(id, isCurrent(to) ? message : OlderLink.pass(message));
+          var input = new NamesInput.Received(id, message);
           cluster.send(this, to, bytes, peer -> peer.deliver(input));
         }
       }
-      case NamesEffect.OfGate(var ofGate) -> {
-        switch (ofGate) {
-          case GateEffect.Send(var to, var message) -> send(to, message);
-          case GateEffect.ToTenure(var input) -> tenure.send(input);
-          case GateEffect.EndOwners(var owners) -> owners.forEach(this::end);
-        }
-      }
+      case NamesEffect.ToTenure(var input) -> tenure.send(input);
+      case NamesEffect.EndOwners(var owners) -> endAll(owners);
       case NamesEffect.Submit(long ticket, var operation) -> {
         storeOperations++;
         cluster.submit(this, operation, reply -> deliver(new NamesInput.Stored(ticket, reply)));
@@ -325,10 +347,10 @@ final class SimQuorumNode {
       case NamesEffect.Publish(var name, Optional<Claim> before, Optional<Claim> now) -> {
         if (lines.table.hasLine(name)) {
           lines.host.handle(new LineInput.Changed(name));
-          names.handle(new NamesInput.Flush());
+          names.accept(new NamesInput.Flush());
         }
         changed.add(name.value());
-        now.map(claim -> alive.get(claim.owner())).ifPresent(cluster.owners::claimed);
+        now.map(Claim::owner).filter(alive::containsKey).ifPresent(cluster.owners::claimed);
         now.filter(claim -> before.filter(it -> it.since() == claim.since()).isEmpty())
             .ifPresent(claim -> cluster.onShown.accept(this, claim));
       }

@@ -8,35 +8,17 @@ import io.roster.core.identity.ProcessName;
 import io.roster.net.wire.RegistryRequest;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
-import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a lease's former hosts have left in the name store must not end it. */
 class StaleStoreTest {
   private static final String LEASE = "lease";
   private static final ProcessName LOCK = new ProcessName(Claim.LOCK_PREFIX + "l");
-
-  @Test
-  void with_a_quorum_a_lease_keeps_its_lock_when_a_merge_brings_a_higher_tombstone() {
-    var script = new LeaseScript(3);
-    Claim held = lock(script);
-    Claim stale = replaceInStore(script, held);
-    submit(script, new StoreOperation.Release(LOCK, stale.id()));
-
-    script.cluster.nodes.getFirst().deliver(new NamesInput.StoreRepaired(_ -> true));
-    script.run(2_000);
-
-    var _ = script.renew(0, LEASE);
-    var table = script.cluster.nodes.get(1).table.table();
-    assertThat(table.claim(LOCK.value()).map(table::tokenOf)).contains(held.epoch());
-  }
 
   @Test
   void the_store_keeps_the_epoch_of_a_lock_that_waits_for_its_adoption() {
@@ -50,10 +32,9 @@ class StaleStoreTest {
         .isEqualTo(new StoreAnswer.Taken(held));
   }
 
-  @ParameterizedTest(name = "{0} voters")
-  @ValueSource(ints = {0, 3})
-  void an_adopted_lease_loses_no_lock_to_the_stale_record_of_a_silent_node(int voters) {
-    var script = new LeaseScript(voters);
+  @Test
+  void an_adopted_lease_loses_no_lock_to_the_stale_record_of_a_silent_node() {
+    var script = new LeaseScript(0);
     replaceInStore(script, lock(script));
     Runnable resume = script.cluster.nodes.get(2).stallNames();
 
@@ -64,14 +45,22 @@ class StaleStoreTest {
     script.run(3_000);
 
     var _ = script.renew(1, LEASE);
-    assertThat(script.cluster.nodes.get(1).table.localOwner(LOCK)).isPresent();
+    assertThat(
+            script
+                .cluster
+                .nodes
+                .get(1)
+                .table
+                .table()
+                .claimOf(LOCK.value(), script.cluster.nodes.get(1).id))
+        .isPresent();
   }
 
   private static Claim lock(LeaseScript script) {
     script.open(0, LEASE);
     script.send(0, new RegistryRequest.Acquire(LEASE, "l", true, Map.of(), 0, 0), _ -> {});
     script.run(1_000);
-    return script.cluster.nodes.getFirst().table.winner(LOCK).orElseThrow();
+    return script.cluster.nodes.getFirst().table.table().claim(LOCK.value()).orElseThrow();
   }
 
   /** As a merge does, with a claim of the third node that has ended. */

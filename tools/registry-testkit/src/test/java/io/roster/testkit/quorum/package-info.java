@@ -1,4 +1,4 @@
-/** Simulates the leases, gates and name tables of a cluster with a quorum. */
+/** Simulates the names and leases of a cluster, with and without voters. */
 @NullMarked
 package io.roster.testkit.quorum;
 

@@ -5,7 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 
 /** Runs a hook before each sync of a file, and another after each sync of the folder. */
-record HookedFolder(LogFolder folder, Runnable beforeSync, Runnable afterRewrite)
+public record HookedFolder(LogFolder folder, Runnable beforeSync, Runnable afterRewrite)
     implements LogFolder {
   @Override
   public Closeable lock() throws IOException {

@@ -13,12 +13,12 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
 /** Reports the exceptions that MicroRaft only logs. */
-final class LoggedFailures implements AfterEachCallback {
+public final class LoggedFailures implements AfterEachCallback {
   static final Logger LIBRARY = (Logger) LoggerFactory.getLogger("io.microraft");
   private static final Logger OWN = (Logger) LoggerFactory.getLogger("io.roster.node.log");
 
   /** Lasts until the next call, or the end of the test. */
-  static void reportTo(Consumer<String> failures) {
+  public static void reportTo(Consumer<String> failures) {
     var appender =
         new AppenderBase<ILoggingEvent>() {
           @Override

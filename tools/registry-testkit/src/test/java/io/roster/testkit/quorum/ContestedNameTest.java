@@ -3,31 +3,25 @@ package io.roster.testkit.quorum;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.claim.RegistrationId;
-import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesInput.Mode;
-import io.roster.node.names.internal.NamesMessage;
-import io.roster.node.names.internal.NamesMessage.Verdict;
-import io.roster.node.names.internal.gate.NameGate;
 import io.roster.testkit.quorum.Owners.Candidate;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a registration waits for under a quorum. The name stores are apart, and decide nothing. */
-class GateTest {
+/** What a registration waits for under a quorum. */
+class ContestedNameTest {
   private static final ProcessName NAME = new ProcessName("n");
+  private static final Registration IN_DOUBT =
+      new Registration.Unknown(NAME, NodeCondition.NO_QUORUM);
 
   private final Simulation simulation = new Simulation(1);
   private final QuorumSim cluster = new QuorumSim(simulation, 3, _ -> 3);
@@ -35,8 +29,8 @@ class GateTest {
   private final SimQuorumNode b = cluster.nodes.get(1);
   private final SimQuorumNode c = cluster.nodes.get(2);
 
-  GateTest() {
-    cluster.storeSplits = 1;
+  ContestedNameTest() {
+
     runFor(6_000);
   }
 
@@ -69,7 +63,7 @@ class GateTest {
   }
 
   @Test
-  void of_rivals_on_all_nodes_one_is_granted_and_the_others_learn_it_without_asking_again() {
+  void of_rivals_on_all_nodes_one_is_granted_and_the_others_learn_it() {
     for (int round = 0; round < 20; round++) {
       var name = new ProcessName("n" + round);
       var rivals = new ArrayList<Candidate>();
@@ -86,43 +80,13 @@ class GateTest {
   }
 
   @Test
-  void a_node_that_has_replied_to_a_question_does_not_overtake_its_asker() {
-    var _ = cluster.delay(2, 1, 200);
-    var first = register(b);
-    runFor(50);
-
-    var second = register(a);
-
-    assertThat(outcome(second, 600)).isEqualTo(takenBy(first));
-  }
-
-  @Test
-  void the_loser_of_a_conflict_keeps_others_from_its_name_until_it_exits() {
-    var loser = granted(register(c), 400);
-    long raised = c.table.winner(NAME).orElseThrow().epoch() + 1;
-    var rival =
-        Claim.first(NAME, 0, new Pid(b.id, 99), new RegistrationId(b.id, 99), Map.of())
-            .withEpoch(raised);
-    var verdict = new Verdict(NAME, new RegistrationId(c.id, 1), rival.id(), Optional.of(rival));
-    c.deliver(new NamesInput.Received(b.id, new NamesMessage.Verdicts(List.of(verdict))));
-    runFor(50);
-
-    var next = register(a);
-    runFor(200);
-
-    assertThat(cluster.owners.all()).containsExactly(loser);
-    granted(next, 400);
-  }
-
-  @Test
-  void a_lost_question_is_repeated() {
-    var _ = c.stallNames();
-    Runnable repair = cluster.cut(0, 1);
-    var candidate = register(a);
+  void a_lost_request_is_repeated() {
+    int follower = (cluster.leader() + 1) % 3;
+    Runnable repair = cluster.cut(follower, cluster.leader());
+    var candidate = register(cluster.nodes.get(follower));
     runFor(10);
     repair.run();
-
-    runFor(400);
+    runFor(300);
     assertThat(candidate.outcome).isNull();
     granted(candidate, 400);
   }
@@ -142,38 +106,6 @@ class GateTest {
     assertThat(first.outcome).isNull();
 
     assertThat(outcome(first, 1_000)).isEqualTo(refused("waited for node c"));
-  }
-
-  @Test
-  void a_node_that_is_set_aside_leaves_a_contended_name_to_the_others_until_it_returns() {
-    var repairs = List.of(cluster.delay(2, 0, 700), cluster.delay(2, 1, 700));
-    c.setAside(Set.of(c.id.name()));
-    for (int turn = 0; turn < 3; turn++) {
-      a.kill(granted(register(a), 400).pid);
-      var sick = register(c);
-      runFor(800);
-      assertThat(sick.outcome).isInstanceOf(Registration.Refused.class);
-    }
-    granted(c.register(new ProcessName("own"), new Mode.Unique()), 4_000);
-
-    repairs.forEach(Runnable::run);
-    c.setAside(Set.of());
-    granted(register(c), 2_000);
-  }
-
-  @Test
-  void a_node_that_is_set_aside_takes_no_lock_soon_after_it_has_lost_the_quorum() {
-    var lock = new ProcessName(Claim.LOCK_PREFIX + "l");
-    cluster.after(4_000, c.pause());
-    runFor(6_000);
-    c.setAside(Set.of(c.id.name()));
-
-    assertThat(outcome(c.register(lock, new Mode.Unique()), 400))
-        .isInstanceOf(Registration.Refused.class);
-    granted(register(c), 400);
-
-    runFor(14_000);
-    granted(c.register(lock, new Mode.Unique()), 400);
   }
 
   @Test
@@ -200,18 +132,18 @@ class GateTest {
   }
 
   @Test
-  void the_loss_of_the_quorum_refuses_waiting_and_later_registrations() {
+  void the_loss_of_the_quorum_ends_waiting_and_refuses_later_registrations() {
     var _ = cluster.split(List.of(0, 1, 1));
     var waiting = List.of(register(a), register(a));
 
-    waiting.forEach(it -> assertThat(outcome(it, 3_300)).isEqualTo(refused(NameGate.NO_QUORUM)));
-    assertThat(outcome(register(a), 10)).isEqualTo(refused(NameGate.NO_QUORUM));
+    waiting.forEach(it -> assertThat(outcome(it, 3_300)).isEqualTo(IN_DOUBT));
+    assertThat(outcome(register(a), 10)).isEqualTo(refused(NodeCondition.NO_QUORUM));
   }
 
   @Test
   void a_process_that_exits_while_it_waits_gives_way_to_the_next() {
-    var _ = b.stallNames();
-    Runnable resume = c.stallNames();
+    var _ = b.stallVoter();
+    Runnable resume = c.stallVoter();
     var first = register(a);
     var second = register(a);
     runFor(100);
@@ -220,52 +152,27 @@ class GateTest {
 
     assertThat(outcome(first, 10)).isEqualTo(new Registration.NotAlive(NAME, first.pid));
     resume.run();
-    granted(second, 400);
+    granted(second, 2_000);
   }
 
-  /** An owner on c, whose claim has not reached a. */
+  /** An owner on c, which gossip has hidden from a. */
   private Candidate unseenOwner() {
-    c.deliver(new NamesInput.LinkDown(a.id));
+    a.setMember(c.id, false);
     return granted(register(c), 400);
   }
 
   @Test
   void an_owner_that_lookups_do_not_show_keeps_its_name() {
-    var _ = unseenOwner();
-
-    assertThat(outcome(register(a), 5_500)).isInstanceOf(Registration.Refused.class);
-  }
-
-  @Test
-  void a_registration_reports_an_owner_once_lookups_show_it() {
     var owner = unseenOwner();
-    var candidate = register(a);
-    runFor(1_000);
-    assertThat(candidate.outcome).isNull();
-
-    c.deliver(new NamesInput.LinkUp(a.id));
-
-    assertThat(outcome(candidate, 200)).isEqualTo(takenBy(owner));
-  }
-
-  @Test
-  void a_registration_is_granted_when_an_owner_that_lookups_never_showed_exits() {
-    var owner = unseenOwner();
-    var candidate = register(a);
-    runFor(1_000);
-
-    c.kill(owner.pid);
-
-    granted(candidate, 400);
+    assertThat(outcome(register(a), 400)).isEqualTo(takenBy(owner));
   }
 
   @Test
   void an_owner_that_has_exited_is_not_reported_although_lookups_still_show_it() {
     var owner = granted(register(c), 400);
     runFor(100);
-    c.deliver(new NamesInput.LinkDown(a.id));
+    cluster.after(200, c.stallNames());
     c.kill(owner.pid);
-
     granted(register(a), 400);
   }
 
@@ -283,7 +190,7 @@ class GateTest {
     assertThat(cluster.owners.all()).containsExactly(last);
   }
 
-  /** Stops the names thread of c while the registration asks, or waits for the store. */
+  /** Stops the names thread of c while the registration waits for its commit. */
   private Runnable stallDuring(Candidate candidate, int millis) {
     runFor(millis);
     assertThat(candidate.outcome).isNull();
@@ -312,7 +219,7 @@ class GateTest {
 
     resume.run();
 
-    assertThat(outcome(candidate, 400)).isEqualTo(refused(NameGate.NO_QUORUM));
+    assertThat(outcome(candidate, 400)).isEqualTo(IN_DOUBT);
   }
 
   @ParameterizedTest(name = "after {0} ms")

@@ -1,0 +1,49 @@
+package io.roster.testkit.quorum;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.node.log.internal.LogState;
+import io.roster.node.logged.internal.format.RegistryChange;
+import io.roster.node.logged.internal.format.RegistryFormat;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Reports claims in the order of the log. A node can learn of its own after it was replaced. */
+record WatchedState(LogState state, Owners owners) implements LogState {
+
+  @Override
+  public ByteString apply(NodeId proposer, ByteString command, Consumer<ByteString> changes) {
+    return state.apply(proposer, command, changes.andThen(this::report));
+  }
+
+  private void report(ByteString change) {
+    if (RegistryFormat.CHANGES.decode(change) instanceof RegistryChange.NameSetTo claim) {
+      owners.claimed(claim.owner());
+    }
+  }
+
+  @Override
+  public void founded(boolean isAgain) {
+    state.founded(isAgain);
+  }
+
+  @Override
+  public void advance(long nanos, Consumer<ByteString> changes) {
+    state.advance(nanos, changes);
+  }
+
+  @Override
+  public long dueNanos() {
+    return state.dueNanos();
+  }
+
+  @Override
+  public List<ByteString> snapshot() {
+    return state.snapshot();
+  }
+
+  @Override
+  public void restore(List<ByteString> chunks) {
+    state.restore(chunks);
+  }
+}
