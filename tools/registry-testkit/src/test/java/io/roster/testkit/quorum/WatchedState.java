@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.node.log.internal.LogState;
 import io.roster.node.logged.internal.format.RegistryChange;
 import io.roster.node.logged.internal.format.RegistryFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -40,6 +41,11 @@ record WatchedState(LogState state, Owners owners) implements LogState {
   @Override
   public List<ByteString> snapshot() {
     return state.snapshot();
+  }
+
+  @Override
+  public Iterator<ByteString> frozen() {
+    return state.frozen();
   }
 
   @Override
