@@ -191,7 +191,8 @@ final class NamesPart {
                     tenure,
                     new QuorumPart.Listener(
                         (until, holders) -> queue(new NamesInput.QuorumHeld(until, holders)),
-                        () -> queue(new NamesInput.QuorumLost())),
+                        () -> queue(new NamesInput.QuorumLost()),
+                        () -> queue(new NamesInput.OwnersEnded())),
                     table::localOwners))
             : Optional.empty();
   }

@@ -179,6 +179,7 @@ public final class LoggedRegistry implements NameEngine {
       case NamesInput.Received(NodeId from, NamesMessage.Digest digest) -> digested(from, digest);
       case NamesInput.QuorumHeld held -> tenures.renewed(held);
       case NamesInput.QuorumLost() -> tenures.lost();
+      case NamesInput.OwnersEnded() -> tenures.ownersEnded();
       case NamesInput.MemberUp(NodeId node) -> {
         members.add(node);
         shown.show(node);

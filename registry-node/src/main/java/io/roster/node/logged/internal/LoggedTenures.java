@@ -170,6 +170,22 @@ final class LoggedTenures {
     onChange.run();
   }
 
+  /** The voters never omit a node whose requests arrive, even if all their grants come too late. */
+  void ownersEnded() {
+    parts.data().tenure(parts.self()).ifPresent(it -> resign(it.number()));
+  }
+
+  private void resign(long number) {
+    if (logged(number).isPresent()) {
+      parts
+          .log()
+          .propose(
+              RegistryFormat.COMMANDS.encode(new EndTenure(parts.self(), number)),
+              TenureQueue.TIMEOUT,
+              _ -> parts.thread().after(TenureQueue.RETRY, () -> resign(number)));
+    }
+  }
+
   /** A command of a lost tenure can still be applied. */
   void granted(Pid owner) {
     if (own == null && owner.node().equals(parts.self())) {

@@ -53,6 +53,9 @@ public sealed interface NamesInput {
 
   record QuorumLost() implements NamesInput {}
 
+  /** The grace period after {@link QuorumLost} is over. */
+  record OwnersEnded() implements NamesInput {}
+
   /** What the leases of clients tell the table. See {@code Reservations}. */
   sealed interface FromLeases extends NamesInput {}
 

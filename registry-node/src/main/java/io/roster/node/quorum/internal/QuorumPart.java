@@ -43,8 +43,9 @@ public final class QuorumPart {
   private volatile long heldUntilNanos = Long.MIN_VALUE;
   private volatile boolean isLeaving;
 
-  /** Gets {@link TenureEffect.Held} and {@link TenureEffect.Lost}, and must keep their order. */
-  public record Listener(BiConsumer<Long, Set<NodeId>> onHeld, Runnable onLost) {}
+  /** Gets the news of the tenure, and must keep its order. */
+  public record Listener(
+      BiConsumer<Long, Set<NodeId>> onHeld, Runnable onLost, Runnable onOwnersEnded) {}
 
   /**
    * Creates the part of a node whose quorum is enabled.
@@ -125,7 +126,10 @@ public final class QuorumPart {
         tenure.publish(status);
       }
       case TenureEffect.WarnOwners() -> endOwners();
-      case TenureEffect.KillOwners() -> tenure.ending.endGrace();
+      case TenureEffect.KillOwners() -> {
+        tenure.ending.endGrace();
+        listener.onOwnersEnded.run();
+      }
       case TenureEffect.Left() -> left.complete(true);
     }
   }

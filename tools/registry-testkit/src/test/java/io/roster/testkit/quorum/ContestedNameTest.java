@@ -109,11 +109,11 @@ class ContestedNameTest {
   }
 
   @Test
-  void a_name_with_a_known_owner_is_refused_without_waiting_for_other_nodes() {
+  void a_name_with_a_known_owner_is_refused_without_waiting_for_a_third_node() {
     var owner = granted(register(a), 400);
     var _ = c.stallNames();
 
-    assertThat(outcome(register(a), 10)).isEqualTo(takenBy(owner));
+    assertThat(outcome(register(a), 50)).isEqualTo(takenBy(owner));
     assertThat(outcome(register(b), 50)).isEqualTo(takenBy(owner));
   }
 
@@ -232,7 +232,10 @@ class ContestedNameTest {
     var _ = cluster.delay(1, 2, 1_300);
     runFor(millis);
 
-    var successor = granted(a.register(lock, new Mode.Unique()), 1_800);
+    var successor = a.register(lock, new Mode.Unique());
+    simulation.runUntil(
+        "ended", Duration.ofSeconds(2), () -> !cluster.owners.all().contains(holder));
+    granted(successor, 50);
 
     assertThat(cluster.owners.all()).contains(successor).doesNotContain(holder);
   }

@@ -320,6 +320,7 @@ final class SimQuorumNode {
         isInGrace = false;
         warned.forEach(this::kill);
         warned.clear();
+        sendToNames(new NamesInput.OwnersEnded());
       }
       case TenureEffect.Left() -> {
         cluster.simulation.note(() -> id + " has left");
