@@ -133,6 +133,10 @@ class LeaseFailoverTest {
   void a_wait_that_is_cancelled_during_a_failover_gets_no_name(int voters) {
     start(voters);
     open(0, "standby");
+    if (voters > 0) {
+      // A request for a free name would be on its way to the log at once.
+      openWithName(1, "owner");
+    }
     cluster.crash(0);
     var ticket = new AtomicLong();
     var _ =
@@ -143,6 +147,7 @@ class LeaseFailoverTest {
               return new ClientLeaseInput.Request(it, acquire("standby", 60_000, 0));
             });
     cluster.nodes.get(1).clients.send(new ClientLeaseInput.Cancel(ticket.get()));
+    var _ = submit(1, new Revoke("owner"));
 
     simulation.runFor(Duration.ofSeconds(20));
 

@@ -153,6 +153,7 @@ class LeaseRecoveryTest {
     crashHost();
     var _ = script.renew(1, "large");
     runUntil(() -> claimsOn(1) > 0);
+    var _ = script.renew(1, "late");
 
     var _ = script.register(1, "large", "n" + (NAMES - 1));
     var _ = script.register(1, "large", "n" + NAMES / 2);

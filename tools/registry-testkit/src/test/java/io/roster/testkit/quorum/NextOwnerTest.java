@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.testkit.sim.SeedRange;
 import io.roster.testkit.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,13 +69,13 @@ class NextOwnerTest {
     assertThat(expiry).isBetween(Duration.ofMillis(5_000), Duration.ofMillis(6_200));
   }
 
-  static IntStream seeds() {
-    return IntStream.range(0, 60);
+  static LongStream seeds() {
+    return SeedRange.seeds(60);
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
-  void a_names_thread_that_stalls_during_a_registration_reports_no_late_success(int seed) {
+  void a_names_thread_that_stalls_during_a_registration_reports_no_late_success(long seed) {
     start(seed);
     var stalled = c.register(NAME, new Mode.Unique());
     simulation.runFor(Duration.ofMillis(5 + seed % 10));

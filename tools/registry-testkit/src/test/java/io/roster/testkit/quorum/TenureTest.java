@@ -151,10 +151,10 @@ class TenureTest {
   }
 
   @Test
-  void a_linked_node_that_names_no_voters_is_reported_after_about_five_seconds() {
+  void a_linked_node_that_names_no_voters_is_reported_after_seven_of_its_digests() {
     cluster = new QuorumSim(simulation, 4, index -> index == 3 ? 0 : 3);
 
     assertThat(millisUntil(() -> !node(0).status.disagreeing().isEmpty()))
-        .isBetween(4_700L, 6_600L);
+        .isBetween(5_700L, 7_600L);
   }
 }

@@ -76,11 +76,13 @@ class VoterRestartTest {
   }
 
   @Test
-  void the_wait_ends_when_the_voter_with_the_record_returns() {
+  void the_voter_with_the_forgotten_grant_returns_to_the_new_log() {
     startStrictly(3);
     restartAfterGrant().run();
     run(3);
-
+    assertThat(acquire(0)).asString().contains("longest-lease");
+    run(110);
+    assertThat(acquire(0)).isInstanceOf(Granted.class);
     assertThat(acquire(2)).isInstanceOf(Taken.class);
   }
 

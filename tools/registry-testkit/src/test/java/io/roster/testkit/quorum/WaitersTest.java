@@ -24,7 +24,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leases wait for one lock, on simulated nodes whose clocks disagree. */
 class WaitersTest {
@@ -178,10 +177,10 @@ class WaitersTest {
     assertThat(grants).isEqualTo(last);
   }
 
-  @ParameterizedTest(name = "they wait on node {0}")
-  @ValueSource(ints = {2, 1})
-  void the_300_leases_of_a_paused_node_delay_the_others_once(int entry) {
-    Program holder = start(3);
+  @ParameterizedTest(name = "{0} voters, they wait on node {1}")
+  @CsvSource({"3, 2", "0, 1"})
+  void the_300_leases_of_a_paused_node_delay_the_others_once(int voters, int entry) {
+    Program holder = start(voters);
     var _ = queue(300, _ -> 2, it -> it.node = entry);
     var healthy = queue(4, i -> i % 2, it -> it.turnsLeft = 10);
     var _ = cluster.nodes.get(2).pause();
@@ -191,6 +190,16 @@ class WaitersTest {
     assertThat(awaitGrants(1)).isLessThan(Duration.ofSeconds(3));
     assertThat(awaitGrants(40)).isLessThan(Duration.ofSeconds(3));
     assertThat(grants).hasSameElementsAs(healthy);
+  }
+
+  @Test
+  void with_voters_a_lease_keeps_its_turn_while_its_home_is_paused() {
+    Program holder = start(3);
+    var all = queue(9, i -> i % 3, it -> it.node = 1);
+    var _ = cluster.nodes.get(2).pause();
+    holder.unlock();
+    assertThat(awaitGrants(9)).isLessThan(Duration.ofSeconds(3));
+    assertThat(grants).isEqualTo(all);
   }
 
   @Test
