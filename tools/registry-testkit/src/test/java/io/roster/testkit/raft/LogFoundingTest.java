@@ -45,6 +45,20 @@ class LogFoundingTest {
   }
 
   @Test
+  void a_voter_that_comes_and_goes_causes_one_warning_in_five_seconds() {
+    var warnings = LoggedFailures.warnings();
+    cluster.start("z");
+    for (int i = 0; i < 14; i++) {
+      var voter = cluster.start("a");
+      cluster.runMillis(500);
+      cluster.kill(voter);
+      cluster.runMillis(500);
+    }
+
+    assertThat(warnings).hasSize(2).asString().contains("no leader, and wait for");
+  }
+
+  @Test
   void an_empty_voter_and_a_stale_one_wait_for_the_third() {
     cluster.started().separate(cluster.node("c"));
     cluster.commit(1);

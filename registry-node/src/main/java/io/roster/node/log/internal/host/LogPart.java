@@ -45,7 +45,9 @@ import org.slf4j.Logger;
 public final class LogPart {
   private static final Logger LOG = Loggers.of(LogPart.class);
   private static final int SNAPSHOT_ENTRIES = 1 << 15;
-  private static final long LEADERLESS_NANOS = 5_000_000_000L;
+
+  /** The least time between warnings, and before one about a missing leader. */
+  private static final long WARNING_NANOS = 5_000_000_000L;
 
   /** Large frames use only this share of a link's buffer, so that a paused peer keeps its link. */
   private static final double FILL_MAX = 0.25;
@@ -60,6 +62,7 @@ public final class LogPart {
   private final LogInbox clientInbox;
   private final LogInbox voterInbox;
   private long ledNanos;
+  private long warnedNanos;
   private String warning = "";
 
   /**
@@ -102,6 +105,7 @@ public final class LogPart {
     clientInbox = new LogInbox(viewThread);
     voterInbox = new LogInbox(context.scheduler());
     ledNanos = viewThread.nowNanos();
+    warnedNanos = ledNanos - WARNING_NANOS;
     client = new LogClient(context.self(), context.voters(), viewThread, this::send, view);
     voter =
         context.voters().contains(context.self().name())
@@ -164,15 +168,18 @@ public final class LogPart {
     }
     client.tick();
     LogStatus status = client.status();
+    long now = viewThread.nowNanos();
     if (status.leader().isPresent()) {
-      ledNanos = viewThread.nowNanos();
+      ledNanos = now;
     }
-    String next =
-        viewThread.nowNanos() - ledNanos > LEADERLESS_NANOS ? status.obstacle() : status.troubles();
-    if (!next.isEmpty() && !next.equals(warning)) {
+    String next = now - ledNanos > WARNING_NANOS ? status.obstacle() : status.troubles();
+    if (next.isEmpty()) {
+      warning = next;
+    } else if (!next.equals(warning) && now - warnedNanos >= WARNING_NANOS) {
       LOG.warn("{}: {}", context.self(), next);
+      warning = next;
+      warnedNanos = now;
     }
-    warning = next;
   }
 
   private void linkUp(NodeId peer) {
