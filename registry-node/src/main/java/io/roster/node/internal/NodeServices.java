@@ -31,7 +31,7 @@ import io.roster.node.leases.internal.OwnSession;
 import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.locks.Locks;
 import io.roster.node.locks.internal.LockHolders;
-import io.roster.node.logged.internal.LoggedRegistry;
+import io.roster.node.logged.internal.handover.Handover;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.names.internal.table.Replica;
@@ -70,7 +70,7 @@ public record NodeServices(
     var budget = ByteBudget.of(system);
     RemoteSignals.connect(system, budget, transport, types);
 
-    LoggedRegistry.install(system, transport, options, ports.logFolder());
+    Handover.install(system, transport, options, ports.logFolder());
     var names =
         stops.push(
             "names",

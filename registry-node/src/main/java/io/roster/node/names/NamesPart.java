@@ -59,7 +59,6 @@ import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
-import io.roster.node.quorum.internal.QuorumPart;
 import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.List;
@@ -114,7 +113,6 @@ final class NamesPart {
   private final NameBudget budget;
   private final Tenure tenure;
   private final StartGate gate;
-  private final Optional<QuorumPart> quorum;
   private final Host<NamesInput, NamesEffect> host;
 
   /** If present, it gets the inputs instead of the host. */
@@ -174,7 +172,7 @@ final class NamesPart {
     engine =
         NameEngine.Choice.of(system)
             .create()
-            .apply(new NameEngine.Ports(part, replica, this::perform));
+            .apply(new NameEngine.Ports(part, replica, this::perform), table);
     searchPart = Part.start(system, "lookups");
     search =
         new OwnerSearch(
@@ -182,27 +180,13 @@ final class NamesPart {
             new OwnerSearch.Ports(replica::claim, this::find, membership, this::sendIfUp),
             searchPart);
     host = new Host<>(table, part, this::perform);
-    quorum =
-        tenure.isEnabled()
-            ? Optional.of(
-                new QuorumPart(
-                    system,
-                    transport,
-                    tenure,
-                    new QuorumPart.Listener(
-                        (until, holders) -> queue(new NamesInput.QuorumHeld(until, holders)),
-                        () -> queue(new NamesInput.QuorumLost()),
-                        () -> queue(new NamesInput.OwnersEnded())),
-                    table::localOwners))
-            : Optional.empty();
   }
 
   void start() {
     lines.start();
     SickNodes.of(system).onSilent(nodes -> lines.send(new LineInput.Aside(nodes)));
     Consumer<NodeId> linkUp = peer -> queue(new NamesInput.LinkUp(peer));
-    Transport.FrameListener frames =
-        quorum.map(it -> it.start(this::receive)).orElse(this::receive);
+    Transport.FrameListener frames = this::receive;
     transport.onFrames(Feature.NAMES, engine.map(it -> it.start(frames)).orElse(frames));
     transport.onLinks(
         Transport.LinkListener.of(linkUp, peer -> queue(new NamesInput.LinkDown(peer))));
@@ -234,6 +218,11 @@ final class NamesPart {
 
   CompletableFuture<Registration> register(
       ProcessName name, Pid pid, Map<String, String> metadata, Mode mode) {
+    // Not for leases: while the quorum is turned on, a node without it hosts them for the others.
+    if (!closed && !tenure.isHeld()) {
+      var _ = Claim.checkedMetadata(Objects.requireNonNull(name, "name"), metadata);
+      return completedFuture(new Registration.Refused(name, NodeCondition.NO_QUORUM));
+    }
     return register(name, pid, metadata, mode, growth -> refusal(name, mode, growth));
   }
 
@@ -257,9 +246,6 @@ final class NamesPart {
     if (closed) {
       return completedFuture(
           new Registration.Refused(name, "node " + self.name() + " is stopping"));
-    }
-    if (!tenure.isHeld()) {
-      return completedFuture(new Registration.Refused(name, NodeCondition.NO_QUORUM));
     }
     Optional<String> obstacle =
         mode instanceof Mode.Update ? obstacleToUpdate(name) : Optional.empty();
@@ -401,22 +387,27 @@ final class NamesPart {
 
   /** A search reads the table again, which has every name once the engine has caught up. */
   private void find(StoreOperation find, Consumer<StoreAnswer> done) {
-    engine.ifPresentOrElse(
-        it ->
-            it.catchUp(
-                CATCH_UP,
-                isCurrent ->
-                    done.accept(
-                        isCurrent
-                            ? new StoreAnswer.Released()
-                            : new StoreAnswer.Unavailable("the voters"))),
-        () -> store.submit(find, done));
+    engine
+        .filter(it -> !it.isInDefaultMode())
+        .ifPresentOrElse(
+            it ->
+                it.catchUp(
+                    CATCH_UP,
+                    isCurrent ->
+                        done.accept(
+                            isCurrent
+                                ? new StoreAnswer.Released()
+                                : new StoreAnswer.Unavailable("the voters"))),
+            () -> store.submit(find, done));
   }
 
   /** Replies queue behind the change that they report. */
   private void afterChange(Runnable reply) {
-    engine.ifPresentOrElse(
-        it -> it.catchUp(options.registerTimeout(), _ -> reply.run()), () -> part.execute(reply));
+    engine
+        .filter(it -> !it.isInDefaultMode())
+        .ifPresentOrElse(
+            it -> it.catchUp(options.registerTimeout(), _ -> reply.run()),
+            () -> part.execute(reply));
   }
 
   private void handleThen(NamesInput input, Runnable next) {
@@ -577,8 +568,8 @@ final class NamesPart {
         }
         removals.complete(id, held);
       }
-      case NamesEffect.ToTenure(var input) -> quorum.orElseThrow().send(input);
-      case NamesEffect.EndOwners(var owners) -> owners.forEach(tenure::end);
+      case NamesEffect.ToTenure _, NamesEffect.EndOwners _ ->
+          throw new IllegalStateException("invariant: the engine performs " + effect);
       case NamesEffect.StopLoser(var lost, var winner) -> stopLoser(lost, winner);
       case NamesEffect.Resolved(var lost, var winner) ->
           record(new Conflict(lost.name(), lost, winner, HybridClock.millis(clock.next())));

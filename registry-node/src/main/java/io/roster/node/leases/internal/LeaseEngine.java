@@ -1,16 +1,21 @@
 package io.roster.node.leases.internal;
 
+import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.machine.Scheduler;
 import io.roster.core.process.ProcessSystem;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseSummary;
 import io.roster.node.leases.internal.protocol.ClientLeaseEffect;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
+import io.roster.node.leases.internal.protocol.ClientLeases;
 import io.roster.node.leases.internal.protocol.LeaseResources;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** Decides leases in place of {@code ClientLeases}. It runs on the names thread. */
 public interface LeaseEngine {
@@ -21,10 +26,27 @@ public interface LeaseEngine {
       LeaseSummary.Observer observer,
       Consumer<ClientLeaseEffect> effects) {}
 
+  /** The default mode's machine with its thread, and a live view of the processes of leases. */
+  record DefaultMode(ClientLeases machine, Scheduler thread, Set<Pid> processes) {}
+
+  /**
+   * Passes inputs to the default mode or to an engine. It gets them on the default mode's thread.
+   */
+  interface Front {
+    void handle(ClientLeaseInput input);
+
+    /** Thread-safe. */
+    CompletableFuture<Map<LeaseKey, List<ProcessName>>> namesOf(List<LeaseKey> keys);
+  }
+
   /** An extension of the process system, to be installed before the leases start. */
-  record Choice(Function<Ports, Optional<LeaseEngine>> create) {
+  record Choice(BiFunction<Ports, DefaultMode, Front> create) {
     static Choice of(ProcessSystem system) {
-      return system.extension(Choice.class, () -> new Choice(_ -> Optional.empty()));
+      return system.extension(
+          Choice.class,
+          () -> {
+            throw new IllegalStateException("invariant: the names start before the leases");
+          });
     }
   }
 

@@ -1,13 +1,11 @@
 package io.roster.node.leases.internal;
 
-import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.process.SignalGateway;
-import io.roster.core.machine.Host;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.StartOptions;
@@ -78,7 +76,6 @@ final class LeasePart {
   private final LeasedNames table;
   private final NameBudget budget;
   final Part part;
-  private final Host<ClientLeaseInput, ClientLeaseEffect> host;
   private final PendingRequests<NodeId, RegistryReply> pending = new PendingRequests<>();
   private final Set<Pid> processes = ConcurrentHashMap.newKeySet();
   private final CountDownLatch left = new CountDownLatch(1);
@@ -86,11 +83,7 @@ final class LeasePart {
   /** Tells for the ticket of each wait whether its program is silent. */
   private final Map<Long, BooleanSupplier> silences = new ConcurrentHashMap<>();
 
-  /** Confined to the part. */
-  private final ClientLeases machine;
-
-  /** If present, it gets the inputs instead of the machine, on the part of the names. */
-  private final Optional<LeaseEngine> engine;
+  private final LeaseEngine.Front engine;
 
   /** Whether frames wait for {@link #flush}. Confined to the part. */
   private boolean isFlushDue;
@@ -109,15 +102,15 @@ final class LeasePart {
     budget = NameBudget.of(system);
     directory = new LeaseDirectory(system.node(), budget::countLeases);
     var resources = new Resources();
+    part = ports.quorum().isEnabled() ? table.part() : table.part().startBeside("leases");
+    var machine = new ClientLeases(system.node(), resources, part.nowNanos());
+    machine.observe(directory);
     engine =
         LeaseEngine.Choice.of(system)
             .create()
-            .apply(new LeaseEngine.Ports(resources, directory, this::perform));
-    part = engine.isPresent() ? table.part() : table.part().startBeside("leases");
-    machine = new ClientLeases(system.node(), resources, part.nowNanos());
-
-    machine.observe(directory);
-    host = new Host<>(machine, part, this::perform);
+            .apply(
+                new LeaseEngine.Ports(resources, directory, this::perform),
+                new LeaseEngine.DefaultMode(machine, part, processes));
   }
 
   /** Call it while the transport has no links. */
@@ -146,7 +139,7 @@ final class LeasePart {
       part.execute(
           () -> {
             pending.complete(ticket, SKIPPED);
-            handle(new ClientLeaseInput.Cancel(ticket));
+            engine.handle(new ClientLeaseInput.Cancel(ticket));
           });
     } else {
       queue(new ClientLeaseInput.Turn(ticket));
@@ -172,9 +165,7 @@ final class LeasePart {
   }
 
   CompletableFuture<Map<LeaseKey, List<ProcessName>>> namesOf(List<LeaseKey> keys) {
-    return CompletableFuture.supplyAsync(
-        () -> Maps.toMap(keys, engine.isPresent() ? engine.get()::namesOf : machine::namesOf),
-        part);
+    return engine.namesOf(keys);
   }
 
   /** {@code onPart} must run its task on {@link #part}. */
@@ -220,7 +211,7 @@ final class LeasePart {
       LongFunction<ClientLeaseInput> input, Executor onPart) {
     var call = pending.add(system.node(), STOPPING);
     ClientLeaseInput request = input.apply(call.id());
-    onPart.execute(() -> handle(request));
+    onPart.execute(() -> engine.handle(request));
     if (isClosed) {
       pending.abandon(call.id());
     }
@@ -253,7 +244,7 @@ final class LeasePart {
   void close() {
     isStopping = true;
     isClosed = true;
-    if (engine.isEmpty()) {
+    if (!part.equals(table.part())) {
       part.close();
     }
     left.countDown();
@@ -261,15 +252,7 @@ final class LeasePart {
   }
 
   private void queue(ClientLeaseInput input) {
-    part.execute(() -> handle(input));
-  }
-
-  private void handle(ClientLeaseInput input) {
-    if (engine.isPresent()) {
-      engine.get().handle(input);
-    } else {
-      host.handle(input);
-    }
+    part.execute(() -> engine.handle(input));
   }
 
   private void receive(NodeId from, Frame frame) {

@@ -44,7 +44,7 @@ public final class LogCodec<T> {
           .build()
           .toByteString();
 
-  /** The prefix of the quorum has the reply only once. */
+  /** The prefix of the quorum has the reply another number of times. */
   private static final ByteString PREFIX =
       REPLY
           .concat(REPLY)

@@ -23,7 +23,6 @@ import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.table.ClaimRow;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -122,12 +121,7 @@ final class LoggedNames {
           case Mode.Transfer _ -> IfTaken.TRANSFER;
           case Mode.Update _ -> IfTaken.UPDATE;
         };
-    var metadata = new HashMap<String, String>();
-    request
-        .metadata()
-        .forEach(
-            (key, value) ->
-                metadata.put(RegistryFormat.encodable(key), RegistryFormat.encodable(value)));
+    var metadata = RegistryFormat.encodable(request.metadata());
     Optional<Pid> from =
         request.mode() instanceof Mode.Transfer(Pid owner) ? Optional.of(owner) : Optional.empty();
     return new Register(

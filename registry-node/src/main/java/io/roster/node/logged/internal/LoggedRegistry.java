@@ -7,24 +7,19 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
-import io.roster.core.process.ProcessSystem;
 import io.roster.core.time.HybridClock;
 import io.roster.net.transport.Transport;
 import io.roster.node.common.internal.ProtocolLimits;
-import io.roster.node.config.NodeOptions;
-import io.roster.node.health.internal.SickNodes;
 import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.LogView;
-import io.roster.node.log.internal.file.LogFolder;
 import io.roster.node.log.internal.host.LogPart;
 import io.roster.node.logged.internal.format.RegistryChange;
 import io.roster.node.logged.internal.format.RegistryFormat;
 import io.roster.node.logged.internal.state.RegistryData;
 import io.roster.node.logged.internal.state.RegistryData.LiveLease;
-import io.roster.node.logged.internal.state.RegistryState;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesMessage;
@@ -47,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * The registry of one node on the voters' log: its view of the log, and the engines of its names
  * and leases. {@code docs/contributors/internals/logged-registry.md} specifies it.
  */
-public final class LoggedRegistry implements NameEngine {
+public final class LoggedRegistry {
 
   /** No name table sends this, because an empty one has the hash zero. */
   private static final NamesMessage.Digest DIGEST = new NamesMessage.Digest(0, -1, false);
@@ -56,8 +51,6 @@ public final class LoggedRegistry implements NameEngine {
 
   private final NameBudget budget;
   private final LogPart logPart;
-  private final Set<NodeName> voters;
-  private final CompletableFuture<String> refusal = new CompletableFuture<>();
   private final EngineParts parts;
   private final LoggedTenures tenures;
   private final ShownNames shown;
@@ -71,8 +64,6 @@ public final class LoggedRegistry implements NameEngine {
   /** The leases start after the names. */
   private Optional<LoggedLeases> leases = Optional.empty();
 
-  private boolean hasServed;
-
   /** What the engine takes from its node, which may be simulated. */
   public record Setup(
       NodeId self,
@@ -81,10 +72,8 @@ public final class LoggedRegistry implements NameEngine {
       NameBudget budget,
       Function<LogView, LogPart> log) {}
 
-  public LoggedRegistry(Setup setup, Ports ports) {
+  public LoggedRegistry(Setup setup, NameEngine.Ports ports) {
     budget = setup.budget();
-    voters = setup.voters();
-
     logPart = setup.log().apply(view);
     parts =
         new EngineParts(
@@ -97,48 +86,22 @@ public final class LoggedRegistry implements NameEngine {
             ports.replica(),
             ports.effects());
     tenures =
-        new LoggedTenures(parts, voters.contains(setup.self().name()), this::ownTenureChanged);
+        new LoggedTenures(
+            parts, setup.voters().contains(setup.self().name()), this::ownTenureChanged);
     shown = new ShownNames(parts);
     names = new LoggedNames(parts, shown);
   }
 
-  /** Chooses this engine if the node has voters. Call it before the names start. */
-  public static void install(
-      ProcessSystem system, Transport transport, NodeOptions options, Optional<LogFolder> folder) {
-    if (options.quorumVoters().isEmpty()) {
-      return;
-    }
-    var setup =
-        new LogPart.Setup(
-            options.cluster(),
-            options.quorumVoters(),
-            folder,
-            () -> new RegistryState(options.longestLease()));
-    var choice =
-        new Choice(
-            ports -> {
-              var registry =
-                  new LoggedRegistry(
-                      new Setup(
-                          system.node(),
-                          setup.voters(),
-                          HybridClock.system(),
-                          NameBudget.of(system),
-                          view -> new LogPart(system, transport, setup, ports.part(), view)),
-                      ports);
-              SickNodes sick = SickNodes.of(system);
-              sick.onChange(() -> registry.logPart.giveWay(sick.isAside(system.node().name())));
-              var _ =
-                  system.extension(
-                      LeaseEngine.Choice.class,
-                      () -> new LeaseEngine.Choice(registry::startLeases));
-
-              return Optional.of(registry);
-            });
-    var _ = system.extension(Choice.class, () -> choice);
+  /** Whether the digest is from this engine, and not from a name table. */
+  public static boolean isOwn(NamesMessage.Digest digest) {
+    return digest.hash() == DIGEST.hash();
   }
 
-  @Override
+  /** Continues the tenure in which this node has imported its claims, if the view has it. */
+  public void resume(long tenure) {
+    tenures.resume(tenure);
+  }
+
   public Transport.FrameListener start(Transport.FrameListener next) {
     parts.thread().execute(this::announceBudget);
     return logPart.start(next);
@@ -165,7 +128,6 @@ public final class LoggedRegistry implements NameEngine {
     parts.effects().accept(new NamesEffect.Send(List.copyOf(members), DIGEST));
   }
 
-  @Override
   public void handle(NamesInput input) {
     switch (input) {
       case NamesInput.Register it -> names.register(it);
@@ -194,12 +156,10 @@ public final class LoggedRegistry implements NameEngine {
     }
   }
 
-  @Override
   public void setStarting(boolean isStarting) {
     logPart.holdTime(isStarting);
   }
 
-  @Override
   public void catchUp(Duration timeout, Consumer<Boolean> then) {
     parts
         .thread()
@@ -213,42 +173,21 @@ public final class LoggedRegistry implements NameEngine {
                             then.accept(it instanceof LogOutcome.Applied && view.replay == null)));
   }
 
-  @Override
-  public Optional<LogStatus> logStatus() {
-    return Optional.of(parts.log().status());
-  }
-
-  @Override
   public CompletableFuture<Boolean> leave() {
     return logPart.stop();
   }
 
-  @Override
-  public CompletableFuture<String> refusal() {
-    return refusal.copy();
-  }
-
   private void digested(NodeId from, NamesMessage.Digest digest) {
-    if (digest.hash() == DIGEST.hash()) {
+    if (isOwn(digest)) {
       if (members.contains(from) && heard.add(from)) {
         reviewReadiness();
       }
     } else {
       parts.effects().accept(new NamesEffect.ToTenure(new TenureInput.PlainDigest(from)));
-      // One forgotten node must not stop a cluster that already runs on the log.
-      if (!hasServed && voters.contains(from.name())) {
-        refusal.complete(
-            "voter "
-                + from.name()
-                + " runs without a log. To upgrade a cluster with voters, run roster export --freeze"
-                + " if it has the memory store, stop all nodes, wait for the longest time to live in"
-                + " use, start the new version, and import");
-      }
     }
   }
 
   private void ownTenureChanged() {
-    hasServed |= tenures.own().isPresent();
     leases
         .map(it -> it.homes)
         .ifPresent(tenures.own().isPresent() ? LeaseHomes::review : LeaseHomes::tenureLost);

@@ -118,6 +118,11 @@ final class LoggedTenures {
             });
   }
 
+  void resume(long number) {
+    logChanged();
+    own = logged(number).orElse(null);
+  }
+
   private Optional<NodeTenure> logged(long number) {
     return parts.data().tenure(parts.self()).filter(it -> it.number() == number);
   }

@@ -135,6 +135,13 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
     return state.own.namesOf(local);
   }
 
+  /** Removes the remaining claims of nodes that are gone. */
+  public void finishSweep() {
+    while (!sweep.isIdle()) {
+      sweep.step();
+    }
+  }
+
   public boolean hasUnsent() {
     return state.own.hasUnsent();
   }

@@ -157,7 +157,12 @@ public final class QuorumPart {
     }
   }
 
-  private static Frame frame(NodeId to, QuorumMessage message) {
+  /** A node without the option announces no voters, so that the others go on reporting it. */
+  private Frame frame(NodeId to, QuorumMessage meant) {
+    QuorumMessage message =
+        meant instanceof QuorumMessage.Hello && !Tenure.of(system).isEnabled()
+            ? new QuorumMessage.Hello(Set.of())
+            : meant;
     return new Frame(
         Feature.NAMES, QuorumCodec.encode(new QuorumCodec.Addressed(to.incarnation(), message)));
   }

@@ -66,6 +66,11 @@ public final class Tenure {
     return tenure;
   }
 
+  /** For the names of a node that has started without voters. Its other parts do not see it. */
+  public static Tenure adopted(ProcessSystem system, SortedSet<NodeName> voters) {
+    return new Tenure(system, voters);
+  }
+
   public boolean isEnabled() {
     return !voters.isEmpty();
   }

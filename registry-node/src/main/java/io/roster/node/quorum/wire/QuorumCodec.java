@@ -11,6 +11,7 @@ import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.proto.names.NamesFrame;
 import io.roster.proto.names.UnregisterAnswer;
 import io.roster.proto.quorum.QuorumFrame;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 
 /**
@@ -19,18 +20,31 @@ import java.util.LinkedHashSet;
  */
 public final class QuorumCodec {
 
-  /** A message about names starts with its scope, so it never has this prefix. */
-  private static final ByteString PREFIX =
-      NamesFrame.newBuilder()
-          .setUnregisterAnswer(UnregisterAnswer.getDefaultInstance())
-          .build()
-          .toByteString()
-          .concat(NamesFrame.newBuilder().setScope("default").build().toByteString());
+  private static final ByteString OLDER_PREFIX = prefix(1);
+
+  /** Releases without the log ignore it, so neither kind of node counts the other's grants. */
+  private static final ByteString PREFIX = prefix(3);
 
   /** A message for one incarnation of a node. A later one could mistake it for its own. */
   public record Addressed(long incarnation, QuorumMessage message) {}
 
   private QuorumCodec() {}
+
+  /** A message about names starts with its scope, and one of the log with two replies. */
+  static ByteString prefix(int replies) {
+    ByteString reply =
+        NamesFrame.newBuilder()
+            .setUnregisterAnswer(UnregisterAnswer.getDefaultInstance())
+            .build()
+            .toByteString();
+    return ByteString.copyFrom(Collections.nCopies(replies, reply))
+        .concat(NamesFrame.newBuilder().setScope("default").build().toByteString());
+  }
+
+  /** Whether the sender has voters, but a release without the log. */
+  public static boolean isOfOlderRelease(ByteString bytes) {
+    return bytes.startsWith(OLDER_PREFIX);
+  }
 
   public static boolean isQuorumFrame(ByteString bytes) {
     return bytes.startsWith(PREFIX);

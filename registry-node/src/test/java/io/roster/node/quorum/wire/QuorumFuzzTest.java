@@ -10,10 +10,12 @@ import io.roster.net.wire.WireException;
 import io.roster.node.names.internal.NamesMessage;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
+import io.roster.node.quorum.internal.protocol.HandoverStage;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
 import io.roster.node.quorum.wire.QuorumCodec.Addressed;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +40,19 @@ class QuorumFuzzTest {
   }
 
   @Test
+  void stages_of_the_handover() throws MalformedNamesException {
+    ByteString sample =
+        HandoverCodec.encode(
+            new HandoverCodec.Progress(HandoverStage.ON_LOG, new TreeSet<>(Set.of(NODE.name()))));
+    assertThat(NamesCodec.decode(sample)).isEqualTo(new NamesMessage.UnregisterAnswer(0, false));
+    Fuzz.codec(
+        List.of(sample.toByteArray()),
+        bytes -> HandoverCodec.decode(ByteString.copyFrom(bytes)),
+        it -> HandoverCodec.encode(it).toByteArray(),
+        WireException.class);
+  }
+
+  @Test
   void a_node_without_the_quorum_reads_a_reply_to_no_request()
       throws MalformedNamesException, WireException {
     var ignored = new NamesMessage.UnregisterAnswer(0, false);
@@ -45,6 +60,7 @@ class QuorumFuzzTest {
       ByteString frame = QuorumCodec.encode(sample);
 
       assertThat(QuorumCodec.isQuorumFrame(frame)).isTrue();
+      assertThat(QuorumCodec.isOfOlderRelease(frame)).isFalse();
       assertThat(QuorumCodec.decode(frame)).isEqualTo(sample);
       assertThat(NamesCodec.decode(frame)).isEqualTo(ignored);
     }

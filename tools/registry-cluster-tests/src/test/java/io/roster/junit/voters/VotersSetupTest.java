@@ -15,17 +15,27 @@ import io.roster.core.naming.Registration.AlreadyRegistered;
 import io.roster.core.naming.Registration.Refused;
 import io.roster.junit.TestCluster;
 import io.roster.net.client.Lease;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryRequest;
 import io.roster.node.RosterNode;
+import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.locks.LockResult;
 import io.roster.node.names.NamesOptions;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.Resolver;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The ways to set up the voters, and to change them in a running cluster. */
 @Timeout(180)
@@ -99,6 +109,37 @@ class VotersSetupTest {
       assertRefuses(cluster.node("a"));
       holder.assertKept(cluster.node("d"));
       var _ = own(cluster.node("d"), "n");
+    }
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(strings = {"a ab abc", "abc ab a", "ab b"})
+  void rolling_restarts_change_the_number_of_voters_and_keep_a_lease(
+      String steps, @TempDir Path folder) {
+    List<List<String>> all = Stream.of(steps.split(" ")).map(it -> List.of(it.split(""))).toList();
+    try (var cluster =
+        TestCluster.start(
+            VOTERS.stream()
+                .map(
+                    it ->
+                        options(it, all.getFirst())
+                            .withStore("jdbc:sqlite:" + folder.resolve("db"))
+                            .withStoreShards(64)
+                            .withStoreTimeout(TIMEOUT))
+                .toList())) {
+      RegistryService first = RegistryService.of(cluster.node("a").system());
+      var lease = (RegistryReply.Opened) first.open(Duration.ofMinutes(10).toMillis()).join();
+      var lock = new RegistryRequest.Acquire(lease.lease(), "job", true, Map.of(), 0, 0);
+      var grant = (RegistryReply.Granted) first.submit(lock).join();
+
+      for (var voters : all.subList(1, all.size())) {
+        VOTERS.forEach(node -> restart(cluster, node, voters));
+      }
+      cluster.kill(all.getLast().equals(List.of("a")) ? "b" : "a");
+
+      assertThat(RegistryService.of(cluster.node("c").system()).submit(lock).join())
+          .isEqualTo(grant);
     }
   }
 

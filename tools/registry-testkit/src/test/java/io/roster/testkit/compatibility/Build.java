@@ -54,6 +54,11 @@ record Build(String label, Path root) {
     return releasesFrom(5);
   }
 
+  /** Its voters keep no log, so they cannot run beside later ones. */
+  static Build lastReleaseWithoutLog() {
+    return release(5).orElseThrow();
+  }
+
   private static List<Build> releasesFrom(int first) {
     return IntStream.rangeClosed(first, releasedCommits().size())
         .mapToObj(Build::release)

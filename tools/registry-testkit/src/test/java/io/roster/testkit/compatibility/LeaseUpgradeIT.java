@@ -2,10 +2,19 @@ package io.roster.testkit.compatibility;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MINUTES;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
+import com.google.gson.JsonObject;
+import io.roster.node.cli.Main;
 import io.roster.node.common.internal.SourceCommit;
+import io.roster.testkit.compatibility.service.ReturningClient;
 import io.roster.testkit.compatibility.service.ServiceClient;
 import io.roster.testkit.compatibility.subscription.LeaseHolder;
+import io.roster.testkit.postgres.LocalPostgres;
+import io.roster.testkit.requirement.Requirement;
+import io.roster.testkit.requirement.Requires;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,13 +23,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Replaces three nodes one by one, while released clients hold a lease and a watch, and from the
- * fourth release on an announcement, an election and a live copy.
+ * Upgrades three nodes under released clients: one by one without voters, and otherwise by a full
+ * stop.
  */
 @Tag("compatibility")
 @Timeout(value = 15, unit = MINUTES)
@@ -34,7 +44,8 @@ class LeaseUpgradeIT {
   @ParameterizedTest
   @MethodSource("io.roster.testkit.compatibility.Build#releasesWithLeases")
   @Tag("slow")
-  void the_clients_keep_all_without_a_quorum(Build release) throws Exception {
+  void the_clients_keep_all_in_an_upgrade_and_a_rollback_without_a_quorum(Build release)
+      throws Exception {
     try (var lab = Lab.withServices("lease-upgrade")) {
       startAll(lab, release);
 
@@ -42,31 +53,144 @@ class LeaseUpgradeIT {
 
       // Only renewals by new nodes can keep the lease for so long.
       whileRunning("a time to live").during(LeaseHolder.TIME_TO_LIVE).until(() -> true);
-      check("resign");
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("io.roster.testkit.compatibility.Build#releasesWithLeases")
-  void the_clients_keep_all_while_three_voters_are_upgraded_and_rolled_back(Build release)
-      throws Exception {
-    try (var lab = Lab.withServices("lease-rollback")) {
-      lab.setOption("roster.quorum.voters", NODES);
-      startAll(lab, release);
-
-      replaceAll(lab, Build.current());
       replaceAll(lab, release);
       check("resign");
     }
   }
 
-  private void startAll(Lab lab, Build release) throws IOException {
+  @Test
+  void voters_with_the_memory_store_are_upgraded_by_an_export_and_a_full_stop() throws Exception {
+    try (var lab = Lab.withServices("voters-export")) {
+      Build release = startVotersAndClient(lab);
+      assertExitsWithInstructions(lab.node(Build.current(), "d", "a").jvm());
+
+      command(lab, release, "export", "--freeze", "shop.roster");
+      stopNodes("down");
+      startNodes(lab, Build.current());
+      command(lab, Build.current(), "import", "shop.roster");
+
+      check("upgraded");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  @Requires(Requirement.POSTGRES)
+  void voters_with_a_database_are_upgraded_and_rolled_back_by_a_full_stop() throws Exception {
+    try (var server = LocalPostgres.start();
+        var lab = Lab.withServices("voters-database")) {
+      lab.setOption("roster.store", server.url());
+      Build release = startVotersAndClient(lab);
+
+      stopNodes("down");
+      startNodes(lab, Build.current());
+      check("upgraded");
+
+      stopNodes("down again");
+      for (var name : NODES) {
+        MoreFiles.deleteRecursively(
+            lab.dataDirectory(name).resolve("log-" + name), RecursiveDeleteOption.ALLOW_INSECURE);
+      }
+      startNodes(lab, release);
+      check("rolled back");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void a_new_voter_among_old_ones_exits_and_the_clients_keep_all() throws Exception {
+    try (var lab = Lab.withServices("new-voter")) {
+      lab.setOption("roster.quorum.voters", NODES);
+      startAll(lab, Build.lastReleaseWithoutLog());
+
+      node("a").jvm().stop();
+      start(lab, Build.current(), "a");
+
+      assertExitsWithInstructions(node("a").jvm());
+      check("resign");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void the_clients_keep_all_while_an_upgrade_turns_the_quorum_on_and_an_old_voter_gets_none()
+      throws Exception {
+    try (var lab = Lab.withServices("quorum-on")) {
+      startAll(lab, Build.lastReleaseWithoutLog());
+      lab.setOption("roster.quorum.voters", NODES);
+
+      for (var name : NODES) {
+        node(name).jvm().stop();
+        start(lab, Build.current(), name);
+        node(name).admin().json(name.equals("a") ? "GET /names/shop/web" : "GET /health/ready", "");
+        check("voter-" + name);
+      }
+
+      node("c").jvm().stop();
+      start(lab, Build.lastReleaseWithoutLog(), "c");
+      // It reports them after seven digests, which take longer than the silence of a voter.
+      JsonObject quorum =
+          node("c")
+              .admin()
+              .awaitJson(
+                  "GET /quorum",
+                  "",
+                  it -> it.getAsJsonObject().getAsJsonArray("disagreeing").size() == 2)
+              .getAsJsonObject();
+      assertThat(quorum.get("held").getAsBoolean()).isFalse();
+      check("resign");
+    }
+  }
+
+  private static void assertExitsWithInstructions(Jvm node) throws Exception {
+    assertThat(node.process().waitFor(Lab.DEADLINE)).as("has exited, see %s", node.log()).isTrue();
+    assertThat(node.process().exitValue()).isNotZero();
+    assertThat(node.log()).content(UTF_8).contains("roster export --freeze", "stop all nodes");
+  }
+
+  private Build startVotersAndClient(Lab lab) throws IOException {
+    Build release = Build.lastReleaseWithoutLog();
+    lab.setOption("roster.quorum.voters", NODES);
+    startNodes(lab, release);
+    clients.add(lab.run(release, ReturningClient.class, List.of(addresses(lab))));
+    check("started");
+    return release;
+  }
+
+  private void command(Lab lab, Build build, String... words) throws Exception {
+    var arguments = new ArrayList<>(List.of(words));
+    arguments.add("--admin=" + node("a").admin().address());
+    lab.run(build, Main.class, arguments).awaitSuccess();
+  }
+
+  /** Also waits until the client's leases have run out. */
+  private void stopNodes(String step) throws Exception {
+    nodes.values().forEach(it -> it.jvm().process().destroy());
+    for (var node : nodes.values()) {
+      assertThat(node.jvm().process().waitFor(Lab.DEADLINE)).isTrue();
+    }
+    check(step);
+  }
+
+  private void startNodes(Lab lab, Build build) throws IOException {
     lab.setOption("roster.cluster.client-owns", List.of("services/", "shop/"));
     for (var name : NODES) {
-      start(lab, release, name);
+      start(lab, build, name);
     }
     awaitCluster();
-    var addresses = String.join(",", NODES.stream().map(lab::linkAddress).toList());
+  }
+
+  private Lab.Node node(String name) {
+    return Objects.requireNonNull(nodes.get(name));
+  }
+
+  private static String addresses(Lab lab) {
+    return String.join(",", NODES.stream().map(lab::linkAddress).toList());
+  }
+
+  private void startAll(Lab lab, Build release) throws IOException {
+    startNodes(lab, release);
+    var addresses = addresses(lab);
     clients.add(lab.run(release, LeaseHolder.class, List.of(addresses)));
     if (Build.releasesWithElections().contains(release)) {
       clients.add(lab.run(release, ServiceClient.class, List.of(addresses)));
@@ -76,7 +200,7 @@ class LeaseUpgradeIT {
 
   private void replaceAll(Lab lab, Build build) throws Exception {
     for (var name : NODES) {
-      Objects.requireNonNull(nodes.get(name)).jvm().stop();
+      node(name).jvm().stop();
       start(lab, build, name);
       awaitCluster();
       check(build.label() + "-" + name);
@@ -102,7 +226,7 @@ class LeaseUpgradeIT {
   private void awaitCommits(String upgraded) {
     List<String> all = NODES.subList(0, NODES.indexOf(upgraded) + 1);
     String query = "GET /members?where.commit=" + SourceCommit.OWN.hash();
-    Objects.requireNonNull(nodes.get(upgraded))
+    node(upgraded)
         .admin()
         .awaitJson(
             query,

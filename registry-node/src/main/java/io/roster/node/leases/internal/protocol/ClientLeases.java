@@ -17,6 +17,7 @@ import io.roster.net.wire.RegistryRequest.Locate;
 import io.roster.net.wire.RegistryRequest.OfLease;
 import io.roster.net.wire.RegistryWire;
 import io.roster.node.common.internal.ProtocolLimits;
+import io.roster.node.leases.internal.message.FrozenLease;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
@@ -42,11 +43,15 @@ import io.roster.node.leases.internal.message.LeaseMessage.Want;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseSummary;
 import io.roster.node.leases.internal.message.LeaseTerm;
+import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -118,6 +123,25 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   /** Call it before the first input. */
   public void observe(LeaseSummary.Observer only) {
     observer = only;
+  }
+
+  /** The live records. Call it after the last input. */
+  public Map<FrozenLease, Collection<LeasedName>> frozenRecords() {
+    var all = new LinkedHashMap<FrozenLease, Collection<LeasedName>>();
+    for (LeaseRecord it : records.allLive()) {
+      boolean isChangedHere = it.isChangedApart && it.term().node().equals(peers.self);
+      all.put(
+          new FrozenLease(
+              it.key,
+              it.ttlNanos,
+              it.origin,
+              it.term().process(),
+              it.generation,
+              it.lost,
+              isChangedHere),
+          it.names.values());
+    }
+    return all;
   }
 
   /** The names and locks of a lease; none if it has ended. */

@@ -9,6 +9,7 @@ import io.roster.node.log.internal.message.ByteRecords;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -62,6 +63,25 @@ public final class LogFile implements AutoCloseable {
     var records = new ArrayList<ByteString>();
     run(() -> records.addAll(recover(first)));
     return records;
+  }
+
+  /** Renames the log, so that the next start is a first one. Returns false if there is none. */
+  public static boolean retire(LogFolder folder) {
+    try {
+      if (!folder.exists(LOG)) {
+        return false;
+      }
+      try (var _ = folder.lock()) {
+        folder.delete(CREATED);
+        folder.sync();
+        folder.rename(LOG, LOG + ".retired");
+        folder.sync();
+        return true;
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(
+          "cannot retire the log in " + folder.path() + ": " + e.getMessage(), e);
+    }
   }
 
   private List<ByteString> recover(ByteString first) throws IOException {

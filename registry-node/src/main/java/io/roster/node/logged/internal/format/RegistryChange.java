@@ -18,7 +18,10 @@ public sealed interface RegistryChange {
   /** Frees the names of the node's processes. Its leases stay. */
   record TenureEnded(NodeId node) implements RegistryChange {}
 
-  /** The {@code token} is that of a lease's grant, and zero for the name of a process. */
+  /**
+   * The {@code token} is that of a lease's grant, and zero for the name of a process. The {@code
+   * number} of the registration is zero if it is the epoch, as it is unless the name was imported.
+   */
   record NameSetTo(
       ProcessName name,
       Pid owner,
@@ -26,8 +29,20 @@ public sealed interface RegistryChange {
       long since,
       long token,
       Optional<RegistrationId> replaces,
-      Map<String, String> metadata)
-      implements RegistryChange {}
+      Map<String, String> metadata,
+      long number)
+      implements RegistryChange {
+    public NameSetTo(
+        ProcessName name,
+        Pid owner,
+        long epoch,
+        long since,
+        long token,
+        Optional<RegistrationId> replaces,
+        Map<String, String> metadata) {
+      this(name, owner, epoch, since, token, replaces, metadata, 0);
+    }
+  }
 
   record NameFreed(ProcessName name) implements RegistryChange {}
 

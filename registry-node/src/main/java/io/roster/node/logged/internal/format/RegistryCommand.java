@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.FrozenLease;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.names.claim.Claim;
@@ -96,4 +97,11 @@ public sealed interface RegistryCommand {
 
   /** The other holders of the quorum, in a round that the proposer sent when it had this log. */
   record Vouch(List<NodeId> holders) implements RegistryCommand {}
+
+  /** Claims of the proposer's processes, from the default mode. */
+  record ImportNames(List<RegistryChange.NameSetTo> names) implements RegistryCommand {}
+
+  /** A lease from the default mode, with some of its {@code total} names. */
+  record ImportLease(FrozenLease lease, List<RegistryChange.NameSetTo> names, int total)
+      implements RegistryCommand {}
 }

@@ -9,8 +9,10 @@ import com.google.protobuf.CodedOutputStream;
 import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -58,6 +60,12 @@ public final class RegistryFormat<T> {
   /** Replaces lone surrogates, which have no encoding. */
   public static String encodable(String text) {
     return new String(text.getBytes(UTF_8), UTF_8);
+  }
+
+  public static Map<String, String> encodable(Map<String, String> metadata) {
+    var result = new HashMap<String, String>();
+    metadata.forEach((key, value) -> result.put(encodable(key), encodable(value)));
+    return result;
   }
 
   /**

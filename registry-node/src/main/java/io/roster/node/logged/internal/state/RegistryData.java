@@ -211,7 +211,7 @@ public final class RegistryData {
             owner.serial(),
             it.epoch(),
             it.since(),
-            it.epoch(),
+            it.number() == 0 ? it.epoch() : it.number(),
             it.token()));
   }
 
@@ -269,7 +269,8 @@ public final class RegistryData {
         row.since(),
         row.token(),
         row.rest().replaces(),
-        metadata);
+        metadata,
+        row.number() == row.epoch() ? 0 : row.number());
   }
 
   /** Changes the rows in place, so that lookups never miss a name that stays. */

@@ -170,6 +170,10 @@ public final class RegistryState implements LogState {
       case EndTenure(NodeId node, long number) ->
           inTenure(node, it -> it.number() == number ? emit(new TenureEnded(node)) : DONE);
       case Vouch(List<NodeId> holders) -> inTenure(proposer, _ -> vouch(holders));
+      case RegistryCommand.ImportNames(var names) ->
+          inTenure(proposer, _ -> imported(names, it -> names.forEach(it::add)));
+      case RegistryCommand.ImportLease piece ->
+          imported(piece.names(), it -> it.add(piece, nowNanos));
       case Drain() -> inTenure(proposer, it -> emit(new TenureSet(proposer, it.number(), true)));
       case Register it -> inTenure(it.pid().node(), _ -> register(it));
       case Unregister(ProcessName name, Pid pid) -> unregister(name, pid);
@@ -188,6 +192,12 @@ public final class RegistryState implements LogState {
                       ? end(it.key(), it.cause(), it.reason())
                       : DONE);
     };
+  }
+
+  private RegistryDecision imported(List<NameSetTo> names, Consumer<RegistryImports> add) {
+    names.forEach(it -> lastToken = Math.max(lastToken, it.epoch()));
+    add.accept(new RegistryImports(data, clocks, this::emit));
+    return DONE;
   }
 
   private RegistryDecision inTenure(NodeId node, Function<NodeTenure, RegistryDecision> then) {

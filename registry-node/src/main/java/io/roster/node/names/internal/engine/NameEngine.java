@@ -4,25 +4,29 @@ import io.roster.core.machine.Scheduler;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.transport.Transport;
 import io.roster.node.log.internal.LogStatus;
+import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.table.Replica;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
-/** Decides names in place of the name table and the name store. It runs on the names thread. */
+/**
+ * Gets the inputs of the name table, and passes them to it or to the voters' log. It runs on the
+ * names thread.
+ */
 public interface NameEngine {
 
   /** The engine writes the rows of {@code replica}. */
   record Ports(Scheduler part, Replica replica, Consumer<NamesEffect> effects) {}
 
   /** An extension of the process system, to be installed before the names start. */
-  record Choice(Function<Ports, Optional<NameEngine>> create) {
+  record Choice(BiFunction<Ports, NameTable, Optional<NameEngine>> create) {
     public static Choice of(ProcessSystem system) {
-      return system.extension(Choice.class, () -> new Choice(_ -> Optional.empty()));
+      return system.extension(Choice.class, () -> new Choice((_, _) -> Optional.empty()));
     }
   }
 
@@ -33,6 +37,9 @@ public interface NameEngine {
 
   /** While it is starting, a node that leads the voters lets no lease expire. Thread-safe. */
   void setStarting(boolean isStarting);
+
+  /** Whether the name table and the name store decide. Thread-safe. */
+  boolean isInDefaultMode();
 
   /** Gives up this node's part in decisions, while it still has links. Thread-safe. */
   CompletableFuture<Boolean> leave();

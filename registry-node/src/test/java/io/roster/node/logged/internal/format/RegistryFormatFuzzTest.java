@@ -13,6 +13,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.fuzz.Fuzz;
 import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.leases.internal.message.FrozenLease;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.logged.internal.format.RegistryChange.LeaseEnded;
@@ -83,7 +84,11 @@ class RegistryFormatFuzzTest {
           new Drop(KEY, NAME, 7),
           new MoveLease(KEY, PID, OTHER),
           new EndLease(KEY, EndCause.LOST, "r", Optional.of(PID)),
-          new Vouch(List.of(NODE)));
+          new Vouch(List.of(NODE)),
+          new RegistryCommand.ImportNames(
+              List.of(new NameSetTo(NAME, PID, 7, 8, 0, Optional.empty(), METADATA, 9))),
+          new RegistryCommand.ImportLease(
+              new FrozenLease(KEY, 7, ORIGIN, PID, 8, "n", true), List.of(), 9));
   private static final List<RegistryDecision> DECISIONS =
       List.of(
           new Done(),

@@ -25,7 +25,7 @@ public record Customer(WorkerContext worker) implements Worker<Customer.Totals, 
 
   static final AtomicInteger FAILED_CHARGES = new AtomicInteger();
 
-  static final WorkerType<Totals, Message, String> TYPE =
+  public static final WorkerType<Totals, Message, String> TYPE =
       WorkerType.perId("customer", Customer.class, Customer::new)
           .withExactlyOnce(Duration.ofDays(1))
           .withView(Totals.class, totals -> totals);
@@ -66,7 +66,7 @@ public record Customer(WorkerContext worker) implements Worker<Customer.Totals, 
   /** Pays a cent each day, but not for missed days. */
   public record Daily(Instant first) implements Message {}
 
-  static long ask(WorkerRef<Message> customer, Message action) {
+  public static long ask(WorkerRef<Message> customer, Message action) {
     return customer.<Long>call(reply -> new Ask(action, reply), DEADLINE).orElseThrow();
   }
 

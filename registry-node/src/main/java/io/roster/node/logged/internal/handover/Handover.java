@@ -1,0 +1,372 @@
+package io.roster.node.logged.internal.handover;
+
+import static io.roster.node.quorum.internal.protocol.HandoverStage.DEFAULT_MODE;
+import static io.roster.node.quorum.internal.protocol.HandoverStage.EMPTY;
+import static io.roster.node.quorum.internal.protocol.HandoverStage.IMPORTED;
+import static io.roster.node.quorum.internal.protocol.HandoverStage.IMPORTS_OWN;
+import static io.roster.node.quorum.internal.protocol.HandoverStage.ON_LOG;
+import static java.util.Objects.requireNonNull;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.internal.log.Loggers;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.transport.Feature;
+import io.roster.net.transport.Frame;
+import io.roster.net.transport.Lane;
+import io.roster.net.transport.Transport;
+import io.roster.net.wire.WireException;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.leases.internal.LeaseEngine;
+import io.roster.node.log.internal.LogStatus;
+import io.roster.node.log.internal.file.LogFile;
+import io.roster.node.log.internal.file.LogFolder;
+import io.roster.node.logged.internal.LoggedRegistry;
+import io.roster.node.names.internal.NameTable;
+import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.NamesMessage;
+import io.roster.node.names.internal.engine.NameEngine;
+import io.roster.node.quorum.internal.Tenure;
+import io.roster.node.quorum.internal.protocol.HandoverStage;
+import io.roster.node.quorum.wire.HandoverCodec;
+import io.roster.node.quorum.wire.QuorumCodec;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Decides when a node moves to the voters' log, which it never leaves. It runs on the names thread.
+ * {@code docs/contributors/internals/logged-registry.md} specifies it.
+ */
+public final class Handover implements NameEngine {
+  private static final Logger LOG = Loggers.of(Handover.class);
+  private static final Duration TICK = Duration.ofSeconds(1);
+  private static final String OLDER_VOTER =
+      "voter %s has an older release, which keeps no log. To upgrade a cluster with voters, run roster"
+          + " export --freeze if it has the memory store, stop all nodes, wait for the longest time to"
+          + " live in use, start the new version, and run roster import";
+
+  private final Node node;
+  private final Ports ports;
+  private final NameTable table;
+  private final NamesSwitch names;
+  private final Tenure configured;
+  private final PeerStages peers = new PeerStages();
+  private final CompletableFuture<String> refusal = new CompletableFuture<>();
+  private volatile HandoverStage stage;
+  private volatile Transport.FrameListener frames = (_, _) -> {};
+  private volatile @Nullable LogSide side;
+  private volatile @Nullable LeasesSwitch leases;
+  private @Nullable NodeImport running;
+  private NamesInput.@Nullable QuorumHeld held;
+  private boolean hasEverHeld;
+
+  record Node(
+      ProcessSystem system, Transport transport, NodeOptions options, Optional<LogFolder> folder) {}
+
+  private Handover(Node node, Ports ports, NameTable table) {
+    this.node = node;
+    this.ports = ports;
+    this.table = table;
+    names = new NamesSwitch(table, ports);
+    configured = Tenure.of(node.system);
+    stage = configured.isEnabled() ? EMPTY : DEFAULT_MODE;
+    var _ =
+        node.system.extension(
+            LeaseEngine.Choice.class, () -> new LeaseEngine.Choice(this::startLeases));
+  }
+
+  /** Call it before the names start. */
+  public static void install(
+      ProcessSystem system, Transport transport, NodeOptions options, Optional<LogFolder> folder) {
+    if (options.quorumVoters().isEmpty() && folder.filter(LogFile::retire).isPresent()) {
+      LOG.warn(
+          "{}: has no --quorum, so it has retired the log in {}",
+          system.node(),
+          folder.get().path());
+    }
+    var node = new Node(system, transport, options, folder);
+    var _ =
+        system.extension(
+            Choice.class,
+            () -> new Choice((ports, table) -> Optional.of(new Handover(node, ports, table))));
+  }
+
+  @Override
+  public Transport.FrameListener start(Transport.FrameListener next) {
+    frames = next;
+    if (configured.isEnabled()) {
+      var _ = startLog(configured);
+    } else {
+      ports.part().execute(names::start);
+    }
+    return this::receive;
+  }
+
+  private LeaseEngine.Front startLeases(LeaseEngine.Ports ofLeases, LeaseEngine.DefaultMode first) {
+    var started = new LeasesSwitch(ofLeases, first, ports.part(), this::mayServeLeases);
+    if (!configured.isEnabled()) {
+      started.thread.execute(started.inputs::start);
+    }
+    leases = started;
+    return started;
+  }
+
+  /** The default mode would report the end of each lease in a log that is still being read. */
+  private boolean mayServeLeases() {
+    return !configured.isEnabled()
+        || (configured.isHeld()
+            && (stage != DEFAULT_MODE || requireNonNull(side).view().logs() > 0));
+  }
+
+  private LogSide startLog(Tenure tenure) {
+    var started = new LogSide(node, tenure, ports, table, this);
+    side = started;
+    frames = started.start(frames);
+    ports.part().execute(this::tick);
+    return started;
+  }
+
+  private void receive(NodeId from, Frame frame) {
+    if (QuorumCodec.isOfOlderRelease(frame.payload())) {
+      ports.part().execute(() -> metOlder(from));
+    } else if (HandoverCodec.isHandoverFrame(frame.payload())) {
+      try {
+        HandoverCodec.Progress progress = HandoverCodec.decode(frame.payload());
+        ports.part().execute(() -> heard(from, progress));
+      } catch (WireException e) {
+        LOG.warn("node {}: {}", from, e.getMessage());
+      }
+    } else {
+      frames.onFrame(from, frame);
+    }
+  }
+
+  /** One forgotten node must not stop a cluster that already works. */
+  private void metOlder(NodeId peer) {
+    if (configured.isEnabled() && stage != ON_LOG) {
+      peers.older.add(peer);
+      if (!hasEverHeld && configured.voters().contains(peer.name())) {
+        refusal.complete(OLDER_VOTER.formatted(peer.name()));
+      }
+    }
+  }
+
+  private void heard(NodeId from, HandoverCodec.Progress progress) {
+    if (side == null && DEFAULT_MODE.isBefore(progress.stage())) {
+      LOG.warn(
+          "{}: has no --quorum, and follows the voters {} until it stops",
+          node.system.node(),
+          progress.voters());
+      LogSide adopted = startLog(Tenure.adopted(node.system, progress.voters()));
+      var _ = adopted.view().apart();
+      peers.members.forEach(it -> adopted.registry.handle(new NamesInput.MemberUp(it)));
+    }
+    if (side != null && stage != ON_LOG) {
+      peers.heard(from, progress.stage());
+      review();
+    } else if (progress.stage() != ON_LOG) {
+      announce(from);
+    }
+  }
+
+  @Override
+  public void handle(NamesInput input) {
+    if (input instanceof NamesInput.LinkUp(NodeId peer)) {
+      announce(peer);
+    } else if (input instanceof NamesInput.Received(NodeId from, NamesMessage.Digest digest)
+        && !LoggedRegistry.isOwn(digest)) {
+      metDefaultMode(from);
+    }
+    if (stage == ON_LOG) {
+      toLog(input);
+    } else if (follow(input)) {
+      names.handle(input);
+    }
+  }
+
+  /** Returns whether the name table needs the input too. */
+  private boolean follow(NamesInput input) {
+    switch (input) {
+      case NamesInput.LinkUp(NodeId peer) -> peers.linked.add(peer);
+      case NamesInput.LinkDown(NodeId peer) -> peers.linked.remove(peer);
+      case NamesInput.MemberUp(NodeId member) -> {
+        peers.members.add(member);
+        toLog(input);
+      }
+      case NamesInput.MemberDown(NodeId member) -> {
+        peers.members.remove(member);
+        toLog(input);
+      }
+      case NamesInput.Received(_, NamesMessage.Digest digest) -> {
+        toLog(input);
+        return !LoggedRegistry.isOwn(digest);
+      }
+      case NamesInput.QuorumHeld it -> {
+        held = it;
+        hasEverHeld = true;
+        if (stage != EMPTY) {
+          table.table().doubts.renewed(it.untilNanos(), it.otherHolders());
+        }
+        ports.part().execute(this::review);
+      }
+      case NamesInput.QuorumLost() -> {
+        held = null;
+        table.table().doubts.quorumLost();
+        Optional.ofNullable(running).ifPresent(NodeImport::quorumLost);
+      }
+      default -> {}
+    }
+    return true;
+  }
+
+  private void toLog(NamesInput input) {
+    if (side != null) {
+      side.registry.handle(input);
+    }
+  }
+
+  private void metDefaultMode(NodeId peer) {
+    if (stage == ON_LOG) {
+      announce(peer);
+    } else if (stage == EMPTY && leases != null && !hasLogBegun() && !peers.older.contains(peer)) {
+      LOG.info(
+          "{}: decides names without the voters until all nodes have --quorum", node.system.node());
+      var _ = requireNonNull(side).view().apart();
+      enter(DEFAULT_MODE);
+      names.start();
+      leases.inputs.start();
+    }
+  }
+
+  private boolean hasLogBegun() {
+    return requireNonNull(side).view().isUsed() || peers.anyHasReached(IMPORTS_OWN);
+  }
+
+  private void tick() {
+    if (stage != ON_LOG) {
+      ports.part().after(TICK, this::tick);
+      peers.linked.forEach(this::announce);
+      names.failLate(ports.part().nowNanos());
+      Optional.ofNullable(leases).ifPresent(it -> it.thread.execute(it.inputs::failLate));
+      review();
+    }
+  }
+
+  void review() {
+    LeasesSwitch ofLeases = leases;
+    if (stage == ON_LOG || ofLeases == null) {
+      return;
+    }
+    LogSide log = requireNonNull(side);
+    boolean holds = held != null && ports.part().nowNanos() < held.untilNanos();
+    // A voter is silent after its start, so it has met the others before it holds the quorum.
+    boolean mayBegin = holds && configured.voters().contains(node.system.node().name());
+    peers.forgetGone(it -> held != null && held.otherHolders().contains(it));
+    if (stage == EMPTY) {
+      if ((mayBegin || hasLogBegun()) && peers.allHaveReached(IMPORTED)) {
+        moveToLog(log, ofLeases);
+      }
+    } else if (stage == DEFAULT_MODE) {
+      if (hasLogBegun()
+          || !configured.isEnabled()
+          || (mayBegin && peers.allHaveVoters() && log.log().status().leader().isPresent())) {
+        stopDefaultMode(log, ofLeases);
+      }
+    } else if (running != null) {
+      HandoverStage reached = running.proceed(holds);
+      if (reached == ON_LOG) {
+        running.finish(ofLeases, ports.effects());
+        running = null;
+        LOG.info("{}: has moved its names and leases to the voters' log", node.system.node());
+        moveToLog(log, ofLeases);
+      } else if (reached != stage) {
+        enter(reached);
+      }
+    }
+  }
+
+  /** The leases stop first, because they change the name table. */
+  private void stopDefaultMode(LogSide log, LeasesSwitch ofLeases) {
+    enter(IMPORTS_OWN);
+    Consumer<LeasesSwitch.Remains> stopNames =
+        remains -> {
+          names.stop(remains.processes());
+          running =
+              new NodeImport(
+                  new ImportCommands(node.system.node(), table.table(), remains),
+                  log,
+                  peers,
+                  this::review);
+          review();
+        };
+    ofLeases.thread.execute(
+        () -> {
+          LeasesSwitch.Remains remains = ofLeases.stop();
+          ports.part().execute(() -> stopNames.accept(remains));
+        });
+  }
+
+  private void moveToLog(LogSide log, LeasesSwitch ofLeases) {
+    enter(ON_LOG);
+    Optional.ofNullable(held).ifPresent(this::toLog);
+    names.continueOn(this::toLog);
+    ofLeases.continueOn(log.registry);
+  }
+
+  private void enter(HandoverStage next) {
+    stage = next;
+    peers.linked.forEach(this::announce);
+  }
+
+  private void announce(NodeId to) {
+    if (side != null) {
+      ByteString bytes =
+          HandoverCodec.encode(new HandoverCodec.Progress(stage, side.tenure.voters()));
+      var _ = node.transport.send(to.name(), Lane.control(), new Frame(Feature.NAMES, bytes));
+    }
+  }
+
+  @Override
+  public boolean isInDefaultMode() {
+    return stage == DEFAULT_MODE;
+  }
+
+  @Override
+  public void catchUp(Duration timeout, Consumer<Boolean> then) {
+    if (stage == ON_LOG) {
+      requireNonNull(side).registry.catchUp(timeout, then);
+    } else {
+      ports.part().execute(() -> then.accept(false));
+    }
+  }
+
+  @Override
+  public void setStarting(boolean isStarting) {
+    Optional.ofNullable(side).ifPresent(it -> it.registry.setStarting(isStarting));
+  }
+
+  @Override
+  public Optional<LogStatus> logStatus() {
+    return Optional.ofNullable(side).filter(_ -> !isInDefaultMode()).map(it -> it.log().status());
+  }
+
+  @Override
+  public CompletableFuture<Boolean> leave() {
+    LogSide log = side;
+    if (log == null) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return configured.isEnabled()
+        ? log.registry.leave()
+        : log.tenure.leave().thenCompose(_ -> log.registry.leave());
+  }
+
+  @Override
+  public CompletableFuture<String> refusal() {
+    return refusal.copy();
+  }
+}
