@@ -60,6 +60,17 @@ public record FoundingPlan(List<NodeName> named, List<VoterDisk> founders, Durat
     return Collections.max(founders, VoterDisk.BY_PROGRESS);
   }
 
+  /** One of two voters has stored every commit, so it can become the only voter without a wait. */
+  public boolean losesNothing() {
+    VoterDisk only = newest();
+    Seats seats = only.latest();
+    return named.size() == 1
+        && seats.equals(only.committed())
+        && seats.learners().isEmpty()
+        && seats.voting().size() == 2
+        && seats.has(only.id());
+  }
+
   /** The first snapshot of the new log. */
   public LogSnapshot snapshot(long attempt, ByteString image) {
     var seats = new Seats(1, named.stream().map(VoterId::placeholder).toList(), List.of());

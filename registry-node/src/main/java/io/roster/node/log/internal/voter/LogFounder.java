@@ -199,7 +199,9 @@ final class LogFounder {
     if (attempt != null) {
       LogState state = context.states().get();
       var applied = new AppliedLog(state, snapshot);
-      state.founded(!snapshot.lineage().isEmpty());
+      if (!attempt.plan.losesNothing()) {
+        state.founded(!snapshot.lineage().isEmpty());
+      }
       LogSnapshot first = attempt.plan.snapshot(attempt.id, applied.wholeImage());
       adopt(first, first.term());
     } else if (mayJoin(snapshot.lineage(), snapshot.seats())) {
