@@ -44,10 +44,6 @@ import org.slf4j.Logger;
 public final class Handover implements NameEngine {
   private static final Logger LOG = Loggers.of(Handover.class);
   private static final Duration TICK = Duration.ofSeconds(1);
-  private static final String OLDER_VOTER =
-      "voter %s has an older release, which keeps no log. To upgrade a cluster with voters, run roster"
-          + " export --freeze if it has the memory store, stop all nodes, wait for the longest time to"
-          + " live in use, start the new version, and run roster import";
 
   private final Node node;
   private final Ports ports;
@@ -150,7 +146,12 @@ public final class Handover implements NameEngine {
     if (configured.isEnabled() && stage != ON_LOG) {
       peers.older.add(peer);
       if (!hasEverHeld && configured.voters().contains(peer.name())) {
-        refusal.complete(OLDER_VOTER.formatted(peer.name()));
+        refusal.complete(
+            "voter "
+                + peer.name()
+                + " has an older release, which keeps no log. To upgrade a cluster with voters, run roster"
+                + " export --freeze if it has the memory store, stop all nodes, wait for the longest time to"
+                + " live in use, start the new version, and run roster import");
       }
     }
   }
