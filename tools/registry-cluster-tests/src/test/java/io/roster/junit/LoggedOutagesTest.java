@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -160,6 +161,7 @@ class LoggedOutagesTest {
   }
 
   @Test
+  @Tag("slow")
   void repeated_elections_keep_no_dead_holder_alive() {
     assertThat(lock(holder)).isInstanceOf(Granted.class);
     // Each step takes at least 12 s.
@@ -172,6 +174,7 @@ class LoggedOutagesTest {
   }
 
   @Test
+  @Tag("slow")
   void after_the_loss_of_two_disks_known_leases_renew_while_grants_wait() {
     var grant = (Granted) lock(holder);
     for (String voter : List.of("a", "b")) {
