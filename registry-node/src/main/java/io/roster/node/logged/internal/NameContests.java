@@ -136,7 +136,10 @@ final class NameContests {
       }
       last = decision;
       if (decision instanceof TooEarly) {
-        timer = parts.thread().after(Duration.ofNanos(CHECK_NANOS_MAX), this::propose);
+        // An attempt just before the deadline would end as unknown, and hide the reason.
+        long leftNanos = Math.max(0, deadlineNanos - parts.thread().nowNanos());
+        long delayNanos = leftNanos < 2 * CHECK_NANOS_MAX ? leftNanos : CHECK_NANOS_MAX;
+        timer = parts.thread().after(Duration.ofNanos(delayNanos), this::propose);
       } else if (decision instanceof Taken taken && bid.doubts(taken)) {
         verify(taken.owner());
       } else {
