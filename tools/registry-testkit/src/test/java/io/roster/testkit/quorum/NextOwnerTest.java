@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -54,6 +55,7 @@ class NextOwnerTest {
   }
 
   @Test
+  @Tag("slow")
   void the_tenure_of_a_node_with_many_owners_runs_longer() {
     var owners =
         IntStream.range(0, 40_000)

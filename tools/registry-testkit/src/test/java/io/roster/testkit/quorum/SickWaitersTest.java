@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -46,6 +47,7 @@ class SickWaitersTest {
 
   @ParameterizedTest(name = "{0} voters, {1}")
   @CsvSource({"0, slow", "3, slow", "3, flapping", "3, lossy"})
+  @Tag("slow")
   void a_node_that_does_not_answer_holds_up_nobody(int voters, String fault) {
     LanHost sick = start(3, voters);
     switch (fault) {

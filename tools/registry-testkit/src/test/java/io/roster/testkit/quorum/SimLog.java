@@ -65,6 +65,7 @@ final class SimLog implements Transport {
             view -> part = new LogPart(context, this, ports.part(), view));
     registry = new LoggedRegistry(setup, ports);
     frames = registry.start((_, _) -> {});
+    registry.setStarting(true);
   }
 
   LogPart part() {

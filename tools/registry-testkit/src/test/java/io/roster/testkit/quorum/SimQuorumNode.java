@@ -313,6 +313,9 @@ final class SimQuorumNode {
       }
       case TenureEffect.Publish(var next) -> {
         cluster.simulation.note(() -> id + ": " + next);
+        if (next.isHeld() && !status.isHeld()) {
+          log.orElseThrow().registry.setStarting(false);
+        }
         status = next;
       }
       case TenureEffect.WarnOwners() -> endAll(table.localOwners());

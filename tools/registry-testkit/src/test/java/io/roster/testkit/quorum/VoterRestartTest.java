@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,7 +54,7 @@ class VoterRestartTest {
     restart.run();
     run(40);
     assertThat(acquire(1)).isInstanceOf(Taken.class);
-    run(20);
+    run(25);
     assertThat(acquire(1)).isInstanceOf(Granted.class);
   }
 
@@ -76,6 +77,7 @@ class VoterRestartTest {
   }
 
   @Test
+  @Tag("slow")
   void the_voter_with_the_forgotten_grant_returns_to_the_new_log() {
     startStrictly(3);
     restartAfterGrant().run();
@@ -87,6 +89,7 @@ class VoterRestartTest {
   }
 
   @Test
+  @Tag("slow")
   void with_a_longest_lease_voters_that_restart_together_do_not_count_each_other() {
     startStrictly(3);
     assertThat(acquire(0)).isInstanceOf(Granted.class);
@@ -99,6 +102,7 @@ class VoterRestartTest {
   }
 
   @Test
+  @Tag("slow")
   void a_rolling_restart_does_not_wait_even_with_one_of_five_voters_down() {
     startStrictly(5);
     assertThat(acquire(0)).isInstanceOf(Granted.class);

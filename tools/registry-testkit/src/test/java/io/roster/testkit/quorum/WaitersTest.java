@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -100,7 +101,7 @@ class WaitersTest {
   }
 
   @ParameterizedTest(name = "{0} voters, {1} waiters")
-  @CsvSource({"0, 30", "3, 1000"})
+  @CsvSource({"0, 30", "3, 60"})
   void waiters_take_turns_in_the_order_of_their_arrival_and_then_go_to_the_back(
       int voters, int count) {
     Program holder = start(voters);
@@ -116,6 +117,12 @@ class WaitersTest {
         .isBetween(2 * count, 2 * count * 11 / 10);
     simulation.runFor(Duration.ofSeconds(1));
     assertThat(cluster.nodes).noneMatch(it -> it.lines.table.hasLine(NAME));
+  }
+
+  @Test
+  @Tag("slow")
+  void a_thousand_waiters_keep_their_order() {
+    waiters_take_turns_in_the_order_of_their_arrival_and_then_go_to_the_back(3, 1_000);
   }
 
   @Test
