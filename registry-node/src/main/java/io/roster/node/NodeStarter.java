@@ -108,7 +108,10 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             new FleetStorage(database, arbiter.partitions(), this::storeThread, upgrade),
             options.dataDirectory().map(it -> new DiskFolder(it.resolve("log-" + options.name()))));
     var services = NodeServices.start(ports, modules, options, stops);
-    Optional<NameEngine> engine = LeasedNames.of(system).engine();
+    Optional<NameEngine> engine =
+        LeasedNames.of(system)
+            .engine()
+            .filter(_ -> options.quorumVoters().contains(options.name()));
     engine.ifPresent(it -> it.setStarting(true));
 
     // clients
