@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -174,6 +175,7 @@ class LeaseRecoveryTest {
 
   @ParameterizedTest(name = "{0} voters")
   @ValueSource(ints = {0, 3})
+  @Tag("slow")
   void renewals_do_not_queue_behind_the_adoptions_of_many_leases(int voters) {
     start(voters);
     var ids = IntStream.range(0, NAMES).mapToObj(it -> "n" + it).toList();

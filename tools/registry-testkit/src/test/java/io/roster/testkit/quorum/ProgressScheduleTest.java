@@ -90,6 +90,7 @@ class ProgressScheduleTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("shapes")
+  @Tag("slow")
   void a_node_in_a_far_region_stays_in_service_and_makes_no_request_late(long seed) {
     new FaultSchedule<>(List.of())
         .check(
