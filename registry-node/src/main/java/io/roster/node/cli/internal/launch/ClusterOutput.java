@@ -56,7 +56,7 @@ record ClusterOutput(PrintWriter out, PrintWriter err, boolean isJson) {
           roster cluster split a    # also heal, kill, pause and resume
           curl -H 'Authorization: Bearer %s' %s/v1/names
 
-        The cluster trusts every program on this machine, and stores nothing. Ctrl-C stops it."""
+        The cluster trusts every program on this machine, and Ctrl-C deletes it with its data."""
             .formatted(page, clients, http, variables, httpToken, first.address(Port.HTTP)));
   }
 

@@ -188,7 +188,8 @@ final class ClusterRunner {
             .map(Node::name)
             .toList();
     if (!waiting.isEmpty()) {
-      output.note("waiting for " + String.join(", ", waiting));
+      String hint = hasFormed ? "; if this lasts, run roster doctor" : "";
+      output.note("waiting for " + String.join(", ", waiting) + hint);
     }
   }
 
