@@ -156,10 +156,8 @@ public final class NameDirectory {
   }
 
   private NameEngine votersEngine() {
-    return engine
-        .filter(_ -> needsQuorum)
-        .orElseThrow(
-            () -> new IllegalArgumentException("a consistent lookup needs a quorum (--quorum)"));
+    return engine.orElseThrow(
+        () -> new IllegalArgumentException("a consistent lookup needs a quorum (--quorum)"));
   }
 
   /** Like {@link #name}, but sees every change that was confirmed before this call. Blocks. */
