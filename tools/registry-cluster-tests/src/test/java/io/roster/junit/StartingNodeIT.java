@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
+import io.roster.net.client.Lease;
 import io.roster.node.NodeModule;
 import io.roster.node.NodeStartException;
 import io.roster.node.RosterNode;
@@ -16,6 +17,7 @@ import io.roster.worker.RosterModule;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -23,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +72,22 @@ class StartingNodeIT {
         start(options("b").withStore(store).withSeeds(List.of(HostPort.of(a.gossipAddress()))));
 
     assertThat(b.names().count("")).isEqualTo(30_001);
+  }
+
+  @Test
+  @Tag("slow")
+  void a_ready_sole_voter_has_the_names_of_its_log(@TempDir Path folder) throws Exception {
+    NodeOptions options = options("a").withQuorum("a").withDataDirectory(folder);
+    RosterNode before = start(options);
+    Lease lease = before.lease(Duration.ofHours(1));
+    assertThat(lease.lock("job", Duration.ZERO)).isPresent(); // or the stop would revoke it
+    IntStream.range(0, 10_000)
+        .mapToObj(i -> lease.registerAsync("n" + i, Map.of()))
+        .toList()
+        .forEach(CompletableFuture::join);
+    before.crash();
+
+    assertThat(start(options).names().count("")).isEqualTo(10_000);
   }
 
   @Test

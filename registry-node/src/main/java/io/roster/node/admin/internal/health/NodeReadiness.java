@@ -74,6 +74,10 @@ public final class NodeReadiness {
       checks.add(new Check(LOG, false, obstacle.get()));
     } else if (!unheard.isEmpty()) {
       checks.add(new Check("names", false, "waiting for the names of " + unheard));
+    } else if (!wasReady
+        && parts.log().isPresent()
+        && !parts.services().replica().table.doubts.hasTenure()) {
+      checks.add(new Check("names", false, "waiting for the names in the voters' log"));
     }
     var readiness = Readiness.of(checks);
     if (readiness.ready()) {

@@ -42,6 +42,11 @@ public final class Doubts {
     return untilNanos > nanos + TenureTiming.HOLD.toNanos();
   }
 
+  /** Whether the table has caught up with the log as far as this node's present tenure. */
+  public boolean hasTenure() {
+    return untilNanos != Long.MIN_VALUE;
+  }
+
   public boolean covers(NameSpan span) {
     return table.hides(span, holders::contains);
   }
