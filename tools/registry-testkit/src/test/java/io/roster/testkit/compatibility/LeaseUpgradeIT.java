@@ -122,12 +122,13 @@ class LeaseUpgradeIT {
       for (var name : NODES) {
         node(name).jvm().stop();
         start(lab, Build.current(), name);
-        node(name).admin().json(name.equals("a") ? "GET /names/shop/web" : "GET /health/ready", "");
+        awaitRoute(name, name.equals("a") ? "GET /names/shop/web" : "GET /health/ready");
         check("voter-" + name);
       }
 
       node("c").jvm().stop();
       start(lab, Build.lastReleaseWithoutLog(), "c");
+      awaitRoute("c", "GET /quorum");
       // It reports them after seven digests, which take longer than the silence of a voter.
       JsonObject quorum =
           node("c")
@@ -140,6 +141,13 @@ class LeaseUpgradeIT {
       assertThat(quorum.get("held").getAsBoolean()).isFalse();
       check("resign");
     }
+  }
+
+  /** Also waits for the port, because a node without the quorum prints no ready line. */
+  private void awaitRoute(String name, String request) {
+    Lab.patiently(request)
+        .ignoreExceptions()
+        .until(() -> node(name).admin().send(request, "").statusCode() == 200);
   }
 
   private static void assertExitsWithInstructions(Jvm node) throws Exception {
