@@ -48,6 +48,12 @@ final class Handovers {
   /** A drain has a deadline, so the lowest pace of a leaving node doubles this often. */
   private static final long HURRY_NANOS = Duration.ofMillis(500).toNanos();
 
+  /** After each of its own stalls, a sick node starts again at the pace of so many doublings. */
+  private static final int DOUBLINGS_AFTER_STALL = 2;
+
+  /** How much of a stall counts towards the time that workers get to come to rest. */
+  private static final long STALL_NANOS = Duration.ofMillis(50).toNanos();
+
   /** Slow handlers seldom come alone: so many shards of a drain follow each one that has them. */
   private static final int FAN_OUT = 8;
 
@@ -146,6 +152,18 @@ final class Handovers {
     window = 1;
     slowedNanos = host.nowNanos();
     retries.clear();
+  }
+
+  /**
+   * This sick node has not run for so long. Many moves would share the little time that it has, and
+   * every busy worker would look like a straggler. Either holds calls until they time out.
+   */
+  void onStall(long nanos) {
+    window = 1;
+    slowedNanos = host.nowNanos() - DOUBLINGS_AFTER_STALL * HURRY_NANOS;
+    leaving.values().stream()
+        .filter(move -> move.stage == Stage.PAUSING || move.stage == Stage.FORWARDING)
+        .forEach(move -> move.deadlineNanos += nanos - STALL_NANOS);
   }
 
   boolean isMoving(ShardId shard) {

@@ -5,8 +5,12 @@ import io.roster.node.fleet.internal.shard.Shard.Phase;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Compares where each shard runs with where the ring puts it, and decides when this node opens,
@@ -34,6 +38,9 @@ final class ShardBalancer {
 
   /** A longer time between two ticks shows that this node was paused. */
   private static final long PAUSED_NANOS = Duration.ofMillis(1_250).toNanos();
+
+  /** Already a pause of this length slows the moves of a sick node. */
+  private static final long STALLED_NANOS = Duration.ofMillis(250).toNanos();
 
   private static final int LARGE_WORKERS = 100;
   private static final long TURN_NANOS = Duration.ofSeconds(2).toNanos();
@@ -91,17 +98,35 @@ final class ShardBalancer {
     directory.all().forEach(ownership -> lifecycle.review(ownership.shard()));
   }
 
-  void tick(long now) {
-    if (now - tickedNanos > PAUSED_NANOS && placement.isAside(self)) {
+  /** Lets a sick node allow for its own pauses. It precedes the deadlines of each tick. */
+  void beginTick(long now) {
+    long gap = placement.isAside(self) && !placement.isLeaving(self) ? now - tickedNanos : 0;
+    tickedNanos = now;
+    if (gap > PAUSED_NANOS) {
       changedNanos = now; // between close pauses, a move would hold calls for too long
     }
-    tickedNanos = now;
+    if (gap > STALLED_NANOS) {
+      handovers.onStall(gap);
+    }
+  }
+
+  void tick(long now) {
     if (incompleteNanos.isPresent() && placement.isComplete()) {
       incompleteNanos = OptionalLong.empty();
     }
     if (host.side().mayOpen() && sync.hasRead() && lifecycle.hasUnreviewed() && mayPlace(now)) {
-      lifecycle.takeUnreviewed().stream().filter(it -> !reconcile(it)).forEach(lifecycle::review);
+      Map<Boolean, List<ShardId>> byUrgency =
+          lifecycle.takeUnreviewed().stream().collect(Collectors.partitioningBy(this::isUrgent));
+      Stream.of(true, false)
+          .flatMap(it -> byUrgency.getOrDefault(it, List.of()).stream())
+          .filter(it -> !reconcile(it))
+          .forEach(lifecycle::review);
     }
+  }
+
+  /** A sick node may move only few shards at a time, so those with running workers go first. */
+  private boolean isUrgent(ShardId id) {
+    return placement.isAside(self) && shards.find(id).filter(it -> it.size() > 0).isPresent();
   }
 
   private boolean mayPlace(long now) {

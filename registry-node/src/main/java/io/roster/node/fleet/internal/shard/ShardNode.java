@@ -187,6 +187,7 @@ public final class ShardNode implements WorkingSide.Host {
   public boolean tick() {
     long now = host.nowNanos();
     host.side().tick();
+    balancer.beginTick(now);
     handovers.tick();
     lifecycle.tick(now);
     List<ShardId> waiting = router.tick(host::obstacle);

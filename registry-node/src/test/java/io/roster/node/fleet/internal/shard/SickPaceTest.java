@@ -79,9 +79,11 @@ class SickPaceTest {
   }
 
   @Test
-  void a_tenth_of_each_second_is_enough_to_offer_all_shards() {
+  void with_a_tenth_of_each_second_it_moves_few_shards_at_a_time() {
     pause(4, 900, 100);
+    assertThat(offers).isBetween(1, 5);
 
+    run(1_500);
     assertThat(offers).isEqualTo(SHARDS);
   }
 
