@@ -150,6 +150,7 @@ public final class QuorumPart {
     if (!before.disagreeing().containsAll(now.disagreeing())) {
       LOG.error(
           "{}: nodes {} do not have the voters {}, so a split can give a name two owners."
+              + " An older release without voters can do so at any time."
               + " Start all nodes with the same --quorum",
           system.node(),
           now.disagreeing(),

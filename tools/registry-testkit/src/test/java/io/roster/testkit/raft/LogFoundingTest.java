@@ -45,6 +45,18 @@ class LogFoundingTest {
   }
 
   @Test
+  void a_voter_without_links_warns_only_after_the_time_for_a_slow_start() {
+    var warnings = LoggedFailures.warnings();
+    cluster.start("a");
+
+    cluster.runMillis(14_000);
+    assertThat(warnings).isEmpty();
+
+    cluster.runMillis(2_000);
+    assertThat(warnings).singleElement().asString().contains("wait for [b, c]");
+  }
+
+  @Test
   void a_voter_that_comes_and_goes_causes_one_warning_in_five_seconds() {
     var warnings = LoggedFailures.warnings();
     cluster.start("z");

@@ -49,6 +49,9 @@ public final class LogPart {
   /** The least time between warnings, and before one about a missing leader. */
   private static final long WARNING_NANOS = 5_000_000_000L;
 
+  /** A leader counts as missing from the first link, or this long after the start. */
+  private static final long FIRST_LINK_NANOS = 10_000_000_000L;
+
   /** Large frames use only this share of a link's buffer, so that a paused peer keeps its link. */
   private static final double FILL_MAX = 0.25;
 
@@ -104,8 +107,8 @@ public final class LogPart {
     this.viewThread = viewThread;
     clientInbox = new LogInbox(viewThread);
     voterInbox = new LogInbox(context.scheduler());
-    ledNanos = viewThread.nowNanos();
-    warnedNanos = ledNanos - WARNING_NANOS;
+    ledNanos = viewThread.nowNanos() + FIRST_LINK_NANOS;
+    warnedNanos = viewThread.nowNanos() - WARNING_NANOS;
     client = new LogClient(context.self(), context.voters(), viewThread, this::send, view);
     voter =
         context.voters().contains(context.self().name())
@@ -183,7 +186,12 @@ public final class LogPart {
   }
 
   private void linkUp(NodeId peer) {
-    clientInbox.offer(0, () -> client.linkUp(peer.name()));
+    clientInbox.offer(
+        0,
+        () -> {
+          ledNanos = Math.min(ledNanos, viewThread.nowNanos());
+          client.linkUp(peer.name());
+        });
     toVoter(0, it -> it.linkUp(peer.name()));
   }
 
