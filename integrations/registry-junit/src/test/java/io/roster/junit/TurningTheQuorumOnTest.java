@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration.Registered;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.membership.MemberEvent;
@@ -97,6 +98,7 @@ class TurningTheQuorumOnTest {
     String holder = open("c");
     var grant = (Granted) lock("c", holder, "job");
     String rival = open("a");
+    Pid owner = own("a", "released");
     TestNode c = cluster.find("c");
 
     TestNode a = cluster.find("a");
@@ -110,6 +112,7 @@ class TurningTheQuorumOnTest {
           }
         });
     cluster.kill("last");
+    cluster.node("a").names().unregisterAsync(new ProcessName("released"), owner);
     var attempt = service("a").submit(new Acquire(rival, "job", true, Map.of(), 0, 0));
     cluster.settle();
     assertThat(((Failed) attempt.join()).detail()).contains("moving to the voters' log");
@@ -125,6 +128,7 @@ class TurningTheQuorumOnTest {
 
     for (RosterNode node : cluster.nodes()) {
       String name = node.id().name().value();
+      assertThat(node.names().whereis("released")).isEmpty();
       assertThat(lock(name, rival, "job")).isInstanceOf(Taken.class);
       assertThat(lock(name, holder, "job")).isEqualTo(grant);
     }

@@ -2,7 +2,6 @@ package io.roster.node.logged.internal.handover;
 
 import static io.roster.node.quorum.internal.protocol.HandoverStage.DEFAULT_MODE;
 import static io.roster.node.quorum.internal.protocol.HandoverStage.EMPTY;
-import static io.roster.node.quorum.internal.protocol.HandoverStage.IMPORTED;
 import static io.roster.node.quorum.internal.protocol.HandoverStage.IMPORTS_OWN;
 import static io.roster.node.quorum.internal.protocol.HandoverStage.ON_LOG;
 import static java.util.Objects.requireNonNull;
@@ -67,7 +66,7 @@ public final class Handover implements NameEngine {
     this.node = node;
     this.ports = ports;
     this.table = table;
-    names = new NamesSwitch(table, ports);
+    names = new NamesSwitch(table, ports.part(), ports.effects());
     configured = Tenure.of(node.system);
     stage = configured.isEnabled() ? EMPTY : DEFAULT_MODE;
     var _ =
@@ -268,7 +267,7 @@ public final class Handover implements NameEngine {
     boolean mayBegin = holds && configured.voters().contains(node.system.node().name());
     peers.forgetGone(it -> held != null && held.otherHolders().contains(it));
     if (stage == EMPTY) {
-      if ((mayBegin || hasLogBegun()) && peers.allHaveReached(IMPORTED)) {
+      if (peers.maySkipImport(mayBegin, log.view().isUsed())) {
         moveToLog(log, ofLeases);
       }
     } else if (stage == DEFAULT_MODE) {

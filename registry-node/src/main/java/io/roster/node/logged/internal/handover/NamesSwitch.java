@@ -1,28 +1,31 @@
 package io.roster.node.logged.internal.handover;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.machine.Scheduler;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
-import io.roster.node.names.internal.engine.NameEngine;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /** The name table of the default mode, until the log takes over. Confined to the names thread. */
 final class NamesSwitch {
-  final EngineSwitch<NamesInput, NamesEffect> inputs;
+  private final EngineSwitch<NamesInput, NamesEffect> inputs;
   private final NameTable table;
   private final Consumer<NamesEffect> effects;
 
   /** They have exited since the table stopped, and are hidden. */
   private final Set<Pid> exited = new LinkedHashSet<>();
 
-  NamesSwitch(NameTable table, NameEngine.Ports ports) {
+  /** Their callers no longer wait. There is at most one for each claim of the stopped table. */
+  private final Set<NamesInput> lateReleases = new LinkedHashSet<>();
+
+  NamesSwitch(NameTable table, Scheduler thread, Consumer<NamesEffect> effects) {
     this.table = table;
-    effects = ports.effects();
-    inputs = new EngineSwitch<>(table, ports.part(), this::perform);
+    this.effects = effects;
+    inputs = new EngineSwitch<>(table, thread, this::perform);
   }
 
   /** Releases count their requests apart from registrations, so their tickets are negated. */
@@ -33,11 +36,7 @@ final class NamesSwitch {
               it.request(),
               it,
               () -> reply(it, new Registration.Refused(it.name(), EngineSwitch.NOT_YET)));
-      case NamesInput.Unregister it when it.request() != 0 ->
-          inputs.ask(
-              -it.request(),
-              it,
-              () -> effects.accept(new NamesEffect.Unregistered(it.request(), false)));
+      case NamesInput.Unregister it when it.request() != 0 -> unregister(it);
       case NamesInput.Exited(Pid pid) when !inputs.isRunning() -> {
         if (exited.add(pid)) {
           table.table().hide(pid);
@@ -50,6 +49,19 @@ final class NamesSwitch {
           inputs.tellOfPeer(new NamesInput.MemberUp(node), false, input);
       default -> inputs.tell(input);
     }
+  }
+
+  private void unregister(NamesInput.Unregister it) {
+    if (inputs.isRunning() || table.namesOf(it.pid()).contains(it.name())) {
+      inputs.ask(-it.request(), it, () -> releaseLater(it));
+    } else {
+      effects.accept(new NamesEffect.Unregistered(it.request(), false));
+    }
+  }
+
+  private void releaseLater(NamesInput.Unregister it) {
+    lateReleases.add(new NamesInput.Unregister(0, it.name(), it.pid()));
+    effects.accept(new NamesEffect.Unregistered(it.request(), false));
   }
 
   private void perform(NamesEffect effect) {
@@ -88,6 +100,8 @@ final class NamesSwitch {
   }
 
   void continueOn(Consumer<NamesInput> log) {
+    lateReleases.forEach(log);
+    lateReleases.clear();
     inputs.repeatOn(log);
     reportExits(log);
   }

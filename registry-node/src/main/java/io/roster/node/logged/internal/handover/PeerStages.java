@@ -29,7 +29,17 @@ final class PeerStages {
   }
 
   boolean allHaveVoters() {
-    return members.stream().allMatch(it -> stages.containsKey(it) || older.contains(it));
+    return areHeard(members);
+  }
+
+  private boolean areHeard(Set<NodeId> nodes) {
+    return nodes.stream().allMatch(it -> stages.containsKey(it) || older.contains(it));
+  }
+
+  /** For an empty node. A busy importer's log can arrive before its stage. */
+  boolean maySkipImport(boolean mayBegin, boolean isLogUsed) {
+    return (mayBegin || anyHasReached(HandoverStage.IMPORTED) || (isLogUsed && areHeard(linked)))
+        && allHaveReached(HandoverStage.IMPORTED);
   }
 
   boolean hasReached(NodeId peer, HandoverStage stage) {

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.machine.Scheduler;
 import io.roster.core.time.Timers;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.internal.NameTable;
+import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.StoreAnswer;
 import java.time.Duration;
@@ -29,6 +32,18 @@ class EngineSwitchTest {
     public Timers.Scheduled after(Duration delay, Runnable task) {
       return () -> true;
     }
+  }
+
+  @Test
+  void a_starting_node_answers_at_once_that_it_has_no_name_to_release() {
+    var node = new NodeId(new NodeName("a"), 1);
+    var table = new NameTable(node, Resolver.KEEP_NONE, 0);
+    var effects = new ArrayList<NamesEffect>();
+    var names = new NamesSwitch(table, new Stopped(), effects::add);
+
+    names.handle(new NamesInput.Unregister(7, new ProcessName("n"), new Pid(node, 1)));
+
+    assertThat(effects).containsExactly(new NamesEffect.Unregistered(7, false));
   }
 
   @Test
