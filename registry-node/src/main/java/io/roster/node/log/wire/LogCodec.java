@@ -12,6 +12,7 @@ import io.roster.node.log.internal.message.LogImage;
 import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogRecord;
 import io.roster.node.log.internal.message.LogStep;
+import io.roster.node.log.internal.message.SpilledBytes;
 import io.roster.proto.names.NamesFrame;
 import io.roster.proto.names.UnregisterAnswer;
 
@@ -31,6 +32,12 @@ public final class LogCodec<T> {
               byte[].class,
               ByteString::toByteArray,
               UnsafeByteOperations::unsafeWrap)
+          .codec(
+              "log.image",
+              SpilledBytes.class,
+              byte[].class,
+              it -> it.whole().toByteArray(),
+              it -> SpilledBytes.of(UnsafeByteOperations.unsafeWrap(it)))
           .build();
 
   public static final LogCodec<LogRecord> RECORDS = new LogCodec<>(LogRecord.class);

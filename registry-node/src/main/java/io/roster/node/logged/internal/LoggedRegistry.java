@@ -18,6 +18,7 @@ import io.roster.node.log.internal.LogView;
 import io.roster.node.log.internal.host.LogPart;
 import io.roster.node.logged.internal.format.RegistryChange;
 import io.roster.node.logged.internal.format.RegistryFormat;
+import io.roster.node.logged.internal.format.SnapshotItem;
 import io.roster.node.logged.internal.state.RegistryData;
 import io.roster.node.logged.internal.state.RegistryData.LiveLease;
 import io.roster.node.names.internal.NamesEffect;
@@ -50,6 +51,7 @@ public final class LoggedRegistry {
   private static final Duration DIGEST_GAP = Duration.ofSeconds(1);
 
   private final NameBudget budget;
+  private final boolean isVoter;
   private final LogPart logPart;
   private final EngineParts parts;
   private final LoggedTenures tenures;
@@ -74,6 +76,7 @@ public final class LoggedRegistry {
 
   public LoggedRegistry(Setup setup, NameEngine.Ports ports) {
     budget = setup.budget();
+    isVoter = setup.voters().contains(setup.self().name());
     logPart = setup.log().apply(view);
     parts =
         new EngineParts(
@@ -85,9 +88,7 @@ public final class LoggedRegistry {
             new RegistryData(ports.replica().table, view),
             ports.replica(),
             ports.effects());
-    tenures =
-        new LoggedTenures(
-            parts, setup.voters().contains(setup.self().name()), this::ownTenureChanged);
+    tenures = new LoggedTenures(parts, isVoter, this::ownTenureChanged);
     shown = new ShownNames(parts);
     names = new LoggedNames(parts, shown);
   }
@@ -123,8 +124,10 @@ public final class LoggedRegistry {
   /** The host adds this node's limit to the digest. */
   private void announceBudget() {
     parts.thread().after(DIGEST_GAP, this::announceBudget);
-    budget.weighAsOnVoter(
-        parts.data().tenures().stream().mapToLong(it -> it.owners().size()).sum());
+    if (isVoter) {
+      budget.reserveForVoter(
+          parts.data().tenures().stream().mapToLong(it -> it.owners().size()).sum());
+    }
     parts.effects().accept(new NamesEffect.Send(List.copyOf(members), DIGEST));
   }
 
@@ -237,8 +240,10 @@ public final class LoggedRegistry {
       if (replay != null
           && change instanceof RegistryChange.TenureSet it
           && it.node().equals(parts.self())) {
-        replay.facts().forEachRemaining(parts.data()::apply);
-        replay = null;
+        List<ByteString> facts = replay.encoded();
+        replay = null; // A voter has no room for a third table.
+        RegistryFormat.itemsOf(facts)
+            .forEachOrdered(item -> parts.data().apply(((SnapshotItem.Fact) item).change()));
         hasShown = true;
       }
       requireNonNullElse(replay, parts.data()).apply(change);

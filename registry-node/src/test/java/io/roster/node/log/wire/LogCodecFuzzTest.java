@@ -27,6 +27,7 @@ import io.roster.node.log.internal.message.LogStep;
 import io.roster.node.log.internal.message.RaftEntry;
 import io.roster.node.log.internal.message.RaftPacket;
 import io.roster.node.log.internal.message.Seats;
+import io.roster.node.log.internal.message.SpilledBytes;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.message.VoterRecord;
@@ -51,7 +52,7 @@ class LogCodecFuzzTest {
   private static final Batch BATCH = new Batch(new NodeId(NAME, 1), 2, ITEMS);
   private static final Receipt RECEIPT = new Receipt(BATCH.proposer(), 2, 3, ITEMS);
   private static final LogSnapshot SNAPSHOT =
-      new LogSnapshot(LINEAGE, 9, 2, SEATS, ITEMS.getFirst());
+      new LogSnapshot(LINEAGE, 9, 2, SEATS, SpilledBytes.of(ITEMS.getFirst()));
   private static final RaftEntry ENTRY = new RaftEntry(3, 2, ByteString.EMPTY, Optional.of(SEATS));
   private static final RaftPacket.Head HEAD = new RaftPacket.Head(5, ID, 2);
   private static final List<LogMessage> SAMPLES =

@@ -8,11 +8,10 @@ import io.roster.node.log.internal.file.LogFolder.Handle;
 import io.roster.node.log.internal.message.ByteRecords;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -60,9 +59,9 @@ public final class LogFile implements AutoCloseable {
    * @throws UnusableLogException if the log needs an operator. Other failures may be temporary.
    */
   public List<ByteString> open(ByteString first) throws IOException {
-    var records = new ArrayList<ByteString>();
-    run(() -> records.addAll(recover(first)));
-    return records;
+    var records = new AtomicReference<List<ByteString>>();
+    run(() -> records.set(recover(first)));
+    return requireNonNull(records.get());
   }
 
   /** Renames the log, so that the next start is a first one. Returns false if there is none. */
@@ -89,9 +88,8 @@ public final class LogFile implements AutoCloseable {
     List<ByteString> records = List.of(first);
     if (folder.exists(LOG)) {
       file = folder.open(LOG);
-      var payloads = ByteString.newOutput();
-      var scan = SectorScan.of(file, payloads);
-      records = recordsOf(payloads.toByteString().substring(0, scan.payloadBytes()));
+      var scan = SectorScan.of(file, /* keepsPayloads= */ true);
+      records = recordsOf(scan);
       continueAt(scan.end());
       if (!scan.isSynced()) {
         // After a failed sync, the cache can show bytes that no later sync would write.
@@ -111,10 +109,10 @@ public final class LogFile implements AutoCloseable {
     return records;
   }
 
-  private List<ByteString> recordsOf(ByteString bytes) throws UnusableLogException {
+  private List<ByteString> recordsOf(SectorScan scan) throws UnusableLogException {
     List<ByteString> records;
     try {
-      records = ByteRecords.split(bytes);
+      records = ByteRecords.split(scan.payloads(), scan.payloadBytes());
     } catch (IndexOutOfBoundsException _) {
       throw UnusableLogException.damaged("a record is incomplete");
     }
@@ -140,10 +138,10 @@ public final class LogFile implements AutoCloseable {
   /**
    * Replaces all records, including unsynced ones, atomically and durably, unless they are damaged.
    */
-  public void replace(List<ByteString> records) throws IOException {
+  public void replace(Iterable<ByteString> records) throws IOException {
     run(
         () -> {
-          if (!SectorScan.of(file(), OutputStream.nullOutputStream()).end().equals(end)) {
+          if (!SectorScan.of(file(), /* keepsPayloads= */ false).end().equals(end)) {
             throw UnusableLogException.damaged("it changed while this node was using it");
           }
           rewrite(records);
@@ -172,7 +170,7 @@ public final class LogFile implements AutoCloseable {
     }
   }
 
-  private void rewrite(List<ByteString> records) throws IOException {
+  private void rewrite(Iterable<ByteString> records) throws IOException {
     var written = writeNext(records);
     if (file != null) {
       file.close(); // Windows cannot replace an open file.
@@ -183,7 +181,7 @@ public final class LogFile implements AutoCloseable {
     continueAt(written);
   }
 
-  private Sectors.End writeNext(List<ByteString> records) throws IOException {
+  private Sectors.End writeNext(Iterable<ByteString> records) throws IOException {
     // The stamp is odd, and so differs from zeros as well as from the blocks of earlier files.
     var start = Sectors.End.ofHeader((end.stamp() | 1) + 2);
     folder.delete(NEXT);

@@ -1,33 +1,39 @@
 package io.roster.node.log.internal.file;
 
+import com.google.protobuf.ByteString;
 import io.roster.node.log.internal.file.LogFolder.Handle;
+import io.roster.node.log.internal.message.SpilledBytes;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
  * The complete commits of a file.
  *
- * @param payloadBytes what they hold
+ * @param payloads empty unless the scan keeps them. They may end with a part of a torn commit
+ * @param payloadBytes the part of them in complete commits
  * @param isSynced whether the header declares the whole file synced
  */
-record SectorScan(Sectors.End end, int payloadBytes, boolean isSynced) {
+record SectorScan(Sectors.End end, SpilledBytes payloads, int payloadBytes, boolean isSynced) {
 
-  /** Distinguishes a torn write from damage. The payloads may end with a part of a torn commit. */
-  static SectorScan of(Handle file, OutputStream payloads) throws IOException {
+  /** Distinguishes a torn write from damage. */
+  static SectorScan of(Handle file, boolean keepsPayloads) throws IOException {
     var buffer = ByteBuffer.allocate(Sectors.BUFFER);
     long size = file.size();
     requireSize(size, Sectors.SIZE);
     file.read(0, buffer.array(), Sectors.SIZE);
     var header = Sectors.Header.decode(buffer);
     requireSize(size, header.synced());
-    var complete = new SectorScan(Sectors.End.ofHeader(header.stamp()), 0, size == header.synced());
+    var end = Sectors.End.ofHeader(header.stamp());
+    SpilledBytes payloads = SpilledBytes.EMPTY;
+    var recent = ByteString.newOutput();
     int checksum = header.stamp();
-    int bytes = 0;
+    int committedBytes = 0;
     long position = Sectors.SIZE;
     while (size - position >= Sectors.SIZE) {
       int start = (int) ((position - Sectors.SIZE) % Sectors.BUFFER);
       if (start == 0) {
+        payloads = payloads.concat(recent.toByteString());
+        recent = ByteString.newOutput();
         file.read(position, buffer.array(), (int) Math.min(Sectors.BUFFER, size - position));
       }
       checksum = Sectors.checksum(checksum, buffer, start);
@@ -41,18 +47,20 @@ record SectorScan(Sectors.End end, int payloadBytes, boolean isSynced) {
       if (!hasChecksum || !hasStamp || used > Sectors.PAYLOAD) {
         throw invalidSector(position);
       }
-      payloads.write(buffer.array(), start, used);
-      bytes += used;
+      if (keepsPayloads) {
+        recent.write(buffer.array(), start, used);
+      }
       position += Sectors.SIZE;
       if (flagged != used) {
-        var end = new Sectors.End(header.stamp(), position, checksum);
-        complete = new SectorScan(end, bytes, complete.isSynced);
+        end = new Sectors.End(header.stamp(), position, checksum);
+        committedBytes = payloads.size() + recent.size();
       }
     }
-    if (complete.end.position() < header.synced()) {
+    if (end.position() < header.synced()) {
       throw invalidSector(position);
     }
-    return complete;
+    payloads = payloads.concat(recent.toByteString());
+    return new SectorScan(end, payloads, committedBytes, size == header.synced());
   }
 
   private static void requireSize(long size, long least) throws UnusableLogException {

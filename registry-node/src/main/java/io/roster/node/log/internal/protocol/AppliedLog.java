@@ -1,7 +1,6 @@
 package io.roster.node.log.internal.protocol;
 
 import com.google.common.collect.Iterators;
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.node.log.internal.LogState;
@@ -11,6 +10,7 @@ import io.roster.node.log.internal.message.LogMessage.Batch;
 import io.roster.node.log.internal.message.LogMessage.Receipt;
 import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.LogStep;
+import io.roster.node.log.internal.message.SpilledBytes;
 import io.roster.node.log.wire.LogCodec;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -83,7 +83,7 @@ public final class AppliedLog {
         Iterators.concat(List.of(head).iterator(), state.frozen()), ByteRecords::withLength);
   }
 
-  public ByteString wholeImage() {
-    return ByteString.copyFrom(Lists.newArrayList(image()));
+  public SpilledBytes wholeImage() {
+    return SpilledBytes.join(image());
   }
 }

@@ -1,10 +1,10 @@
 package io.roster.node.log.internal.protocol;
 
-import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeName;
 import io.roster.node.log.internal.message.Lineage;
 import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.Seats;
+import io.roster.node.log.internal.message.SpilledBytes;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterId;
 import java.time.Duration;
@@ -72,7 +72,7 @@ public record FoundingPlan(List<NodeName> named, List<VoterDisk> founders, Durat
   }
 
   /** The first snapshot of the new log. */
-  public LogSnapshot snapshot(long attempt, ByteString image) {
+  public LogSnapshot snapshot(long attempt, SpilledBytes image) {
     var seats = new Seats(1, named.stream().map(VoterId::placeholder).toList(), List.of());
     for (VoterDisk founder : founders) {
       seats = seats.with(founder.id(), true);

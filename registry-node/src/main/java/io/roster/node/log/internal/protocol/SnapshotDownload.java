@@ -42,9 +42,9 @@ public final class SnapshotDownload {
         from.incarnation() == incarnation
             && part.lineage().equals(received.lineage())
             && part.index() == received.index();
-    if (continues || received.image().isEmpty()) {
+    if (continues || received.image().size() == 0) {
       incarnation = from.incarnation();
-      received = part.withImage(received.image().concat(part.image()));
+      received = part.after(received);
       if (received.image().size() >= piece.total()) {
         return Optional.of(received);
       }

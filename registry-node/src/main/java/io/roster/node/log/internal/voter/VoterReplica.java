@@ -6,6 +6,7 @@ import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Receipt;
 import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.Seats;
+import io.roster.node.log.internal.message.SpilledBytes;
 import io.roster.node.log.internal.protocol.AppliedLog;
 import io.roster.node.log.internal.protocol.LogFeed;
 import java.util.ArrayList;
@@ -20,6 +21,10 @@ import java.util.concurrent.Executor;
 final class VoterReplica {
   /** Entries and changes of this size cause a snapshot, once they also exceed half the last one. */
   private static final int SNAPSHOT_BYTES = 4 << 20;
+
+  /** This size always causes one, because the heap holds twice as much. */
+  private static final long SNAPSHOT_BYTES_MAX =
+      Math.max(SNAPSHOT_BYTES, Runtime.getRuntime().maxMemory() / 16);
 
   /** Other tasks run between such slices of a snapshot's encoding. */
   private static final long SLICE_NANOS = 5_000_000L;
@@ -57,7 +62,8 @@ final class VoterReplica {
     applied.apply(step, feed::add, receipts::add);
     feed.publish(receipts);
     entryBytes += LogMessage.weight(step);
-    long bytesMax = Math.max(SNAPSHOT_BYTES, store.snapshot().image().size() / 2);
+    long bytesMax =
+        Math.clamp(store.snapshot().image().size() / 2, SNAPSHOT_BYTES, SNAPSHOT_BYTES_MAX);
     // At such a multiple, the library would take a snapshot unless it finds one.
     if (index % context.snapshotEntries() == 0
         || entryBytes + feed.bytesSinceSnapshot() > bytesMax) {
@@ -69,7 +75,7 @@ final class VoterReplica {
     encode(Long.MAX_VALUE); // Entries must not outrun the snapshots.
     LogSnapshot previous = latest;
     int term = log.getLogEntry(index).getTerm();
-    latest = new LogSnapshot(previous.lineage(), index, term, seats, ByteString.EMPTY);
+    latest = new LogSnapshot(previous.lineage(), index, term, seats, SpilledBytes.EMPTY);
     unread = applied.image();
     // A follower that lags a little then needs no snapshot.
     int kept = RaftLog.getMaxLogEntryCountToKeepAfterSnapshot(context.snapshotEntries());
@@ -85,7 +91,7 @@ final class VoterReplica {
     }
     long start = context.scheduler().nowNanos();
     do {
-      latest = latest.withImage(latest.image().concat(unread.next()));
+      latest = latest.withImage(unread.next()).after(latest);
     } while (unread.hasNext() && context.scheduler().nowNanos() - start < nanos);
     if (unread.hasNext()) {
       later.execute(() -> encode(SLICE_NANOS));

@@ -2,7 +2,7 @@ package io.roster.node.log.internal.voter;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Lists;
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.roster.node.log.internal.file.LogFile;
 import io.roster.node.log.internal.message.LogRecord;
@@ -16,7 +16,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,10 +58,10 @@ final class VoterStore {
             .map(it -> new LogFile(it, context.cluster(), node, LogFile.BYTES_MAX))
             .orElse(null);
     ByteString first = LogCodec.RECORDS.write(voter);
-    var records = new ArrayList<ByteString>();
+    var records = new AtomicReference<List<ByteString>>(List.of());
     try {
-      write(it -> records.addAll(it.open(first)));
-      records.forEach(it -> remember(LogCodec.RECORDS.read(it)));
+      write(it -> records.set(it.open(first)));
+      Objects.requireNonNull(records.get()).forEach(it -> remember(LogCodec.RECORDS.read(it)));
     } catch (Throwable e) {
       close();
       throw e;
@@ -117,7 +119,7 @@ final class VoterStore {
         voter = next;
         obsoleteBytes += PADDING_BYTES;
       }
-      case LogSnapshot piece -> snapshot = piece.withImage(snapshot.image().concat(piece.image()));
+      case LogSnapshot piece -> snapshot = piece.after(snapshot);
       case RaftEntry entry -> {
         long index = entry.getIndex();
         checkArgument(
@@ -170,10 +172,8 @@ final class VoterStore {
   }
 
   private void rewrite() {
-    var records = new ArrayList<LogRecord>(snapshot.pieces());
-    records.add(voter);
-    records.addAll(entries);
-    write(it -> it.replace(Lists.transform(records, LogCodec.RECORDS::write)));
+    Iterable<LogRecord> records = Iterables.concat(snapshot.pieces(), List.of(voter), entries);
+    write(it -> it.replace(Iterables.transform(records, LogCodec.RECORDS::write)));
     obsoleteBytes = 0;
   }
 

@@ -1,7 +1,5 @@
 package io.roster.node.logged.internal.handover;
 
-import com.google.common.collect.ImmutableList;
-import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.log.internal.LogStatus;
@@ -64,10 +62,7 @@ final class StagedView implements LogView {
               new RegistryChange.TenureSet(it.node(), it.number(), it.isLeaving())));
     }
     afterTenures.run();
-    shown.restore(
-        ImmutableList.copyOf(
-            RegistryFormat.chunksOf(Iterators.transform(data.facts(), SnapshotItem.Fact::new))),
-        false);
+    shown.restore(data.encoded(), false);
   }
 
   private static Packed rowOf(Claim it) {

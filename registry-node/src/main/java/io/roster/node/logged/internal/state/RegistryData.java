@@ -10,6 +10,8 @@ import io.roster.core.identity.ProcessName;
 import io.roster.net.codec.internal.collection.PackedMetadata;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.log.internal.message.ByteRecords;
+import io.roster.node.log.internal.message.SpilledBytes;
 import io.roster.node.logged.internal.format.RegistryChange;
 import io.roster.node.logged.internal.format.RegistryChange.LeaseEnded;
 import io.roster.node.logged.internal.format.RegistryChange.LeaseMoved;
@@ -259,6 +261,14 @@ public final class RegistryData {
             .iterator(),
         Iterators.transform(
             table.frozenRows(), it -> factOf((Packed) it, ((Packed) it).rest().metadata())));
+  }
+
+  /** The {@link #facts} as the chunks of a snapshot, which take little heap. */
+  public List<ByteString> encoded() {
+    var chunks = RegistryFormat.chunksOf(Iterators.transform(facts(), SnapshotItem.Fact::new));
+    return chunks.hasNext()
+        ? ByteRecords.split(SpilledBytes.join(Iterators.transform(chunks, ByteRecords::withLength)))
+        : List.of();
   }
 
   static NameSetTo factOf(Packed row, Map<String, String> metadata) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param everywhere bytes on each node, with half of what only the owner's node keeps
  * @param stored bytes of each of the name store's copies
- * @param logged bytes on a voter, which count instead of the others
+ * @param logged bytes on a voter, which has two tables and no name store
  */
 record Footprint(long everywhere, long stored, long logged) {
   static final Footprint NONE = new Footprint(0, 0, 0);
@@ -21,15 +21,10 @@ record Footprint(long everywhere, long stored, long logged) {
   /** On a voter, for each process with names. */
   static final int OWNER_BYTES = 270;
 
-  /** A voter has two tables, a snapshot, and as many bytes of entries and changes. */
+  /** A voter has two tables, and a copy of one index while it takes a snapshot. */
   private static final int LOGGED_BYTES = 320;
 
   private static final int LOGGED_NAME_COPIES = 11;
-
-  /**
-   * One in the tables, and one more in a new snapshot, for which the rest of the heap is too small.
-   */
-  private static final int LOGGED_LABEL_COPIES = 4;
 
   private static final int COPIES = 3;
 
@@ -53,8 +48,7 @@ record Footprint(long everywhere, long stored, long logged) {
   static Footprint of(String name, NodeId node, Map<String, String> metadata, boolean isLeased) {
     int text = bytes(name);
     long everywhere = ROW_BYTES + 4L * text + (isLeased ? LEASED_BYTES + text : 0);
-    long logged =
-        LOGGED_BYTES + (long) LOGGED_NAME_COPIES * text + 2L * node.name().value().length();
+    long logged = LOGGED_BYTES + (long) LOGGED_NAME_COPIES * text;
     if (text != name.length() || name.contains("?")) {
       everywhere += UNPACKED_BYTES;
       logged += 2 * UNPACKED_BYTES;
@@ -64,9 +58,9 @@ record Footprint(long everywhere, long stored, long logged) {
       // An eighth more, for the parts of snapshots and the partitions that are under way.
       int labels = bytes(packed.texts()) * 9 / 8;
       everywhere += METADATA_BYTES + labels + (long) MOVING_LABEL_BYTES * packed.size();
-      long encoded = labels + (long) STORED_LABEL_BYTES * packed.size();
-      stored += encoded;
-      logged += 2 * METADATA_BYTES + LOGGED_LABEL_COPIES * encoded;
+      stored += labels + (long) STORED_LABEL_BYTES * packed.size();
+      // The tables share large labels, but a snapshot keeps those that change meanwhile.
+      logged += 2 * METADATA_BYTES + labels * 3L / 2;
     }
     return new Footprint(everywhere, stored, logged);
   }

@@ -57,6 +57,7 @@ public final class NameBudget implements ClaimTable.Observer {
 
   private final NodeId self;
   private final Ticker ticker;
+  private final long roomBytes;
   private final LogLimit warnings = LogLimit.everySeconds(10);
   private final Map<NodeName, Limit> announced = new ConcurrentHashMap<>();
   private final EndedNames ended = new EndedNames();
@@ -69,8 +70,7 @@ public final class NameBudget implements ClaimTable.Observer {
   private volatile Limit own;
   private volatile Limit smallest;
   private volatile long tightUntilNanos;
-  private volatile boolean isLogged;
-  private volatile long owners;
+  private long testLimitBytes = Long.MAX_VALUE;
 
   private record Limit(NodeName node, long bytes, long heardNanos) {}
 
@@ -80,7 +80,8 @@ public final class NameBudget implements ClaimTable.Observer {
     double room = Math.max(HEAP_SHARE * heapBytes - EMPTY_NODE_BYTES, heapBytes / 4.0);
     boolean isNarrow = System.getProperty("java.vm.compressedOopsMode") != null;
     tightUntilNanos = ticker.nowNanos();
-    own = new Limit(self.name(), (long) (isNarrow ? room : room / WIDE_REFERENCES), 0);
+    roomBytes = (long) (isNarrow ? room : room / WIDE_REFERENCES);
+    own = new Limit(self.name(), roomBytes, 0);
     smallest = own;
   }
 
@@ -105,14 +106,16 @@ public final class NameBudget implements ClaimTable.Observer {
     names = names.plus(Footprint.of(row)).minus(Footprint.of(before));
   }
 
-  /** From now on, names weigh what they do on a voter, where so many processes have any. */
-  public void weighAsOnVoter(long processes) {
-    isLogged = true;
-    owners = processes;
-  }
-
-  private long weigh(Footprint footprint, int nodes) {
-    return isLogged ? footprint.logged() : footprint.onOneOf(nodes);
+  /**
+   * Lowers this node's limit by what the names of so many processes take on a voter beyond their
+   * weight.
+   */
+  public synchronized void reserveForVoter(long processes) {
+    Footprint now = names;
+    long extra = now.logged() + processes * Footprint.OWNER_BYTES - now.onOneOf(nodes() - 1);
+    long left = Math.clamp(roomBytes - extra, 1, roomBytes);
+    own = new Limit(self.name(), Math.min(left, testLimitBytes), 0);
+    findSmallest();
   }
 
   public void countLeases(int added) {
@@ -148,6 +151,7 @@ public final class NameBudget implements ClaimTable.Observer {
 
   /** For tests: acts as on a heap that gives this limit. */
   public synchronized void setOwnLimit(long bytes) {
+    testLimitBytes = bytes;
     own = new Limit(self.name(), bytes, 0);
     findSmallest();
   }
@@ -185,10 +189,7 @@ public final class NameBudget implements ClaimTable.Observer {
   }
 
   private long usedOnOneOf(int nodes) {
-    return weigh(names, nodes)
-        + owners * Footprint.OWNER_BYTES
-        + groups.get()
-        + leases.get() * Footprint.LEASE_BYTES;
+    return names.onOneOf(nodes) + groups.get() + leases.get() * Footprint.LEASE_BYTES;
   }
 
   private int nodes() {
@@ -212,7 +213,7 @@ public final class NameBudget implements ClaimTable.Observer {
         shown(name)
             .map(it -> Footprint.of(name.value(), self, it.metadata(), false))
             .orElse(Footprint.NONE);
-    return Math.max(0, weigh(next.minus(now), nodes() - 1));
+    return Math.max(0, next.minus(now).onOneOf(nodes() - 1));
   }
 
   /** Also finds a claim that is about to be removed. */
@@ -279,7 +280,7 @@ public final class NameBudget implements ClaimTable.Observer {
       return fill();
     }
     LargestPrefix largest = LargestPrefix.of(known.rows());
-    long ofPrefix = (long) (largest.share() * weigh(names, nodes() - 1));
+    long ofPrefix = (long) (largest.share() * names.onOneOf(nodes() - 1));
     return "%s, and more than that is refused. The largest prefix is \"%s\" with %s; leases take %s, and groups %s"
         .formatted(
             fill(),

@@ -39,8 +39,12 @@ class NameBudgetTest {
   }
 
   private static void add(NameBudget budget, int names) {
+    add(budget, names, Map.of());
+  }
+
+  private static void add(NameBudget budget, int names, Map<String, String> metadata) {
     var name = new ProcessName("n".repeat(20));
-    var claim = Claim.first(name, 1, new Pid(SELF, 1), new RegistrationId(SELF, 1), Map.of());
+    var claim = Claim.first(name, 1, new Pid(SELF, 1), new RegistrationId(SELF, 1), metadata);
     ClaimRow row = ClaimRow.of(List.of(claim), Optional.of(claim), List.of());
     IntStream.range(0, names).forEach(_ -> budget.changing(name.value(), null, row));
   }
@@ -76,14 +80,26 @@ class NameBudgetTest {
   }
 
   @Test
-  void a_voter_counts_its_tables_and_snapshots_however_large_the_cluster_is() {
-    IntStream.range(0, 99).forEach(i -> table.complete.add(node("n" + i)));
-    budget.weighAsOnVoter(0);
-    add(budget, 300_000);
-    assertThat(budget.admits(NEW, 400)).isTrue();
-    assertThat(budget.growth(NEW, Map.of("k", "v".repeat(1_000)))).isBetween(4_800L, 5_400L);
+  void large_metadata_lowers_no_limit_of_a_voter_in_a_small_cluster() {
+    long usual = budget.limitBytes();
+    add(budget, 55_000, Map.of("k", "v".repeat(1_000)));
+    budget.reserveForVoter(55_000);
 
-    budget.weighAsOnVoter(100_000);
+    assertThat(budget.limitBytes()).isEqualTo(usual);
+  }
+
+  @Test
+  void a_voter_lowers_its_limit_while_its_tables_exceed_their_weight() {
+    IntStream.range(0, 99).forEach(i -> table.complete.add(node("n" + i)));
+    add(budget, 300_000);
+    budget.reserveForVoter(100_000);
+    assertThat(budget.ownLimitBytes()).isBetween(1L, budget.usedBytes());
+
+    budget.reserveForVoter(1);
+    assertThat(budget.admits(NEW, 400)).isTrue();
+
+    add(budget, 100_000);
+    budget.reserveForVoter(1);
     assertThat(budget.admits(NEW, 400)).isFalse();
   }
 

@@ -18,6 +18,7 @@ import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.LogStep;
 import io.roster.node.log.internal.message.RaftEntry;
 import io.roster.node.log.internal.message.Seats;
+import io.roster.node.log.internal.message.SpilledBytes;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.message.VoterRecord;
 import io.roster.node.log.wire.LogCodec;
@@ -110,7 +111,7 @@ class VoterStoreTest {
   }
 
   private static LogSnapshot snapshot(long index, int term) {
-    return new LogSnapshot(LINEAGE, index, term, SEATS, ByteString.EMPTY);
+    return new LogSnapshot(LINEAGE, index, term, SEATS, SpilledBytes.EMPTY);
   }
 
   private static RaftEntry entry(long index, int term, int bytes) {
