@@ -166,7 +166,7 @@ spec:
               - {key: ca.crt, path: ca.crt}
         - name: tmp
           emptyDir:
-            sizeLimit: 128Mi
+            sizeLimit: 1Gi # twice the heap, for snapshots of the voters' log
   # Known addresses, rotated gossip keys and a voter's log. The workers are in the database.
   volumeClaimTemplates:
     - metadata:
