@@ -863,7 +863,7 @@
       </properties>
     </profile>
     <profile>
-      <!-- Only the slow tests that are also tagged "smoke", such as one short form of each drill. -->
+      <!-- Only the slow tests that are also tagged "smoke", such as short forms of the drills. -->
       <id>smoke</id>
       <properties>
         <groups>smoke</groups>

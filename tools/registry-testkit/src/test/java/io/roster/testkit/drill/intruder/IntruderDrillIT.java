@@ -16,7 +16,6 @@ class IntruderDrillIT {
   @TempDir Path folder;
 
   @Test
-  @Tag("smoke")
   void every_attack_is_refused_and_no_caller_notices() throws Exception {
     check(true);
   }
