@@ -53,7 +53,10 @@ final class StagedView implements LogView {
     apart = null;
     for (ClaimRow row : table.rows()) {
       if (!(row instanceof Packed)) {
-        table.set(row.name(), row, row.winner().map(StagedView::rowOf).orElse(null));
+        table.set(
+            row.name(),
+            /* before= */ row,
+            /* row= */ row.winner().map(StagedView::rowOf).orElse(null));
       }
     }
     for (var it : data.tenures()) {
