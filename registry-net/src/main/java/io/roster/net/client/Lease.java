@@ -317,7 +317,7 @@ public final class Lease implements AutoCloseable {
           if (reply instanceof Failed failed) {
             lastFailure = " (" + failed.detail() + ")";
             endIfTold(failed);
-          } else if (reply instanceof Granted kept && token > kept.token()) {
+          } else if (reply instanceof RegistryReply.Done(long kept) && kept != 0 && token > kept) {
             var unused = end("the voters have lost one of its grants");
           } else {
             lastFailure = "";

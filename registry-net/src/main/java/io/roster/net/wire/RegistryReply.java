@@ -12,17 +12,26 @@ public sealed interface RegistryReply {
   /** The id {@code lease} is a secret, and needs no escaping in a URL. */
   record Opened(String lease, Pid owner) implements RegistryReply {}
 
-  record Done() implements RegistryReply {}
+  /**
+   * The request has succeeded.
+   *
+   * @param keptToken zero, unless a renewal reports that the voters have lost all grants with
+   *     higher tokens. Older clients ignore it
+   */
+  record Done(long keptToken) implements RegistryReply {
+    public Done() {
+      this(0);
+    }
+  }
 
-  /** For each lease of the request: the reply to its renewal, or {@code Pending}. */
+  /** For each lease of the request: {@code Done}, {@code Failed} or {@code Pending}. */
   record Renewed(List<RegistryReply> replies) implements RegistryReply {}
 
   /** This renewal takes longer than others of its request. Repeat it without those. */
   record Pending() implements RegistryReply {}
 
   /**
-   * The fencing token stays the same while the lease owns the name or lock. As the reply to a
-   * renewal, it says that the voters have lost all grants with higher tokens.
+   * The fencing token stays the same while the lease owns the name or lock.
    *
    * @param isLone whether only the host has this grant, although others may have the lease
    */

@@ -185,7 +185,7 @@ class LoggedOutagesTest {
     cluster.advance(TTL.dividedBy(2));
 
     assertThat(put(open(), "new", LATEST).toString()).contains("UNAVAILABLE", "founded a new log");
-    assertThat(ask(new Renew(holder))).isNotInstanceOf(Failed.class);
+    assertThat(ask(new Renew(holder))).isInstanceOf(Done.class);
     cluster.advance(TTL.dividedBy(2));
     assertThat(put(open(), "new", LATEST)).isInstanceOf(Granted.class);
     assertThat(lock(holder)).isEqualTo(grant);

@@ -99,9 +99,7 @@ record LeaseRoutes(RegistryService registry, JsonMessages json) {
   }
 
   private void submit(PortRequest request, RegistryRequest.OfLease change) throws IOException {
-    RegistryReply reply = registry.submit(change).join();
-    // The token in the reply to a renewal is not the holder's.
-    respond(request, reply instanceof RegistryReply.Granted ? new RegistryReply.Done() : reply);
+    respond(request, registry.submit(change).join());
   }
 
   private static void respond(PortRequest request, RegistryReply reply) throws IOException {

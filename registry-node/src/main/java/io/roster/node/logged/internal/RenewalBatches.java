@@ -100,8 +100,7 @@ final class RenewalBatches {
               .filter(it -> it.getValue().contains(position))
               .findAny()
               .<RegistryReply>map(it -> LeaseReplies.ended(it.getKey()))
-              .orElse(
-                  keptToken == 0 ? LeaseReplies.DONE : new RegistryReply.Granted(keptToken, false));
+              .orElse(new RegistryReply.Done(keptToken));
       case Unknown(String cause) -> LeaseReplies.unavailable(cause);
       default -> LoggedLeases.replyOf(decision);
     };
