@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -16,6 +17,7 @@ import java.util.function.Predicate;
 public final class JvmCluster implements AutoCloseable {
 
   private final Path folder;
+  private final UUID id = UUID.randomUUID();
   private final Predicate<String> isReadyLine;
   private final ChildProcesses children;
   private final List<JvmNode> nodes = new CopyOnWriteArrayList<>();
@@ -66,6 +68,11 @@ public final class JvmCluster implements AutoCloseable {
 
   public Path folder() {
     return folder;
+  }
+
+  /** A node keeps it in a restart. Clusters with the same folder do not share it. */
+  public Path dataDirectory(String node) {
+    return folder.resolve("data-" + id).resolve(node);
   }
 
   @Override

@@ -10,7 +10,6 @@ import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.SecretFile;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -19,13 +18,11 @@ public abstract class JvmHosts implements DrillHosts {
 
   private final int size;
   private final JvmCluster jvms;
-  private final Path data;
   private final Path secret;
   private final Path clientSecret;
 
   protected JvmHosts(int size, Path logs) {
     this.size = size;
-    data = logs.resolve("data-" + UUID.randomUUID()); // an earlier run may have used these logs
     jvms = JvmCluster.open(logs, ReadyLine::is);
     try {
       secret = SecretFile.create(logs, "secret").path();
@@ -77,7 +74,7 @@ public abstract class JvmHosts implements DrillHosts {
             "--unencrypted");
     arguments.addAll(more);
     if (more.stream().anyMatch(it -> it.startsWith("--quorum="))) {
-      arguments.add("--data-dir=" + data.resolve("n" + number));
+      arguments.add("--data-dir=" + jvms.dataDirectory("n" + number));
     }
     return JvmLaunch.node("n" + number, arguments);
   }

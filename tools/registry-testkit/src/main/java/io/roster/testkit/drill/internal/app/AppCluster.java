@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
@@ -45,7 +44,6 @@ final class AppCluster implements AutoCloseable {
   private final AppPlan.Nodes nodes;
   private final Path tokens;
   private final String token;
-  private final Path data;
   private final RelayNetwork network;
   private final JvmCluster jvms;
   private final NodeReplies replies = new NodeReplies();
@@ -57,7 +55,6 @@ final class AppCluster implements AutoCloseable {
     tokens = Files.createDirectories(logs).resolve("http-tokens.jsonl");
     Files.deleteIfExists(tokens);
     token = HttpTokens.issue(tokens, "drill", List.of(Verb.values()), List.of("*"), List.of("*"));
-    data = logs.resolve("data-" + UUID.randomUUID()); // an earlier run may have used these logs
     network = RelayNetwork.open(nodes.ports());
     jvms = JvmCluster.open(logs, ReadyLine::is);
   }
@@ -171,7 +168,7 @@ final class AppCluster implements AutoCloseable {
                 "--http-tokens-file=" + tokens));
     if (nodes.hasQuorum()) {
       flags.add("--quorum=" + String.join(",", nodes.names()));
-      flags.add("--data-dir=" + data.resolve(name));
+      flags.add("--data-dir=" + jvms.dataDirectory(name));
     }
     nodes.modules().forEach(module -> flags.add("--module=" + module));
     String usersOptions = System.getenv().getOrDefault("ROSTER_JAVA_OPTS", "");

@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 
 /** Three voters on loopback, with data directories. Not thread-safe. */
 final class FleetNodes implements AutoCloseable {
@@ -23,14 +22,12 @@ final class FleetNodes implements AutoCloseable {
   private static final Duration SETTLING = Duration.ofSeconds(5);
 
   private final JvmCluster jvms;
-  private final Path data;
   private final FreePorts ports = new FreePorts();
   private final NodeReplies replies = new NodeReplies();
   private final Map<String, JvmNode> running = new HashMap<>();
 
   FleetNodes(Path logs) {
     jvms = JvmCluster.open(logs, ReadyLine::is);
-    data = logs.resolve("data-" + UUID.randomUUID()); // an earlier run may have used the folder
   }
 
   /** Starts these nodes and waits until they are ready. */
@@ -80,7 +77,7 @@ final class FleetNodes implements AutoCloseable {
             "--port=" + ports.of(name),
             "--seeds=" + String.join(",", addresses(0)),
             "--quorum=" + String.join(",", NAMES),
-            "--data-dir=" + data.resolve(name),
+            "--data-dir=" + jvms.dataDirectory(name),
             "--preset=lan",
             "--ready-within=" + TIMEOUT.toSeconds(),
             "--client-owns=*");
