@@ -24,6 +24,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(LoggedFailures.class)
 class LogFoundingTest {
@@ -271,6 +273,37 @@ class LogFoundingTest {
       growing.recover();
     }
     assertThat(growing.foundings).containsExactly(false);
+  }
+
+  @ParameterizedTest(name = "the leader stays: {0}")
+  @ValueSource(booleans = {true, false})
+  void one_of_two_voters_continues_alone_without_a_loss_a_wait_or_a_warning(boolean leads) {
+    var two = RaftSim.of(2).started();
+    var warnings = LoggedFailures.warnings();
+    var stays = leads ? two.leader() : two.followers().getFirst();
+    two.commit(3);
+    var confirmed = List.copyOf(two.outsider().view.items);
+
+    var alone = restartAlone(two, stays);
+
+    assertThat(alone.view.items).containsSequence(confirmed);
+    assertThat(two.foundings).containsExactly(false);
+    assertThat(warnings.toString()).doesNotContain("may be lost");
+  }
+
+  @Test
+  void one_of_three_voters_may_lack_changes_if_it_continues_alone() {
+    restartAlone(cluster, cluster.started().leader());
+
+    assertThat(cluster.foundings).containsExactly(false, true);
+  }
+
+  private static SimLogNode restartAlone(RaftSim sim, SimLogNode voter) {
+    sim.nodes.values().forEach(sim::kill);
+    sim.named = List.of(voter.name);
+    var alone = sim.restart(voter);
+    sim.recover();
+    return alone;
   }
 
   @Test

@@ -214,10 +214,11 @@ final class LogFounder {
   }
 
   private void adopt(LogSnapshot snapshot, int term) {
+    boolean losesNothing = attempt != null && attempt.plan.losesNothing();
     boolean isFoundedAgain = !isFree() && snapshot.lineage().ids().size() > 1;
     store.adopt(snapshot, term);
     complete = null;
-    if (isFoundedAgain) {
+    if (isFoundedAgain && !losesNothing) {
       LOG.warn(
           "{}: the voters' log had no majority left, so they founded it again from its newest copy. Its last changes may be lost",
           context.self());
