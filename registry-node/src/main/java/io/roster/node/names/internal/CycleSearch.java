@@ -48,9 +48,7 @@ final class CycleSearch {
     if (state.nowNanos - dueNanos < 0) {
       return List.of();
     }
-    dueNanos =
-        state.nowNanos
-            + Math.min(PAUSE_PER_NAME_NANOS * state.index.table.count(""), PAUSE_NANOS_MAX);
+    dueNanos = state.nowNanos + pauseNanos(state.index.table.count(""));
     var cycles = new ConflictCycles();
     var locks = new HashSet<Claim>();
     state
@@ -74,6 +72,10 @@ final class CycleSearch {
     Set<Reversal> before = found;
     found = reversals.stream().filter(it -> mayAct && mayWin(it)).collect(toImmutableSet());
     return found.stream().filter(before::contains).toList();
+  }
+
+  static long pauseNanos(long names) {
+    return Math.min(PAUSE_PER_NAME_NANOS * names, PAUSE_NANOS_MAX);
   }
 
   private boolean mayWin(Reversal it) {

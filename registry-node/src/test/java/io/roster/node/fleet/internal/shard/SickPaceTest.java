@@ -2,12 +2,16 @@ package io.roster.node.fleet.internal.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Defaults;
+import com.google.common.collect.Iterables;
+import com.google.common.reflect.Reflection;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.junit.internal.LocalPartitions;
 import io.roster.net.transport.Sent;
 import io.roster.node.fleet.internal.activation.Activation;
+import io.roster.node.fleet.internal.activation.Ending;
 import io.roster.node.fleet.internal.activation.LoopPort;
 import io.roster.node.fleet.internal.memory.StoreUser;
 import io.roster.node.fleet.internal.side.MemorySide;
@@ -20,6 +24,7 @@ import io.roster.node.fleet.internal.store.Row;
 import io.roster.node.fleet.internal.store.ShardId;
 import io.roster.node.fleet.internal.store.StoreClient;
 import io.roster.node.fleet.internal.store.WorkerStore;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,6 +92,49 @@ class SickPaceTest {
     assertThat(offers).isEqualTo(SHARDS);
   }
 
+  @Test
+  void shards_with_workers_go_first() {
+    List<Shard> all = List.copyOf(shards.all());
+    List<Shard> used = List.of(all.get(SHARDS / 2), all.getLast());
+    used.forEach(SickPaceTest::addWorker);
+
+    run(1_000);
+
+    assertThat(all).filteredOn(it -> it.phase() == Shard.Phase.SEALED).isEqualTo(used);
+  }
+
+  @Test
+  void a_stall_does_not_use_up_the_time_for_workers_to_come_to_rest() {
+    Shard shard = Iterables.getLast(shards.all());
+    addWorker(shard).lose(Ending.STOPPED); // It is busy until it exits.
+    run(1_000);
+
+    pause(1, 900, 100);
+    assertThat(shard.phase()).isEqualTo(Shard.Phase.PAUSED);
+    run(200);
+    assertThat(shard.phase()).isEqualTo(Shard.Phase.OPEN);
+  }
+
+  @Test
+  void a_stall_while_a_worker_forwards_its_messages_begins_no_further_move() {
+    Shard shard = Iterables.getLast(shards.all());
+    addWorker(shard);
+    run(1_000);
+    Ownership offered = shard.ownership();
+    node.onMessage(PEER, new ShardMessage.Taken(offered, offered.term() + 1, List.of(1L)));
+    int before = offers;
+
+    pause(1, 900, 100);
+    assertThat(offers).isEqualTo(before);
+    run(200);
+    assertThat(offers).isGreaterThan(before);
+  }
+
+  private static Activation addWorker(Shard shard) {
+    var _ = shard.receive(List.of(new ProcessName("worker")));
+    return shard.activations().getFirst();
+  }
+
   private void pause(int times, long paused, long running) {
     for (int i = 0; i < times; i++) {
       millis += paused;
@@ -101,7 +149,7 @@ class SickPaceTest {
     }
   }
 
-  /** The shards have no workers. */
+  /** The processes of workers never run or exit. */
   private final class Ports implements ShardEnvironment, Router.Host, StoreClient {
     @Override
     public Sent send(NodeId to, ShardTraffic message) {
@@ -166,7 +214,8 @@ class SickPaceTest {
 
     @Override
     public LoopPort spawn(Activation worker) {
-      throw new UnsupportedOperationException();
+      return Reflection.newProxy(
+          LoopPort.class, (_, method, _) -> Defaults.defaultValue(method.getReturnType()));
     }
 
     @Override
