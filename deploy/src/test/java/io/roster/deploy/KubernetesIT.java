@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.api.model.KubernetesResource;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -119,6 +120,19 @@ class KubernetesIT {
             options.arbiterPort());
     assertThat(Duration.ofSeconds(pod.getTerminationGracePeriodSeconds()))
         .isGreaterThan(NodeEnvironment.timeToLeave(options));
+  }
+
+  @Test
+  void the_data_directory_outlasts_its_pod() {
+    var claims =
+        set.getSpec().getVolumeClaimTemplates().stream()
+            .map(it -> it.getMetadata().getName())
+            .toList();
+
+    assertThat(container.getVolumeMounts())
+        .filteredOn(it -> claims.contains(it.getName()))
+        .map(VolumeMount::getMountPath)
+        .contains(variables().get("ROSTER_DATA_DIR"));
   }
 
   @Test

@@ -47,6 +47,7 @@ class SystemdIT {
     variables.putAll(variables(VOTER));
 
     new NodeEnvironment(root).assertVoter(variables);
+    assertThat(values(UNIT, "StateDirectory")).containsExactly("roster");
   }
 
   @Test
