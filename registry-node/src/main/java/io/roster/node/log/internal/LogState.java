@@ -40,20 +40,15 @@ public interface LogState {
 
   /**
    * The log's time at which the state needs {@link #advance} even without a command, or {@link
-   * Long#MAX_VALUE}. The leader checks it every 50 ms.
+   * Long#MAX_VALUE}. Until then, the leader logs the time every 250 ms.
    */
   long dueNanos();
 
-  /** The whole state, in chunks of any size. */
-  List<ByteString> snapshot();
-
   /**
-   * The present {@link #snapshot}, which the voter reads between later calls. A large state encodes
-   * each chunk only then, so that commands do not wait.
+   * A snapshot of the present state, in chunks of any size. The voter reads them between later
+   * calls. A large state encodes each chunk only then, so that commands do not wait.
    */
-  default Iterator<ByteString> frozen() {
-    return snapshot().iterator();
-  }
+  Iterator<ByteString> frozen();
 
   /** Loads a snapshot. It is the first call on a new instance, except at the first founding. */
   void restore(List<ByteString> chunks);

@@ -12,8 +12,9 @@ import java.util.List;
 public interface LogView {
 
   /**
-   * Replaces the view by a {@link LogState#snapshot}: at the start, after falling far behind, and
-   * after a founding. The snapshot may be old; {@link ReplicatedLog#barrier} waits for the rest.
+   * Replaces the view by a {@linkplain LogState#frozen snapshot}: at the start, after falling far
+   * behind, and after a founding. The snapshot may be old; {@link ReplicatedLog#barrier} waits for
+   * the rest.
    *
    * @param isNewLog whether it is this view's first snapshot of the log. If not, the snapshot
    *     includes all changes that the view has had

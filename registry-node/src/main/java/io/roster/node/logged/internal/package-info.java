@@ -1,4 +1,4 @@
-/** Runs names, locks and leases on the voters' log. Only tests choose it so far. */
+/** Runs names, locks and leases on the voters' log. */
 @NullMarked
 package io.roster.node.logged.internal;
 

@@ -39,11 +39,6 @@ record WatchedState(LogState state, Owners owners) implements LogState {
   }
 
   @Override
-  public List<ByteString> snapshot() {
-    return state.snapshot();
-  }
-
-  @Override
   public Iterator<ByteString> frozen() {
     return state.frozen();
   }

@@ -66,14 +66,9 @@ final class Ledger implements LogState {
   }
 
   @Override
-  public List<ByteString> snapshot() {
-    return List.copyOf(items);
-  }
-
-  @Override
   public Iterator<ByteString> frozen() {
     return Iterators.transform(
-        snapshot().iterator(),
+        List.copyOf(items).iterator(),
         it -> {
           onChunk.run();
           return it;

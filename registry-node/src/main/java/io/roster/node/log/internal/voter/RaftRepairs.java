@@ -54,7 +54,9 @@ final class RaftRepairs {
       case AppendEntriesSuccessResponse ack when isToLeader -> awaitMajority(ack);
       case AppendEntriesFailureResponse refusal when isToLeader ->
           skipProbes(refusal, raft.stored());
-      case PreVoteResponse refusal when refusal.getTerm() > state.term() + 1 -> adoptTerm(refusal);
+      // The library would ask for its own next term forever.
+      case PreVoteResponse refusal when refusal.getTerm() > state.term() + 1 ->
+          node.toFollower(refusal.getTerm());
       // The library would count a late reply for the present term toward the next.
       case PreVoteResponse reply when hasYielded || reply.getTerm() <= state.term() -> {}
       case RaftPacket.Compacted notice -> node.handle(notice.heartbeat());
@@ -89,10 +91,5 @@ final class RaftRepairs {
     } else {
       node.handle(refusal);
     }
-  }
-
-  /** The library would ask for its own next term forever. */
-  private void adoptTerm(PreVoteResponse refusal) {
-    node.toFollower(refusal.getTerm());
   }
 }

@@ -85,9 +85,6 @@ public final class RegistryState implements LogState {
 
   private static final Duration DEFAULT_LEASE = Duration.ofSeconds(15);
 
-  /** An election loses the time since the last entry, so entries follow while time matters. */
-  private static final long PULSE_NANOS = 1_000_000_000L;
-
   private static final RegistryDecision DONE = new Done();
   private static final RegistryDecision NO_TENURE = new Refused(NodeCondition.NO_QUORUM);
   private static final RegistryDecision OVERTAKEN = new Refused("a later request came first");
@@ -148,9 +145,7 @@ public final class RegistryState implements LogState {
 
   @Override
   public long dueNanos() {
-    long next =
-        nowNanos < grantsFromNanos ? Math.min(grantsFromNanos, expiryNanos()) : expiryNanos();
-    return next == Long.MAX_VALUE ? next : Math.min(next, nowNanos + PULSE_NANOS);
+    return nowNanos < grantsFromNanos ? Math.min(grantsFromNanos, expiryNanos()) : expiryNanos();
   }
 
   @Override
@@ -386,11 +381,6 @@ public final class RegistryState implements LogState {
     data.apply(change);
     changes.accept(RegistryFormat.CHANGES.encode(change));
     return DONE;
-  }
-
-  @Override
-  public List<ByteString> snapshot() {
-    return ImmutableList.copyOf(frozen());
   }
 
   @Override

@@ -81,14 +81,14 @@ class RegistryHistoryTest {
             });
     open();
     for (int i = 0; i < 600; i++) {
-      var before = rig.state.snapshot();
+      var before = rig.snapshot();
       var frozen = rig.state.frozen();
       step();
       assertThat(ImmutableList.copyOf(frozen)).isEqualTo(before);
       check();
       if (random.nextInt(20) == 0) {
         rig.restartTwin();
-        lagging.restore(rig.state.snapshot());
+        lagging.restore(rig.snapshot());
         assertThat(ImmutableList.copyOf(lagging.facts()))
             .isEqualTo(ImmutableList.copyOf(rig.view.facts()));
       }

@@ -171,11 +171,9 @@ class RegistryStateTest {
   }
 
   @Test
-  void the_time_is_logged_each_second_only_while_a_lease_runs() {
+  void the_time_is_logged_only_while_a_lease_runs() {
     assertThat(rig.state.dueNanos()).isEqualTo(Long.MAX_VALUE);
     rig.open(2);
-    assertThat(rig.state.dueNanos()).isEqualTo(SECOND);
-    rig.pass(2 * SECOND - 1);
     assertThat(rig.state.dueNanos()).isEqualTo(2 * SECOND);
   }
 
@@ -189,7 +187,7 @@ class RegistryStateTest {
     rig.restartTwin();
 
     assertThat(rig.run(take(key, 0, Take.NO_WAIT))).isInstanceOf(Full.class);
-    assertThat(rig.state.snapshot())
+    assertThat(rig.snapshot())
         .hasSizeGreaterThan(1)
         .allMatch(it -> it.size() < ReplicatedLog.ITEM_BYTES_MAX);
   }

@@ -2,6 +2,7 @@ package io.roster.node.logged.internal.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ImmutableList;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -48,14 +49,14 @@ final class StateRig {
   void found(boolean isAgain) {
     state.founded(isAgain);
     restartTwin();
-    view.restore(state.snapshot());
+    view.restore(snapshot());
     run(A, new BeginTenure(0));
   }
 
   void restartTwin() {
     twin = new RegistryState(Optional.empty());
-    twin.restore(state.snapshot());
-    assertThat(twin.snapshot()).isEqualTo(state.snapshot());
+    twin.restore(snapshot());
+    assertThat(ImmutableList.copyOf(twin.frozen())).isEqualTo(snapshot());
   }
 
   RegistryDecision run(RegistryCommand command) {
@@ -101,5 +102,9 @@ final class StateRig {
 
   boolean renew(LeaseKey key) {
     return run(new RenewLeases(List.of(key))) instanceof Renewed it && it.ended().isEmpty();
+  }
+
+  List<ByteString> snapshot() {
+    return ImmutableList.copyOf(state.frozen());
   }
 }
