@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.core.naming.Registration;
 import io.roster.core.naming.Registration.Registered;
 import io.roster.core.signal.ExitReason;
+import io.roster.junit.internal.SimFolder;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
@@ -26,17 +28,21 @@ import io.roster.node.names.NameEvent;
 import io.roster.node.names.NamesOptions;
 import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Only the node {@code last} lacks the option, so the import begins when it is gone. */
@@ -93,7 +99,7 @@ class TurningTheQuorumOnTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"continues", "crashes", "is cut off"})
+  @ValueSource(strings = {"continues", "crashes", "is cut off", "is declared dead"})
   void nothing_is_granted_until_a_stalled_node_has_imported_or_is_gone(String fate) {
     String holder = open("c");
     var grant = (Granted) lock("c", holder, "job");
@@ -115,13 +121,15 @@ class TurningTheQuorumOnTest {
     cluster.node("a").names().unregisterAsync(new ProcessName("released"), owner);
     var attempt = service("a").submit(new Acquire(rival, "job", true, Map.of(), 0, 0));
     cluster.settle();
-    assertThat(((Failed) attempt.join()).detail()).contains("moving to the voters' log");
+    assertThat(((Failed) attempt.join()).detail())
+        .endsWith("moving to the voters' log, and waits for [c]");
     switch (fate) {
       case "crashes" -> cluster.kill("c");
       case "is cut off" -> {
         cluster.split("c");
         cluster.resume("c");
       }
+      case "is declared dead" -> {} // by the heal, which updates the members
       default -> cluster.resume("c");
     }
     cluster.heal();
@@ -161,6 +169,39 @@ class TurningTheQuorumOnTest {
     var exit = cluster.node("last").system().watchExit(alone);
     cluster.split("last");
     assertThat(exit.await(LONG)).containsInstanceOf(ExitReason.QuorumLost.class);
+  }
+
+  /** With one readable log there is no leader. With none, {@code last} cannot know of a log. */
+  @ParameterizedTest
+  @CsvSource({"b c, a b d last", "a b c, a b d"})
+  void a_node_without_the_option_brings_no_default_mode_back_while_the_voters_restart(
+      String unreadable, String asked) {
+    cluster.kill("last");
+    String holder = open("a");
+    var grant = (Granted) lock("a", holder, "job");
+    cluster.addNode(plain("last"));
+    cluster.addNode(withVoters("d"));
+    List<SimFolder> disks =
+        Stream.of(unreadable.split(" ")).map(it -> cluster.disks.get(new NodeName(it))).toList();
+
+    cluster.restartAll(() -> disks.forEach(it -> it.failAfter(0)));
+
+    var attempts = new ArrayList<CompletableFuture<Registration>>();
+    var renewals = new ArrayList<CompletableFuture<RegistryReply>>();
+    for (String name : List.of(asked.split(" "))) {
+      RosterNode node = cluster.node(name);
+      Pid pid = node.system().spawn(self -> self.receive(Void.class));
+      attempts.add(node.names().registerAsync(new ProcessName(name), pid, Map.of()));
+      renewals.add(service(name).submit(new Renew(holder)));
+    }
+    cluster.settle();
+    assertThat(attempts).map(CompletableFuture::join).noneMatch(Registered.class::isInstance);
+    assertThat(renewals).map(it -> ((Failed) it.join()).problem()).doesNotContain(Problem.ENDED);
+
+    disks.forEach(it -> it.failAfter(Long.MAX_VALUE));
+    cluster.settle();
+    assertThat(lock("last", open("d"), "job")).isInstanceOf(Taken.class);
+    assertThat(lock("last", holder, "job")).isEqualTo(grant);
   }
 
   @Tag("slow")

@@ -58,7 +58,7 @@ class DoctorTest {
   void only_a_log_that_costs_a_vote_fails_a_check(
       LogStatus.Role role, String trouble, boolean lacksDirectory, boolean ok, String detail) {
     var seat = new LogStatus.Seat(new NodeName("b"), role, 0, trouble, lacksDirectory);
-    var status = new LogStatus(Optional.of(new NodeName("a")), List.of(seat));
+    var status = new LogStatus(Optional.of(new NodeName("a")), List.of(seat), Map.of());
 
     var checks = Doctor.examineLog(LogHealth.of(status));
 

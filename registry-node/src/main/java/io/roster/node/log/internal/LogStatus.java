@@ -2,6 +2,7 @@ package io.roster.node.log.internal;
 
 import io.roster.core.identity.NodeName;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -10,8 +11,10 @@ import java.util.stream.Collectors;
  *
  * @param leader a hint: for a moment, two nodes can each see themselves here
  * @param voters all named voters, by name
+ * @param copies for each present voter that has read its folder, whether its log has had a batch
  */
-public record LogStatus(Optional<NodeName> leader, List<Seat> voters) {
+public record LogStatus(
+    Optional<NodeName> leader, List<Seat> voters, Map<NodeName, Boolean> copies) {
 
   /** What a voter does for the log. */
   public enum Role {
@@ -28,6 +31,15 @@ public record LogStatus(Optional<NodeName> leader, List<Seat> voters) {
    * @param trouble what is wrong with its disk or its log, or empty
    */
   public record Seat(NodeName name, Role role, long lag, String trouble, boolean lacksDirectory) {}
+
+  public boolean isUsed() {
+    return copies.containsValue(true);
+  }
+
+  /** Any commit would be in one of a majority's copies. */
+  public boolean isCertainlyUnused() {
+    return !isUsed() && 2 * copies.size() > voters.size();
+  }
 
   /** The absent or troubled voters, while there is no leader. */
   public List<NodeName> waitingFor() {

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -136,7 +137,7 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
 
   @Override
   public LogStatus status() {
-    return new LogStatus(Optional.empty(), List.of());
+    return new LogStatus(Optional.empty(), List.of(), Map.of());
   }
 
   @Override

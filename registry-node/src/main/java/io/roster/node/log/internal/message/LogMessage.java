@@ -31,6 +31,7 @@ public sealed interface LogMessage {
    * @param voters the voters that its configuration names
    * @param lags from a leader, the committed entries that each member lacks
    * @param givesWay whether it would rather not lead
+   * @param isUsed whether its copy has had a batch
    */
   record Status(
       Optional<VoterDisk> disk,
@@ -40,12 +41,21 @@ public sealed interface LogMessage {
       Map<NodeName, Long> lags,
       String trouble,
       boolean givesWay,
-      Optional<Progress> progress)
+      Optional<Progress> progress,
+      boolean isUsed)
       implements LogMessage {
 
     public static Status unusable(List<NodeName> voters, String trouble) {
       return new Status(
-          Optional.empty(), voters, 0, Optional.empty(), Map.of(), trouble, true, Optional.empty());
+          Optional.empty(),
+          voters,
+          0,
+          Optional.empty(),
+          Map.of(),
+          trouble,
+          true,
+          Optional.empty(),
+          false);
     }
 
     public Lineage lineage() {

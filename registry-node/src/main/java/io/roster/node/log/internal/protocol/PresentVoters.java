@@ -88,13 +88,15 @@ public final class PresentVoters {
   public LogStatus summary(List<NodeName> named, Optional<Status> source) {
     var lags = source.map(Status::lags).orElse(Map.of());
     var seats = new ArrayList<LogStatus.Seat>();
+    var copies = new HashMap<NodeName, Boolean>();
     for (NodeName name : named) {
+      of(name).filter(it -> it.disk().isPresent()).ifPresent(it -> copies.put(name, it.isUsed()));
       var role = of(name).map(it -> role(it, source)).orElse(LogStatus.Role.ABSENT);
       String trouble = of(name).map(Status::trouble).orElse("");
       boolean inMemory = of(name).flatMap(Status::disk).filter(it -> !it.isDurable()).isPresent();
       seats.add(new LogStatus.Seat(name, role, lags.getOrDefault(name, 0L), trouble, inMemory));
     }
-    return new LogStatus(source.flatMap(Status::leader), List.copyOf(seats));
+    return new LogStatus(source.flatMap(Status::leader), List.copyOf(seats), Map.copyOf(copies));
   }
 
   private static LogStatus.Role role(Status voter, Optional<Status> source) {

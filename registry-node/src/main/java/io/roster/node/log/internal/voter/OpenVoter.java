@@ -127,7 +127,8 @@ final class OpenVoter {
         raft.map(RaftHost::lags).orElse(Map.of()),
         trouble,
         givesWay,
-        raft.map(RaftHost::progress));
+        raft.map(RaftHost::progress),
+        store.isUsed());
   }
 
   void close() {

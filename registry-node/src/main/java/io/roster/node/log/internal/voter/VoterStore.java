@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.roster.node.log.internal.file.LogFile;
+import io.roster.node.log.internal.message.ByteRecords;
 import io.roster.node.log.internal.message.LogRecord;
 import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.RaftEntry;
@@ -39,6 +40,10 @@ final class VoterStore {
   private LogSnapshot snapshot = LogSnapshot.NONE;
   private long obsoleteBytes;
   private int adoptions;
+  private boolean isUsed;
+
+  /** {@link #isUsed()} has read the log up to here. */
+  private long checkedIndex;
 
   /** The changes of seats among the entries. */
   private final List<Seats> changes = new ArrayList<>();
@@ -93,6 +98,23 @@ final class VoterStore {
     return changes.isEmpty() ? snapshot.seats() : changes.getLast();
   }
 
+  /** Whether this copy has had a batch of any node, committed or not. */
+  boolean isUsed() {
+    if (!isUsed && checkedIndex < snapshot.index()) {
+      isUsed =
+          !LogCodec.IMAGES
+              .read(ByteRecords.split(snapshot.image()).getFirst())
+              .receipts()
+              .isEmpty();
+      checkedIndex = snapshot.index();
+    }
+    while (!isUsed && checkedIndex < lastIndex()) {
+      RaftEntry next = entries.get((int) (checkedIndex++ - snapshot.index()));
+      isUsed = !LogCodec.STEPS.read(next.step()).batches().isEmpty();
+    }
+    return isUsed;
+  }
+
   VoterDisk disk() {
     int lastTerm = entries.isEmpty() ? snapshot.term() : entries.getLast().getTerm();
     return new VoterDisk(
@@ -130,6 +152,7 @@ final class VoterStore {
           obsoleteBytes += entries.removeLast().step().size() + PADDING_BYTES;
         }
         changes.removeIf(it -> it.index() >= index);
+        checkedIndex = Math.min(checkedIndex, index - 1);
         entries.add(entry);
         entry.seats().ifPresent(changes::add);
       }
@@ -157,6 +180,7 @@ final class VoterStore {
     entries.removeIf(it -> !continues || it.getIndex() <= next.index());
     changes.removeIf(it -> !continues || it.index() <= next.index());
     snapshot = next;
+    checkedIndex = 0;
     rewrite();
   }
 

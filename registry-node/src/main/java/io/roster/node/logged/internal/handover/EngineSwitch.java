@@ -21,7 +21,8 @@ final class EngineSwitch<I, E> {
   static final int WAITING_MAX = 200_000;
 
   static final Duration WAIT = Duration.ofSeconds(10);
-  static final String NOT_YET = "the node is moving to the voters' log";
+
+  static final String MOVING = "the node is moving to the voters' log";
 
   private final Scheduler thread;
   private final Host<I, E> host;
@@ -31,6 +32,7 @@ final class EngineSwitch<I, E> {
 
   private final Map<Long, Request<I>> requests = new LinkedHashMap<>();
   private boolean isRunning;
+  private String obstacle = MOVING;
 
   private record Request<I>(I input, long deadlineNanos, Runnable fail) {}
 
@@ -108,7 +110,13 @@ final class EngineSwitch<I, E> {
         .forEach(this::fail);
   }
 
-  void failLate() {
+  /** Why requests fail. */
+  String obstacle() {
+    return obstacle;
+  }
+
+  void failLate(String reason) {
+    obstacle = reason;
     long now = thread.nowNanos();
     List.copyOf(Maps.filterValues(requests, it -> !isRunning && it.deadlineNanos <= now).keySet())
         .forEach(this::fail);

@@ -1,5 +1,6 @@
 package io.roster.node.logged.internal.handover;
 
+import static io.roster.node.quorum.internal.protocol.HandoverStage.AWAITS_LOG;
 import static io.roster.node.quorum.internal.protocol.HandoverStage.DEFAULT_MODE;
 import static io.roster.node.quorum.internal.protocol.HandoverStage.EMPTY;
 import static io.roster.node.quorum.internal.protocol.HandoverStage.IMPORTS_OWN;
@@ -8,7 +9,9 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
+import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.process.ProcessSystem;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
@@ -30,6 +33,7 @@ import io.roster.node.quorum.internal.protocol.HandoverStage;
 import io.roster.node.quorum.wire.HandoverCodec;
 import io.roster.node.quorum.wire.QuorumCodec;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -58,6 +62,8 @@ public final class Handover implements NameEngine {
   private @Nullable NodeImport running;
   private NamesInput.@Nullable QuorumHeld held;
   private boolean hasEverHeld;
+  private boolean hasMetDefaultMode;
+  private Consumer<HandoverStage> onStage = _ -> {};
 
   record Node(
       ProcessSystem system, Transport transport, NodeOptions options, Optional<LogFolder> folder) {}
@@ -102,7 +108,7 @@ public final class Handover implements NameEngine {
   }
 
   private LeaseEngine.Front startLeases(LeaseEngine.Ports ofLeases, LeaseEngine.DefaultMode first) {
-    var started = new LeasesSwitch(ofLeases, first, ports.part(), this::mayServeLeases);
+    var started = new LeasesSwitch(ofLeases, first, ports.part(), this::mayServe);
     if (!configured.isEnabled()) {
       started.thread.execute(started.inputs::start);
     }
@@ -110,11 +116,14 @@ public final class Handover implements NameEngine {
     return started;
   }
 
-  /** The default mode would report the end of each lease in a log that is still being read. */
-  private boolean mayServeLeases() {
+  /** The default mode would grant the names of a used log again, and deny its leases. */
+  private boolean mayServe() {
     return !configured.isEnabled()
-        || (configured.isHeld()
-            && (stage != DEFAULT_MODE || requireNonNull(side).view().logs() > 0));
+        || (configured.isHeld() && (stage != DEFAULT_MODE || status().isCertainlyUnused()));
+  }
+
+  private LogStatus status() {
+    return requireNonNull(side).log().status();
   }
 
   private LogSide startLog(Tenure tenure) {
@@ -205,10 +214,17 @@ public final class Handover implements NameEngine {
         toLog(input);
         return !LoggedRegistry.isOwn(digest);
       }
+      case NamesInput.Register it
+          when isInDefaultMode()
+              && !mayServe()
+              && !requireNonNull(leases).isProcessOfLease(it.pid()) -> {
+        names.refuse(it, NodeCondition.NO_QUORUM);
+        return false;
+      }
       case NamesInput.QuorumHeld it -> {
         held = it;
         hasEverHeld = true;
-        if (stage != EMPTY) {
+        if (!stage.hasNothingToImport()) {
           table.table().doubts.renewed(it.untilNanos(), it.otherHolders());
         }
         ports.part().execute(this::review);
@@ -232,28 +248,53 @@ public final class Handover implements NameEngine {
   private void metDefaultMode(NodeId peer) {
     if (stage == ON_LOG) {
       announce(peer);
-    } else if (stage == EMPTY && leases != null && !hasLogBegun() && !peers.older.contains(peer)) {
+    } else if (stage == EMPTY && !peers.older.contains(peer)) {
+      hasMetDefaultMode = true;
+      review();
+    }
+  }
+
+  /**
+   * The first voter to restart has no majority to ask, but it serves nothing without the quorum.
+   */
+  private void joinDefaultMode(LeasesSwitch ofLeases) {
+    NodeName self = node.system.node().name();
+    boolean hasReadDisk =
+        !configured.voters().contains(self) || status().copies().containsKey(self);
+    if (hasReadDisk && (!hasEverHeld || status().isCertainlyUnused())) {
       LOG.info(
           "{}: decides names without the voters until all nodes have --quorum", node.system.node());
       var _ = requireNonNull(side).view().apart();
       enter(DEFAULT_MODE);
       names.start();
-      leases.inputs.start();
+      ofLeases.inputs.start();
     }
   }
 
   private boolean hasLogBegun() {
-    return requireNonNull(side).view().isUsed() || peers.anyHasReached(IMPORTS_OWN);
+    return requireNonNull(side).view().isUsed()
+        || status().isUsed()
+        || peers.anyHasReached(AWAITS_LOG);
   }
 
   private void tick() {
     if (stage != ON_LOG) {
       ports.part().after(TICK, this::tick);
       peers.linked.forEach(this::announce);
-      names.failLate(ports.part().nowNanos());
-      Optional.ofNullable(leases).ifPresent(it -> it.thread.execute(it.inputs::failLate));
+      String reason = EngineSwitch.MOVING + obstacle();
+      names.failLate(ports.part().nowNanos(), reason);
+      Optional.ofNullable(leases)
+          .ifPresent(it -> it.thread.execute(() -> it.inputs.failLate(reason)));
       review();
     }
+  }
+
+  private String obstacle() {
+    if (status().leader().isEmpty()) {
+      return ", but " + status().obstacle();
+    }
+    List<NodeName> slowest = peers.slowest();
+    return slowest.isEmpty() || stage == IMPORTS_OWN ? "" : ", and waits for " + slowest;
   }
 
   void review() {
@@ -265,15 +306,20 @@ public final class Handover implements NameEngine {
     boolean holds = held != null && ports.part().nowNanos() < held.untilNanos();
     // A voter is silent after its start, so it has met the others before it holds the quorum.
     boolean mayBegin = holds && configured.voters().contains(node.system.node().name());
-    peers.forgetGone(it -> held != null && held.otherHolders().contains(it));
-    if (stage == EMPTY) {
+    peers.forgetGone(it -> held == null || held.otherHolders().contains(it));
+    if (stage == EMPTY && hasLogBegun()) {
+      enter(AWAITS_LOG);
+    }
+    if (stage == EMPTY && hasMetDefaultMode) {
+      joinDefaultMode(ofLeases);
+    } else if (stage.hasNothingToImport()) {
       if (peers.maySkipImport(mayBegin, log.view().isUsed())) {
         moveToLog(log, ofLeases);
       }
     } else if (stage == DEFAULT_MODE) {
       if (hasLogBegun()
           || !configured.isEnabled()
-          || (mayBegin && peers.allHaveVoters() && log.log().status().leader().isPresent())) {
+          || (mayBegin && peers.allHaveVoters() && status().leader().isPresent())) {
         stopDefaultMode(log, ofLeases);
       }
     } else if (running != null) {
@@ -319,6 +365,7 @@ public final class Handover implements NameEngine {
 
   private void enter(HandoverStage next) {
     stage = next;
+    onStage.accept(next);
     peers.linked.forEach(this::announce);
   }
 
@@ -328,6 +375,17 @@ public final class Handover implements NameEngine {
           HandoverCodec.encode(new HandoverCodec.Progress(stage, side.tenure.voters()));
       var _ = node.transport.send(to.name(), Lane.control(), new Frame(Feature.NAMES, bytes));
     }
+  }
+
+  @Override
+  public void onStage(Consumer<HandoverStage> listener) {
+    ports
+        .part()
+        .execute(
+            () -> {
+              onStage = onStage.andThen(listener);
+              listener.accept(stage);
+            });
   }
 
   @Override

@@ -94,7 +94,7 @@ final class LeasesSwitch implements LeaseEngine.Front {
       ports.effects().accept(new Reply(ticket, LeaseReplies.NO_QUORUM));
       return;
     }
-    // Nobody has the id of a lease whose opening fails, so that has no effect.
+    // A failed Open has no effect, because the client never gets the id of the lease.
     boolean mayHaveRun = inputs.isRunning() && !(request instanceof ClientLeaseInput.Open);
     var problem = mayHaveRun ? RegistryReply.Problem.UNKNOWN : RegistryReply.Problem.UNAVAILABLE;
     inputs.ask(
@@ -103,8 +103,7 @@ final class LeasesSwitch implements LeaseEngine.Front {
         () ->
             ports
                 .effects()
-                .accept(
-                    new Reply(ticket, new RegistryReply.Failed(problem, EngineSwitch.NOT_YET))));
+                .accept(new Reply(ticket, new RegistryReply.Failed(problem, inputs.obstacle()))));
   }
 
   private void perform(ClientLeaseEffect effect) {
@@ -122,6 +121,11 @@ final class LeasesSwitch implements LeaseEngine.Front {
     if (!inputs.isRunning() && leaves.stream().anyMatch(ClientLeaseInput.Leave.class::isInstance)) {
       ports.effects().accept(new ClientLeaseEffect.Left(0));
     }
+  }
+
+  /** Thread-safe. */
+  boolean isProcessOfLease(Pid pid) {
+    return first.processes().contains(pid);
   }
 
   Remains stop() {

@@ -32,10 +32,7 @@ final class NamesSwitch {
   void handle(NamesInput input) {
     switch (input) {
       case NamesInput.Register it ->
-          inputs.ask(
-              it.request(),
-              it,
-              () -> reply(it, new Registration.Refused(it.name(), EngineSwitch.NOT_YET)));
+          inputs.ask(it.request(), it, () -> refuse(it, inputs.obstacle()));
       case NamesInput.Unregister it when it.request() != 0 -> unregister(it);
       case NamesInput.Exited(Pid pid) when !inputs.isRunning() -> {
         if (exited.add(pid)) {
@@ -73,8 +70,9 @@ final class NamesSwitch {
     effects.accept(effect);
   }
 
-  private void reply(NamesInput.Register request, Registration result) {
-    effects.accept(new NamesEffect.Reply(request.request(), result));
+  void refuse(NamesInput.Register request, String reason) {
+    effects.accept(
+        new NamesEffect.Reply(request.request(), new Registration.Refused(request.name(), reason)));
   }
 
   void start() {
@@ -90,8 +88,8 @@ final class NamesSwitch {
     inputs.failIf(input -> input instanceof NamesInput.Register it && ofLeases.contains(it.pid()));
   }
 
-  void failLate(long nowNanos) {
-    inputs.failLate();
+  void failLate(long nowNanos, String reason) {
+    inputs.failLate(reason);
     inputs.failIf(
         input ->
             !inputs.isRunning()

@@ -1,9 +1,13 @@
 package io.roster.node.logged.internal.handover;
 
+import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.node.quorum.internal.protocol.HandoverStage;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -50,9 +54,21 @@ final class PeerStages {
     return stages.values().stream().anyMatch(it -> !it.isBefore(stage));
   }
 
+  /** The importing nodes that are furthest behind. All others wait for them. */
+  List<NodeName> slowest() {
+    var importing =
+        Maps.filterValues(
+            stages, it -> !it.hasNothingToImport() && it.isBefore(HandoverStage.IMPORTED));
+    return importing.values().stream().min(Comparator.naturalOrder()).stream()
+        .flatMap(least -> Maps.filterValues(importing, least::equals).keySet().stream())
+        .map(NodeId::name)
+        .sorted()
+        .toList();
+  }
+
   /** Of the nodes that have something to import. A node beyond the stage has seen them reach it. */
   boolean allHaveReached(HandoverStage stage) {
     return stages.values().stream().anyMatch(stage::isBefore)
-        || stages.values().stream().allMatch(it -> it == HandoverStage.EMPTY || it == stage);
+        || stages.values().stream().allMatch(it -> it.hasNothingToImport() || it == stage);
   }
 }

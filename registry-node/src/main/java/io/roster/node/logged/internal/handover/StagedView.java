@@ -20,7 +20,7 @@ final class StagedView implements LogView {
   private final LogView shown;
   private final Runnable onNews;
   private @Nullable RegistryData apart;
-  private volatile int logs;
+  private int logs;
   private boolean isUsed;
 
   StagedView(LogView shown, Runnable onNews) {
@@ -28,7 +28,7 @@ final class StagedView implements LogView {
     this.onNews = onNews;
   }
 
-  /** How many logs this node has seen. Thread-safe. */
+  /** How many logs this node has seen. */
   int logs() {
     return logs;
   }
@@ -82,7 +82,6 @@ final class StagedView implements LogView {
   }
 
   @Override
-  @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
   public void restore(List<ByteString> chunks, boolean isNewLog) {
     logs += isNewLog ? 1 : 0;
     isUsed =
@@ -113,5 +112,6 @@ final class StagedView implements LogView {
   @Override
   public void statusChanged(LogStatus status) {
     shown.statusChanged(status);
+    onNews.run();
   }
 }

@@ -20,7 +20,7 @@ record RegistryImports(RegistryData data, LeaseClocks clocks, Consumer<RegistryC
 
   void add(NameSetTo claim) {
     Packed row = data.row(claim.name());
-    // The former owner's node may not have heard of a takeover.
+    // After a takeover, the former owner's node may already have imported the replaced claim.
     if (row == null || claim.replaces().equals(row.winner().map(Claim::id))) {
       emit.accept(claim);
     }

@@ -8,6 +8,7 @@ import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.table.Replica;
+import io.roster.node.quorum.internal.protocol.HandoverStage;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,9 @@ public interface NameEngine {
 
   /** Whether the name table and the name store decide. Thread-safe. */
   boolean isInDefaultMode();
+
+  /** Adds a listener for the present stage and all later ones. Thread-safe. */
+  void onStage(Consumer<HandoverStage> listener);
 
   /** Gives up this node's part in decisions, while it still has links. Thread-safe. */
   CompletableFuture<Boolean> leave();

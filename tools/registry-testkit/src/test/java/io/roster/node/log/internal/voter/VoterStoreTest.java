@@ -69,6 +69,28 @@ class VoterStoreTest {
   }
 
   @Test
+  void a_log_is_used_from_its_first_batch_and_after_a_snapshot_of_it() {
+    var store = open();
+    store.adopt(snapshot(1, 1).withImage(imageWith()), 1);
+    store.append(entryWith(1));
+    assertThat(store.isUsed()).isFalse();
+
+    store.append(entryWith(2, new Batch(NODE, 1, ITEMS)));
+    assertThat(store.isUsed()).isTrue();
+    store.save(snapshot(2, 2).withImage(imageWith(new Receipt(NODE, 1, 0, ITEMS))));
+    assertThat(reopen(store).isUsed()).isTrue();
+  }
+
+  private static RaftEntry entryWith(int term, Batch... batches) {
+    return new RaftEntry(
+        2, term, LogCodec.STEPS.write(new LogStep(1, List.of(batches))), Optional.empty());
+  }
+
+  private static ByteString imageWith(Receipt... receipts) {
+    return ByteRecords.withLength(LogCodec.IMAGES.write(new LogImage(1, 0, List.of(receipts))));
+  }
+
+  @Test
   void a_snapshot_keeps_only_the_entries_that_continue_it() {
     var store = open();
     store.adopt(snapshot(1, 1), 1);
