@@ -12,10 +12,10 @@ import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.net.options.Cookie;
 import io.roster.net.tls.Certificates;
 import io.roster.net.transport.Transport;
-import io.roster.net.transport.internal.netty.NettyTransport;
 import io.roster.node.admin.Admin;
 import io.roster.node.admin.RouteTable;
 import io.roster.node.cluster.internal.MemberLinks;
+import io.roster.node.cluster.internal.OldNodeRefusal;
 import io.roster.node.common.internal.json.JsonMessages;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.fleet.internal.FleetStorage;
@@ -40,6 +40,7 @@ import io.roster.node.log.internal.file.DiskFolder;
 import io.roster.node.names.ForwardingNameStore;
 import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.names.internal.engine.NameEngine;
+import io.roster.node.quorum.internal.protocol.HandoverStage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -76,6 +77,8 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
 
     // links
     var links = stops.push("links", MemberLinks.start(system, transport, gossip));
+    var oldNodes = new OldNodeRefusal(system.timers(), transport::requireProtocol);
+    gossip.subscribe(oldNodes::on);
 
     var _ =
         stops.push(
@@ -94,7 +97,7 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     }
     var store = ForwardingNameStore.start(arbiter.store(), transport, SickNodes.of(system));
     Optional<Upgrade.Setup> upgrade =
-        database.isPresent() ? Optional.empty() : Optional.of(upgrade(arbiter, gossip, transport));
+        database.isPresent() ? Optional.empty() : Optional.of(upgrade(arbiter, gossip, oldNodes));
     var ports =
         new NodePorts(
             system,
@@ -113,6 +116,15 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             .engine()
             .filter(_ -> options.quorumVoters().contains(options.name()));
     engine.ifPresent(it -> it.setStarting(true));
+    LeasedNames.of(system)
+        .engine()
+        .orElseThrow()
+        .onStage(
+            stage -> {
+              if (stage == HandoverStage.ON_LOG) {
+                oldNodes.movedToLog();
+              }
+            });
 
     // clients
     var fleet = services.fleet();
@@ -182,11 +194,11 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
   }
 
   private Upgrade.Setup upgrade(
-      HazelcastArbiter arbiter, GossipMembership gossip, NettyTransport transport) {
+      HazelcastArbiter arbiter, GossipMembership gossip, OldNodeRefusal oldNodes) {
     Runnable refuseOldNodes =
         () -> {
           arbiter.refuseOldMembers();
-          transport.requireProtocol(Upgrade.PROTOCOL);
+          oldNodes.require(Upgrade.PROTOCOL);
         };
     return new Upgrade.Setup(arbiter.records(), gossip, refuseOldNodes, hasSeeds());
   }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import com.google.gson.JsonObject;
 import io.roster.node.cli.Main;
 import io.roster.node.common.internal.SourceCommit;
 import io.roster.testkit.compatibility.service.ReturningClient;
@@ -113,7 +112,7 @@ class LeaseUpgradeIT {
 
   @Test
   @Tag("slow")
-  void the_clients_keep_all_while_an_upgrade_turns_the_quorum_on_and_an_old_voter_gets_none()
+  void the_clients_keep_all_while_an_upgrade_turns_the_quorum_on_and_an_old_voter_exits()
       throws Exception {
     try (var lab = Lab.withServices("quorum-on")) {
       startAll(lab, Build.lastReleaseWithoutLog());
@@ -128,18 +127,25 @@ class LeaseUpgradeIT {
 
       node("c").jvm().stop();
       start(lab, Build.lastReleaseWithoutLog(), "c");
-      awaitRoute("c", "GET /quorum");
-      // It reports them after seven digests, which take longer than the silence of a voter.
-      JsonObject quorum =
-          node("c")
-              .admin()
-              .awaitJson(
-                  "GET /quorum",
-                  "",
-                  it -> it.getAsJsonObject().getAsJsonArray("disagreeing").size() == 2)
-              .getAsJsonObject();
-      assertThat(quorum.get("held").getAsBoolean()).isFalse();
+      assertExits(node("c").jvm(), "the other nodes refuse this one");
       check("resign");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void an_old_node_without_the_option_exits_beside_a_log() throws Exception {
+    try (var lab = Lab.withServices("old-beside-log")) {
+      lab.setOption("roster.quorum.voters", List.of("a"));
+      start(lab, Build.current(), "a");
+      node("a").awaitReady();
+      awaitRoute("a", "GET /health/ready");
+
+      lab.setOption("roster.quorum.voters", List.of());
+      start(lab, Build.lastReleaseWithoutLog(), "b");
+
+      assertExits(node("b").jvm(), "the other nodes refuse this one");
+      awaitRoute("a", "GET /health/ready");
     }
   }
 
@@ -151,9 +157,13 @@ class LeaseUpgradeIT {
   }
 
   private static void assertExitsWithInstructions(Jvm node) throws Exception {
+    assertExits(node, "roster export --freeze", "stop all nodes");
+  }
+
+  private static void assertExits(Jvm node, String... texts) throws Exception {
     assertThat(node.process().waitFor(Lab.DEADLINE)).as("has exited, see %s", node.log()).isTrue();
     assertThat(node.process().exitValue()).isNotZero();
-    assertThat(node.log()).content(UTF_8).contains("roster export --freeze", "stop all nodes");
+    assertThat(node.log()).content(UTF_8).contains(texts);
   }
 
   private Build startVotersAndClient(Lab lab) throws IOException {

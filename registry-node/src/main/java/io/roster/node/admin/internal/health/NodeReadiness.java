@@ -8,6 +8,7 @@ import io.roster.node.admin.Doctor;
 import io.roster.node.admin.NodeView.Check;
 import io.roster.node.admin.NodeView.Members;
 import io.roster.node.admin.NodeView.Readiness;
+import io.roster.node.cluster.internal.OldNodeRefusal;
 import io.roster.node.fleet.internal.host.storage.StoreStatus;
 import io.roster.node.fleet.internal.side.SeedSearch;
 import io.roster.node.fleet.internal.standin.StandIn;
@@ -94,10 +95,11 @@ public final class NodeReadiness {
         .flatMap(it -> it.obstacleOf(parts.system().node().name().value()));
   }
 
-  /** A node that is set aside must not take the healthy ones out of service. */
+  /** A node that is set aside, or too old for the log, must not take the others out of service. */
   private Stream<NodeId> needed() {
     return parts.membership().members().stream()
         .filter(Member::isUp)
+        .filter(it -> !OldNodeRefusal.lacksLog(it) || parts.log().isEmpty())
         .map(Member::id)
         .filter(id -> !parts.sickNodes().isAside(id.name()));
   }

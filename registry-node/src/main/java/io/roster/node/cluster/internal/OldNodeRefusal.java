@@ -1,0 +1,76 @@
+package io.roster.node.cluster.internal;
+
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.time.Timers;
+import io.roster.net.membership.Member;
+import io.roster.net.membership.MemberEvent;
+import io.roster.net.transport.internal.netty.NettyTransport;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntConsumer;
+
+/**
+ * Chooses the oldest protocol that a linked node may have. Thread-safe.
+ *
+ * <p>A release without the voters' log would grant its names again. Such a node gets no link, so
+ * {@link Admission} stops it at its start. That cannot stop one that already runs, and its workers
+ * need the links, so nobody is refused while it is up.
+ */
+public final class OldNodeRefusal {
+  private static final int LOG_PROTOCOL = 8;
+  private static final Duration START_MAX = Duration.ofSeconds(30);
+
+  private final Timers timers;
+  private final IntConsumer onOldest;
+  private final Set<NodeId> up = new HashSet<>();
+  private final Map<NodeName, NodeId> running = new HashMap<>();
+  private int oldest = NettyTransport.PROTOCOL_OLDEST;
+  private boolean isOnLog;
+
+  public OldNodeRefusal(Timers timers, IntConsumer onOldest) {
+    this.timers = timers;
+    this.onOldest = onOldest;
+  }
+
+  public static boolean lacksLog(Member member) {
+    return member.metadata().protocols().newest() < LOG_PROTOCOL;
+  }
+
+  /** Refuses older protocols for good. */
+  public synchronized void require(int protocol) {
+    oldest = protocol;
+    review();
+  }
+
+  public synchronized void movedToLog() {
+    isOnLog = true;
+    review();
+  }
+
+  public synchronized void on(MemberEvent event) {
+    NodeId node = event.member().id();
+    if (event instanceof MemberEvent.Down && up.remove(node)) {
+      review();
+    } else if (event instanceof MemberEvent.Up && lacksLog(event.member())) {
+      up.add(node);
+      var _ = timers.after(isOnLog ? START_MAX : Duration.ZERO, () -> keepsRunning(node));
+      review();
+    }
+  }
+
+  private synchronized void keepsRunning(NodeId node) {
+    if (up.contains(node)) {
+      running.put(node.name(), node);
+      review();
+    }
+  }
+
+  private void review() {
+    boolean refuses = isOnLog && running.values().stream().noneMatch(up::contains);
+    onOldest.accept(refuses ? LOG_PROTOCOL : oldest);
+  }
+}
