@@ -37,9 +37,8 @@ import io.roster.node.internal.NodePorts;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopStack;
 import io.roster.node.log.internal.file.DiskFolder;
+import io.roster.node.logged.internal.handover.Handover;
 import io.roster.node.names.ForwardingNameStore;
-import io.roster.node.names.internal.engine.LeasedNames;
-import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.quorum.internal.protocol.HandoverStage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -111,20 +110,15 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
             new FleetStorage(database, arbiter.partitions(), this::storeThread, upgrade),
             options.dataDirectory().map(it -> new DiskFolder(it.resolve("log-" + options.name()))));
     var services = NodeServices.start(ports, modules, options, stops);
-    Optional<NameEngine> engine =
-        LeasedNames.of(system)
-            .engine()
-            .filter(_ -> options.quorumVoters().contains(options.name()));
-    engine.ifPresent(it -> it.setStarting(true));
-    LeasedNames.of(system)
-        .engine()
-        .orElseThrow()
-        .onStage(
-            stage -> {
-              if (stage == HandoverStage.ON_LOG) {
-                oldNodes.movedToLog();
-              }
-            });
+    Handover handover = Handover.of(system);
+    boolean isVoter = options.quorumVoters().contains(options.name());
+    handover.setStarting(isVoter);
+    handover.onStage(
+        stage -> {
+          if (stage == HandoverStage.ON_LOG) {
+            oldNodes.movedToLog();
+          }
+        });
 
     // clients
     var fleet = services.fleet();
@@ -148,18 +142,20 @@ record NodeStarter(NodeOptions options, ModuleSetup modules, RouteTable routes, 
     admin.start(modules.messageClasses());
     http.ifPresent(port -> port.serveWhen(() -> admin.view().readiness().ready()));
     var node = RosterNode.withPorts(options, parts, admin, stops);
-    engine.ifPresent(it -> Thread.startVirtualThread(() -> endStart(node, it)));
+    if (isVoter) {
+      Thread.startVirtualThread(() -> endStart(node, handover));
+    }
     return node;
   }
 
   /** Until a node is ready, no load balancer brings it the holders of leases. */
-  private static void endStart(RosterNode node, NameEngine engine) {
+  private static void endStart(RosterNode node, Handover handover) {
     try {
       var _ = node.awaitReady(STARTING_MAX);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      engine.setStarting(false);
+      handover.setStarting(false);
     }
   }
 

@@ -44,8 +44,8 @@ import io.roster.node.internal.NodeStopper;
 import io.roster.node.internal.StopStack;
 import io.roster.node.internal.StopThread;
 import io.roster.node.locks.Locks;
+import io.roster.node.logged.internal.handover.Handover;
 import io.roster.node.names.GlobalNames;
-import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.quorum.Quorum;
 import io.roster.worker.RosterModule;
@@ -557,12 +557,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
     system().whenExited(Part.supervisor(system()), why -> thread.execute(() -> onFailed(why)));
     thread.execute(this::stopIfRefused);
     var _ = services.fleet().admin().refusal().thenAcceptAsync(this::onRefused, thread);
-    LeasedNames.of(system())
-        .engine()
-        .ifPresent(
-            it -> {
-              var _ = it.refusal().thenAcceptAsync(this::onRefused, thread);
-            });
+    var _ = Handover.of(system()).refusal().thenAcceptAsync(this::onRefused, thread);
   }
 
   /** The other nodes now ignore this one, so it can neither move workers nor leave. */

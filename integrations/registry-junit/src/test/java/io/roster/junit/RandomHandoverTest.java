@@ -14,7 +14,7 @@ import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.node.RosterNode;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.leases.internal.RegistryService;
-import io.roster.node.names.internal.engine.LeasedNames;
+import io.roster.node.logged.internal.handover.Handover;
 import io.roster.node.quorum.internal.protocol.HandoverStage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -144,9 +144,7 @@ class RandomHandoverTest {
                 .toList());
     int tasks = random.nextInt(8);
     var isDue = new AtomicBoolean(true);
-    LeasedNames.of(node.system)
-        .engine()
-        .orElseThrow()
+    Handover.of(node.system)
         .onStage(
             stage -> {
               if (!stage.isBefore(from) && isDue.getAndSet(false)) {

@@ -10,9 +10,8 @@ import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.http.internal.HttpPort;
 import io.roster.node.log.internal.LogHealth;
+import io.roster.node.logged.internal.handover.Handover;
 import io.roster.node.names.GlobalNames;
-import io.roster.node.names.internal.engine.LeasedNames;
-import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.quorum.internal.QuorumHealth;
 import io.roster.node.toolbox.Toolbox;
 import java.util.Optional;
@@ -59,7 +58,7 @@ public record NodeParts(
   }
 
   public static Optional<LogHealth> logOf(ProcessSystem system) {
-    return LeasedNames.of(system).engine().flatMap(NameEngine::logStatus).map(LogHealth::of);
+    return Handover.of(system).logStatus().map(LogHealth::of);
   }
 
   public QuorumHealth quorum() {

@@ -5,7 +5,7 @@ import com.google.common.collect.Comparators;
 import io.roster.core.internal.log.Loggers;
 import io.roster.net.membership.MemberState;
 import io.roster.node.config.NodeOptions;
-import io.roster.node.names.internal.engine.LeasedNames;
+import io.roster.node.logged.internal.handover.Handover;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -146,7 +146,7 @@ public record NodeStopper(NodeOptions options, NodeParts parts, StopStack stops)
     var quorumGivenUp = parts.services().quorum().leave();
     handOverCopies();
     var _ = await(quorumGivenUp, ANNOUNCE_TIMEOUT);
-    LeasedNames.of(parts.system()).engine().ifPresent(it -> await(it.leave(), ANNOUNCE_TIMEOUT));
+    await(Handover.of(parts.system()).leave(), ANNOUNCE_TIMEOUT);
     // The other nodes close their links now. Reconnecting would look like a rejoin.
     parts.transport().stopLinking();
     try {

@@ -232,7 +232,9 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
    * @hidden Internal: only Roster calls it.
    */
   public CompletableFuture<Registration> supersedeAsync(ProcessName name, Pid pid, String fence) {
-    return part.register(name, pid, Map.of(Claim.FENCE, fence), new Mode.Supersede());
+    var checked =
+        Claim.checkedMetadata(Objects.requireNonNull(name, "name"), Map.of(Claim.FENCE, fence));
+    return part.register(name, pid, checked, new Mode.Supersede());
   }
 
   /**

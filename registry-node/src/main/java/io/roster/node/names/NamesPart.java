@@ -9,7 +9,6 @@ import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.pace.LogLimit;
 import io.roster.core.internal.process.ProcessRuntime;
 import io.roster.core.internal.supervisor.NodeCondition;
-import io.roster.core.machine.Host;
 import io.roster.core.machine.Part;
 import io.roster.core.naming.Registration;
 import io.roster.core.process.ExitHook;
@@ -75,7 +74,7 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 
-/** Runs the {@link NameTable} and connects it to processes, links, gossip and the store. */
+/** Runs the {@link NameEngine} and connects it to processes, links, gossip and the store. */
 final class NamesPart {
   private static final Logger LOG = Loggers.of(NamesPart.class);
   private static final Duration MOVE_DELAY = Duration.ofMillis(500);
@@ -113,10 +112,7 @@ final class NamesPart {
   private final NameBudget budget;
   private final Tenure tenure;
   private final StartGate gate;
-  private final Host<NamesInput, NamesEffect> host;
-
-  /** If present, it gets the inputs instead of the host. */
-  private final Optional<NameEngine> engine;
+  private final NameEngine engine;
 
   private final HybridClock clock = HybridClock.system();
   private final ExitHook exitHook = this::processExited;
@@ -179,15 +175,13 @@ final class NamesPart {
             self,
             new OwnerSearch.Ports(replica::claim, this::find, membership, this::sendIfUp),
             searchPart);
-    host = new Host<>(table, part, this::perform);
   }
 
   void start() {
     lines.start();
     SickNodes.of(system).onSilent(nodes -> lines.send(new LineInput.Aside(nodes)));
     Consumer<NodeId> linkUp = peer -> queue(new NamesInput.LinkUp(peer));
-    Transport.FrameListener frames = this::receive;
-    transport.onFrames(Feature.NAMES, engine.map(it -> it.start(frames)).orElse(frames));
+    transport.onFrames(Feature.NAMES, engine.start(this::receive));
     transport.onLinks(
         Transport.LinkListener.of(linkUp, peer -> queue(new NamesInput.LinkDown(peer))));
     transport.peers().forEach(linkUp);
@@ -216,11 +210,11 @@ final class NamesPart {
     removals.abandonAll();
   }
 
+  /** The metadata must come from {@link Claim#checkedMetadata}. */
   CompletableFuture<Registration> register(
       ProcessName name, Pid pid, Map<String, String> metadata, Mode mode) {
     // Not for leases: while the quorum is turned on, a node without it hosts them for the others.
     if (!closed && !tenure.isHeld()) {
-      var _ = Claim.checkedMetadata(Objects.requireNonNull(name, "name"), metadata);
       return completedFuture(new Registration.Refused(name, NodeCondition.NO_QUORUM));
     }
     return register(name, pid, metadata, mode, growth -> refusal(name, mode, growth));
@@ -240,9 +234,6 @@ final class NamesPart {
       Map<String, String> metadata,
       Mode mode,
       LongFunction<Optional<String>> refusalOfGrowth) {
-    // Invalid arguments must fail on the caller's thread.
-    Objects.requireNonNull(name, "name");
-    var checked = Claim.checkedMetadata(name, metadata);
     if (closed) {
       return completedFuture(
           new Registration.Refused(name, "node " + self.name() + " is stopping"));
@@ -261,12 +252,12 @@ final class NamesPart {
     }
     ProcessRuntime.of(system).onEffect();
     if (!pid.node().equals(self)) {
-      return registerRemotely(name, pid, checked, mode);
+      return registerRemotely(name, pid, metadata, mode);
     }
     if (!system.onExit(pid, exitHook)) {
       return completedFuture(new Registration.NotAlive(name, pid));
     }
-    long growth = budget.growth(name, checked);
+    long growth = budget.growth(name, metadata);
     Optional<String> refusal = refusalOfGrowth.apply(growth);
     if (refusal.isPresent()) {
       return completedFuture(new Registration.Refused(name, refusal.get()));
@@ -276,12 +267,12 @@ final class NamesPart {
     var result = call.result().whenComplete((_, _) -> budget.countPending(-growth));
     long deadline = part.nowNanos() + gate.extend(options.registerTimeout()).toNanos();
     var input =
-        new NamesInput.Register(call.id(), name, pid, checked, mode, clock.next(), deadline);
+        new NamesInput.Register(call.id(), name, pid, metadata, mode, clock.next(), deadline);
     part.execute(
         () -> {
           // Checks again, because the table may have handled the exit meanwhile.
           if (system.onExit(pid, exitHook)) {
-            handle(input);
+            engine.handle(input);
           } else {
             registrations.complete(call.id(), new Registration.NotAlive(name, pid));
           }
@@ -358,7 +349,7 @@ final class NamesPart {
         () -> {
           try {
             releaseMany(pid);
-            handle(new NamesInput.Exited(pid));
+            engine.handle(new NamesInput.Exited(pid));
           } finally {
             replica.table.unhide(pid);
           }
@@ -369,52 +360,35 @@ final class NamesPart {
   private void releaseMany(Pid pid) {
     NameSet names = table.namesOf(pid);
     if (names.size() > RELEASES_AT_ONCE_MAX) {
-      names.stream().forEach(name -> handle(new NamesInput.Unregister(0, name, pid)));
+      names.stream().forEach(name -> engine.handle(new NamesInput.Unregister(0, name, pid)));
     }
   }
 
   private void queue(NamesInput input) {
-    part.execute(() -> handle(input));
-  }
-
-  private void handle(NamesInput input) {
-    if (engine.isPresent()) {
-      engine.get().handle(input);
-    } else {
-      host.handle(input);
-    }
+    part.execute(() -> engine.handle(input));
   }
 
   /** A search reads the table again, which has every name once the engine has caught up. */
   private void find(StoreOperation find, Consumer<StoreAnswer> done) {
-    engine
-        .filter(it -> !it.isInDefaultMode())
-        .ifPresentOrElse(
-            it ->
-                it.catchUp(
-                    CATCH_UP,
-                    isCurrent ->
-                        done.accept(
-                            isCurrent
-                                ? new StoreAnswer.Released()
-                                : new StoreAnswer.Unavailable("the voters"))),
-            () -> store.submit(find, done));
+    if (engine.isInDefaultMode()) {
+      store.submit(find, done);
+    } else {
+      var unavailable = new StoreAnswer.Unavailable("the voters");
+      engine.catchUp(
+          CATCH_UP, isCurrent -> done.accept(isCurrent ? new StoreAnswer.Released() : unavailable));
+    }
   }
 
   /** Replies queue behind the change that they report. */
   private void afterChange(Runnable reply) {
-    engine
-        .filter(it -> !it.isInDefaultMode())
-        .ifPresentOrElse(
-            it -> it.catchUp(options.registerTimeout(), _ -> reply.run()),
-            () -> part.execute(reply));
+    engine.catchUp(options.registerTimeout(), _ -> reply.run());
   }
 
   private void handleThen(NamesInput input, Runnable next) {
     part.execute(
         () -> {
           try {
-            handle(input);
+            engine.handle(input);
           } finally {
             next.run();
           }
@@ -484,7 +458,7 @@ final class NamesPart {
           part.execute(
               () -> {
                 frameSlots.release();
-                handle(new NamesInput.Received(from, message));
+                engine.handle(new NamesInput.Received(from, message));
                 if (message instanceof NamesMessage.Verified reply) {
                   search.onVerified(reply);
                 }
@@ -544,7 +518,7 @@ final class NamesPart {
         now.ifPresent(claim -> clock.observe(claim.since()));
         now.ifPresent(_ -> search.onClaim(name));
         if (lines.ownerChanged(name)) {
-          handle(new NamesInput.Flush()); // the next in line must not wait for a batch
+          engine.handle(new NamesInput.Flush()); // the next in line must not wait for a batch
         }
         watches.changed(name, before.map(Claim::owner), now.map(Claim::owner));
         if (before.isPresent() && now.isPresent()) {
@@ -622,7 +596,7 @@ final class NamesPart {
     }
 
     @Override
-    public Optional<NameEngine> engine() {
+    public NameEngine engine() {
       return engine;
     }
 
@@ -663,7 +637,7 @@ final class NamesPart {
       part.execute(
           () -> {
             if (table.hasUnsent()) {
-              handle(new NamesInput.Flush());
+              engine.handle(new NamesInput.Flush());
             }
           });
     }

@@ -27,8 +27,8 @@ import io.roster.node.RosterNode;
 import io.roster.node.leases.internal.CannotKnowException;
 import io.roster.node.leases.internal.NameDirectory;
 import io.roster.node.leases.internal.RegistryService;
+import io.roster.node.logged.internal.handover.Handover;
 import io.roster.node.names.claim.Claim;
-import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.quorum.internal.Tenure;
 import java.time.Duration;
 import java.util.List;
@@ -132,8 +132,7 @@ class LoggedOutagesTest {
 
   @Test
   void no_lease_expires_while_the_leader_is_starting() {
-    var engines =
-        Lists.transform(cluster.nodes(), it -> LeasedNames.of(it.system()).engine().orElseThrow());
+    var engines = Lists.transform(cluster.nodes(), it -> Handover.of(it.system()));
     engines.forEach(it -> it.setStarting(true));
     cluster.settle();
     String brief = ((Opened) service().open(5_000).join()).lease();

@@ -88,7 +88,7 @@ public final class NameDirectory {
   private final Certainty certainty;
   private final Replica replica;
   private final OwnerSearch search;
-  private final Optional<NameEngine> engine;
+  private final NameEngine engine;
   private final boolean needsQuorum;
   private final AtomicLong startedWatches = new AtomicLong();
   private final Map<NameFeed, Subscribed> feeds = new ConcurrentHashMap<>();
@@ -113,7 +113,7 @@ public final class NameDirectory {
     membership = ports.membership();
     names = ports.names();
     groups = ports.groups();
-    engine = ports.table().engine().filter(_ -> ports.quorum().isEnabled());
+    engine = ports.table().engine();
     replica = ports.table().replica();
     search = OwnerSearch.of(ports.system());
     needsQuorum = ports.quorum().isEnabled();
@@ -156,8 +156,8 @@ public final class NameDirectory {
   }
 
   private NameEngine votersEngine() {
-    return engine.orElseThrow(
-        () -> new IllegalArgumentException("a consistent lookup needs a quorum (--quorum)"));
+    checkArgument(needsQuorum, "a consistent lookup needs a quorum (--quorum)");
+    return engine;
   }
 
   /** Like {@link #name}, but sees every change that was confirmed before this call. Blocks. */

@@ -108,7 +108,7 @@ public final class LoggedRegistry {
     return logPart.start(next);
   }
 
-  public Optional<LeaseEngine> startLeases(LeaseEngine.Ports ports) {
+  public LeaseEngine startLeases(LeaseEngine.Ports ports) {
     var started = new LoggedLeases(parts, ports, names.contests, budget);
     parts
         .thread()
@@ -118,7 +118,7 @@ public final class LoggedRegistry {
               parts.data().leases().forEach(started::changed);
               started.homes.review();
             });
-    return Optional.of(started);
+    return started;
   }
 
   /** The host adds this node's limit to the digest. */

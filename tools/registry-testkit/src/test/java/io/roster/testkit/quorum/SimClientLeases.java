@@ -51,7 +51,7 @@ final class SimClientLeases implements LeaseResources {
     thread = scheduler;
     if (node.log.isPresent()) {
       var ports = new LeaseEngine.Ports(this, new LeaseSummary.Observer() {}, this::perform);
-      engine = node.log.orElseThrow().registry.startLeases(ports).orElseThrow()::handle;
+      engine = node.log.orElseThrow().registry.startLeases(ports)::handle;
     } else {
       var machine = new ClientLeases(node.id, this, scheduler.nowNanos(), cluster.limits);
       engine = new Host<>(machine, scheduler, this::perform)::handle;

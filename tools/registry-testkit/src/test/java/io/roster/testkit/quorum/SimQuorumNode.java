@@ -18,6 +18,7 @@ import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesEffect;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.engine.NameEngine;
+import io.roster.node.names.internal.table.Doubts;
 import io.roster.node.names.internal.table.NameSpan;
 import io.roster.node.names.internal.table.Replica;
 import io.roster.node.names.internal.table.WorkerNames;
@@ -215,7 +216,11 @@ final class SimQuorumNode {
   }
 
   boolean isCertain(NameSpan span) {
-    return voters.isEmpty() || table.table().doubts.isCertain(span, namesThread.nowNanos());
+    Doubts doubts = table.table().doubts;
+    return voters.isEmpty()
+        || (doubts.isInformed(namesThread.nowNanos())
+            && doubts.hasOutlivedDeaths()
+            && !doubts.covers(span));
   }
 
   boolean reportsFree(String name) {

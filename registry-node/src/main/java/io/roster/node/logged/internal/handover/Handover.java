@@ -27,6 +27,7 @@ import io.roster.node.logged.internal.LoggedRegistry;
 import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesMessage;
+import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.quorum.internal.Tenure;
 import io.roster.node.quorum.internal.protocol.HandoverStage;
@@ -92,8 +93,12 @@ public final class Handover implements NameEngine {
     var node = new Node(system, transport, options, folder);
     var _ =
         system.extension(
-            Choice.class,
-            () -> new Choice((ports, table) -> Optional.of(new Handover(node, ports, table))));
+            Choice.class, () -> new Choice((ports, table) -> new Handover(node, ports, table)));
+  }
+
+  /** Call it after the names of a node have started. */
+  public static Handover of(ProcessSystem system) {
+    return (Handover) LeasedNames.of(system).engine();
   }
 
   @Override
@@ -377,7 +382,7 @@ public final class Handover implements NameEngine {
     }
   }
 
-  @Override
+  /** Adds a listener for the present stage and all later ones. Thread-safe. */
   public void onStage(Consumer<HandoverStage> listener) {
     ports
         .part()
@@ -402,17 +407,17 @@ public final class Handover implements NameEngine {
     }
   }
 
-  @Override
+  /** While it is starting, a node that leads the voters lets no lease expire. Thread-safe. */
   public void setStarting(boolean isStarting) {
     Optional.ofNullable(side).ifPresent(it -> it.registry.setStarting(isStarting));
   }
 
-  @Override
+  /** Empty while no log decides. Thread-safe. */
   public Optional<LogStatus> logStatus() {
     return Optional.ofNullable(side).filter(_ -> !isInDefaultMode()).map(it -> it.log().status());
   }
 
-  @Override
+  /** Gives up this node's part in decisions, while it still has links. Thread-safe. */
   public CompletableFuture<Boolean> leave() {
     LogSide log = side;
     if (log == null) {
@@ -423,7 +428,7 @@ public final class Handover implements NameEngine {
         : log.tenure.leave().thenCompose(_ -> log.registry.leave());
   }
 
-  @Override
+  /** Completes with the reason if this node must stop. */
   public CompletableFuture<String> refusal() {
     return refusal.copy();
   }

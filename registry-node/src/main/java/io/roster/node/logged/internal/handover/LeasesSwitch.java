@@ -167,9 +167,7 @@ final class LeasesSwitch implements LeaseEngine.Front {
   void continueOn(LoggedRegistry registry) {
     Consumer<ClientLeaseEffect> effects = it -> cross(thread, () -> ports.effects().accept(it));
     LeaseEngine successor =
-        registry
-            .startLeases(new LeaseEngine.Ports(ports.resources(), ports.observer(), effects))
-            .orElseThrow();
+        registry.startLeases(new LeaseEngine.Ports(ports.resources(), ports.observer(), effects));
     thread.execute(
         () -> {
           logged = successor;

@@ -36,8 +36,7 @@ public interface LeasedNames {
   /** Sets the listener for {@link NamesEffect.Displaced}. It runs on the names thread. */
   void onDisplaced(Consumer<Claim> listener);
 
-  /** Empty unless a log decides the names. */
-  Optional<NameEngine> engine();
+  NameEngine engine();
 
   Replica replica();
 

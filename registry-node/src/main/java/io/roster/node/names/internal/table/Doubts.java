@@ -23,11 +23,6 @@ public final class Doubts {
     this.table = table;
   }
 
-  /** Ask before and after reading the table, because it can change in between. */
-  public boolean isCertain(NameSpan span, long nowNanos) {
-    return isInformed(nowNanos) && hasOutlivedDeaths() && !covers(span);
-  }
-
   /** Whether the table lacks only recent changes, and what {@link #covers} reports. */
   public boolean isInformed(long nowNanos) {
     return nowNanos < untilNanos && hasLeader;
