@@ -121,7 +121,7 @@ class LeaseUpgradeIT {
       for (var name : NODES) {
         node(name).jvm().stop();
         start(lab, Build.current(), name);
-        awaitRoute(name, name.equals("a") ? "GET /names/shop/web" : "GET /health/ready");
+        awaitRoute(name, name.equals("a") ? "GET /names/services%2Fbilling" : "GET /health/ready");
         check("voter-" + name);
       }
 
