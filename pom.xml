@@ -63,7 +63,6 @@
     <junit.version>5.14.5</junit.version>
     <logback.version>1.6.8</logback.version>
     <micrometer.version>1.18.0</micrometer.version>
-    <!-- Only tests use it. RaftTrapsTest records the faults of this version. -->
     <!-- Pinned: the log uses its internal classes. See RaftTrapsTest. -->
     <microraft.version>0.9</microraft.version>
     <netty.version>4.2.21.Final</netty.version>
@@ -108,6 +107,8 @@
     </roster.jvm.node>
     <!-- Tests tagged "full", "slow" or "smoke" run in the profile of that name, and those tagged "compatibility" in .ci/compatibility. -->
     <excludedGroups>full,slow,compatibility</excludedGroups>
+    <!-- A regular expression for the paths that Error Prone and NullAway check. -->
+    <roster.linted>.*</roster.linted>
     <!-- Without a profile: one test on real sockets, and a few seeds and inputs. -->
     <roster.test.integration>**/MissionIT.java</roster.test.integration>
     <roster.test.amount>-Dsim.seeds=5 -Dcluster.seeds=1 -Dcodec.seeds=25 -Dfuzz.inputs=500</roster.test.amount>
@@ -745,7 +746,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:StringConcatToTextBlock:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EscapedEntity:OFF</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*|(?!${roster.linted}).* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:StringConcatToTextBlock:OFF -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:EscapedEntity:OFF</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>
@@ -775,29 +776,6 @@
         </plugins>
       </build>
     </profile>
-    <profile>
-      <!-- With "full": only its tests. .ci/run lints a copy of the tree beside them. -->
-      <id>no-lints</id>
-      <properties>
-        <roster.lints>false</roster.lints>
-        <checkstyle.skip>true</checkstyle.skip>
-        <spotless.check.skip>true</spotless.check.skip>
-      </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration combine.self="override">
-                <parameters>true</parameters>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-
     <profile>
       <!-- Only the jars. A step that is merely skipped would still download its plugin and the libraries of the tests. -->
       <id>skip-tests</id>

@@ -26,7 +26,6 @@ class BankDrillIT {
 
   @Test
   @Requires(Requirement.POSTGRES)
-  @Tag("smoke")
   void in_postgresql_every_payment_is_applied_once_through_a_kill_and_a_failover()
       throws Exception {
     assertPasses(StoreChoice.POSTGRES, WorkerFault.KILL, WorkerFault.STORE_FAILOVER);
