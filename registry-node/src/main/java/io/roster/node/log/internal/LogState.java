@@ -22,7 +22,7 @@ public interface LogState {
   /**
    * Prepares the first snapshot of a log. Only one voter calls it, so it may read configuration.
    *
-   * @param isAgain whether this state comes from an earlier log, whose last changes may be lost
+   * @param isAgain whether there may have been an earlier log, whose last changes are lost
    */
   void founded(boolean isAgain);
 

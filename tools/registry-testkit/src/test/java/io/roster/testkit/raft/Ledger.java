@@ -37,7 +37,7 @@ final class Ledger implements LogState {
 
   @Override
   public void founded(boolean isAgain) {
-    if (isAgain) {
+    if (!items.isEmpty()) {
       items.removeFirst();
     }
     cluster.foundings.add(isAgain);

@@ -259,6 +259,18 @@ class LogFoundingTest {
   }
 
   @Test
+  void empty_voters_beside_a_damaged_one_assume_that_changes_are_lost() throws IOException {
+    cluster.start(new NodeName("a"), folderWith("damage".getBytes(StandardCharsets.UTF_8)));
+    cluster.start("b");
+    cluster.start("c");
+
+    cluster.runMillis(14_000);
+    assertThat(cluster.foundings).isEmpty();
+    cluster.runMillis(3000);
+    assertThat(cluster.foundings).containsExactly(true);
+  }
+
+  @Test
   void rolling_restarts_add_and_remove_voters_in_one_log() {
     var growing = RaftSim.of(1).started();
     for (String voters : List.of("ab", "abc", "abcd", "abcde", "bcde", "cde", "cd")) {

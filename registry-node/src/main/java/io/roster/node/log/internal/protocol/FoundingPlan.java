@@ -16,12 +16,10 @@ import java.util.Optional;
  * A founding that rule 1 of {@code founding.pml} allows.
  *
  * @param founders by name; the first is the chair
- * @param delay how long the plan must stay the same, so that late voters and statuses can arrive
+ * @param hasUnreadDisk whether a present voter cannot read its folder, which may have the only copy
  */
-public record FoundingPlan(List<NodeName> named, List<VoterDisk> founders, Duration delay) {
+public record FoundingPlan(List<NodeName> named, List<VoterDisk> founders, boolean hasUnreadDisk) {
   private static final Duration DELAY = Duration.ofSeconds(2);
-
-  /** A voter that has not opened its folder may have the only copy. */
   private static final Duration DELAY_FOR_UNREAD_DISK = Duration.ofSeconds(15);
 
   public static Optional<FoundingPlan> of(List<NodeName> named, PresentVoters present) {
@@ -47,9 +45,20 @@ public record FoundingPlan(List<NodeName> named, List<VoterDisk> founders, Durat
       return Optional.empty();
     }
     boolean hasUnread = present.all().stream().anyMatch(it -> it.disk().isEmpty());
-    Duration delay = hasUnread ? DELAY_FOR_UNREAD_DISK : DELAY;
-    return Optional.of(
-        new FoundingPlan(named, founders, areAll && log.isEmpty() ? Duration.ZERO : delay));
+    return Optional.of(new FoundingPlan(named, founders, hasUnread));
+  }
+
+  /** How long the plan must stay the same, so that late voters and statuses can arrive. */
+  public Duration delay() {
+    if (founders.size() == named.size() && newest().lineage().isEmpty()) {
+      return Duration.ZERO;
+    }
+    return hasUnreadDisk ? DELAY_FOR_UNREAD_DISK : DELAY;
+  }
+
+  /** Whether there may have been an earlier log. */
+  public boolean isAgain() {
+    return hasUnreadDisk || !newest().lineage().isEmpty();
   }
 
   public VoterId chair() {

@@ -200,7 +200,7 @@ final class LogFounder {
       LogState state = context.states().get();
       var applied = new AppliedLog(state, snapshot);
       if (!attempt.plan.losesNothing()) {
-        state.founded(!snapshot.lineage().isEmpty());
+        state.founded(attempt.plan.isAgain());
       }
       LogSnapshot first = attempt.plan.snapshot(attempt.id, applied.wholeImage());
       adopt(first, first.term());
@@ -214,11 +214,13 @@ final class LogFounder {
   }
 
   private void adopt(LogSnapshot snapshot, int term) {
-    boolean losesNothing = attempt != null && attempt.plan.losesNothing();
-    boolean isFoundedAgain = !isFree() && snapshot.lineage().ids().size() > 1;
+    boolean mayLoseChanges =
+        attempt == null
+            ? !isFree() && snapshot.lineage().ids().size() > 1
+            : attempt.plan.isAgain() && !attempt.plan.losesNothing();
     store.adopt(snapshot, term);
     complete = null;
-    if (isFoundedAgain && !losesNothing) {
+    if (mayLoseChanges) {
       LOG.warn(
           "{}: the voters' log had no majority left, so they founded it again from its newest copy. Its last changes may be lost",
           context.self());
