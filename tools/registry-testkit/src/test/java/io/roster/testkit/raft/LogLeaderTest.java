@@ -93,6 +93,21 @@ class LogLeaderTest {
   }
 
   @Test
+  void voters_whose_disks_have_just_recovered_replace_a_silent_leader_in_time() {
+    for (SimLogNode follower : cluster.followers()) {
+      follower.disk.failAfter(0);
+      cluster.commit(1);
+      cluster.runMillis(100);
+      follower.disk.failAfter(Long.MAX_VALUE);
+      cluster.runMillis(3000);
+    }
+
+    leader.crash();
+
+    assertThat(cluster.settle()).isLessThan(TWO_SECONDS);
+  }
+
+  @Test
   void a_sick_leader_hands_over_unless_all_are_sick() {
     leader.part.giveWay(true);
     assertThat(cluster.settle()).isLessThan(AT_ONCE);

@@ -42,6 +42,7 @@ class RaftScheduleTest {
     DISK_AWAY
   }
 
+  private static final int SYNC_MILLIS_MAX = 700;
   private static final List<Kind> ALL = List.of(Kind.values());
   private static final List<Kind> TOLERATED = ALL.subList(0, ALL.indexOf(Kind.WIPE_ANY));
 
@@ -125,6 +126,9 @@ class RaftScheduleTest {
       // A bare majority must recover from whatever the faults have left.
       var minority = cluster.voters().subList(0, (cluster.named.size() - 1) / 2);
       minority.forEach(SimLogNode::crash);
+      if (cluster.outsider().sees().troubles().contains("slow")) {
+        cluster.runMillis(SYNC_MILLIS_MAX); // The last slow sync may still be under way.
+      }
       cluster.settle();
       minority.forEach(cluster::restart);
     }
@@ -179,7 +183,7 @@ class RaftScheduleTest {
         yield () -> node.disk.failAfter(Long.MAX_VALUE);
       }
       case SLOW_DISK -> {
-        node.syncTime = Duration.ofMillis(random.nextInt(700));
+        node.syncTime = Duration.ofMillis(random.nextInt(SYNC_MILLIS_MAX));
         yield () -> node.syncTime = Duration.ZERO;
       }
       case SLOW_SNAPSHOTS -> {

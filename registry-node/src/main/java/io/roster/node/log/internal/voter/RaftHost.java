@@ -51,7 +51,7 @@ final class RaftHost {
 
   private boolean isStopped;
   private boolean hasLostSeat;
-  private boolean givesWay;
+  private boolean isReluctant;
   private long ledNanos;
   private long compactedIndex;
 
@@ -155,7 +155,7 @@ final class RaftHost {
             && message.getTerm() >= node.state().term()
             && raft.stored() > store.lastIndex();
     boolean standsBack =
-        givesWay
+        isReluctant
             && message instanceof PreVoteResponse
             && context.scheduler().nowNanos() - ledNanos < RELUCTANCE_NANOS;
     if (!standsBack) {
@@ -169,11 +169,13 @@ final class RaftHost {
     }
   }
 
-  void review(SeatRules rules, boolean shouldGiveWay, boolean holdsTime) {
+  void review(SeatRules rules, boolean givesWay, boolean holdsTime) {
     long now = context.scheduler().nowNanos();
-    givesWay = shouldGiveWay;
-    timing.expectSlowDisks(
-        rules.present().summary(context.voters(), Optional.empty()).isStoppedByTrouble());
+    boolean lacksSoundMajority =
+        rules.present().summary(context.voters(), Optional.empty()).isStoppedByTrouble();
+    timing.expectSlowDisks(lacksSoundMajority);
+    // With both delays, commands would fail before the election ends.
+    isReluctant = givesWay && !lacksSoundMajority;
     replica.feed.forgetSilent(now);
     if (leader().isPresent()) {
       ledNanos = now;
