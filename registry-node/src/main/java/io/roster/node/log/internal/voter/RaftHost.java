@@ -65,7 +65,8 @@ final class RaftHost {
     ledNanos = context.scheduler().nowNanos();
     adoptions = store.adoptions();
     timing = new RaftTiming(context.scheduler(), task -> turn.execute(() -> run(task)));
-    replica = new VoterReplica(context, store, sender, timing::submit);
+    replica =
+        new VoterReplica(context, store, sender, timing::submit, Runtime.getRuntime().maxMemory());
     var storage = new RaftStorage(store, this::guard);
     var callbacks = new Callbacks();
     var config =

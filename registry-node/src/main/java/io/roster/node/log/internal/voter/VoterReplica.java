@@ -22,10 +22,6 @@ final class VoterReplica {
   /** Entries and changes of this size cause a snapshot, once they also exceed half the last one. */
   private static final int SNAPSHOT_BYTES = 4 << 20;
 
-  /** This size always causes one, because the heap holds twice as much. */
-  private static final long SNAPSHOT_BYTES_MAX =
-      Math.max(SNAPSHOT_BYTES, Runtime.getRuntime().maxMemory() / 16);
-
   /** Other tasks run between such slices of a snapshot's encoding. */
   private static final long SLICE_NANOS = 5_000_000L;
 
@@ -35,6 +31,9 @@ final class VoterReplica {
   private final VoterContext context;
   private final Executor later;
 
+  /** This size always causes a snapshot, because the heap holds twice as much. */
+  private final long snapshotBytesMax;
+
   /** Its image grows until nothing is unread. Then it is stored. */
   private LogSnapshot latest;
 
@@ -42,10 +41,16 @@ final class VoterReplica {
   private long entryBytes;
 
   /** Starts from the stored snapshot. */
-  VoterReplica(VoterContext context, VoterStore store, LogMessage.Sender sender, Executor later) {
+  VoterReplica(
+      VoterContext context,
+      VoterStore store,
+      LogMessage.Sender sender,
+      Executor later,
+      long heapBytes) {
     this.store = store;
     this.context = context;
     this.later = later;
+    snapshotBytesMax = Math.max(SNAPSHOT_BYTES, heapBytes / 16);
     latest = store.snapshot();
     applied = new AppliedLog(context.states().get(), store.snapshot());
     feed = new LogFeed(store.snapshot().lineage().log(), applied.position(), sender);
@@ -63,7 +68,7 @@ final class VoterReplica {
     feed.publish(receipts);
     entryBytes += LogMessage.weight(step);
     long bytesMax =
-        Math.clamp(store.snapshot().image().size() / 2, SNAPSHOT_BYTES, SNAPSHOT_BYTES_MAX);
+        Math.clamp(store.snapshot().image().size() / 2, SNAPSHOT_BYTES, snapshotBytesMax);
     // At such a multiple, the library would take a snapshot unless it finds one.
     if (index % context.snapshotEntries() == 0
         || entryBytes + feed.bytesSinceSnapshot() > bytesMax) {

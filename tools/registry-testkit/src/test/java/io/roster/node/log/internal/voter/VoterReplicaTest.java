@@ -1,0 +1,91 @@
+package io.roster.node.log.internal.voter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.microraft.impl.log.RaftLog;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.node.log.internal.LogState;
+import io.roster.node.log.internal.message.Lineage;
+import io.roster.node.log.internal.message.LogSnapshot;
+import io.roster.node.log.internal.message.LogStep;
+import io.roster.node.log.internal.message.RaftEntry;
+import io.roster.node.log.internal.message.Seats;
+import io.roster.node.log.internal.protocol.AppliedLog;
+import io.roster.node.log.wire.LogCodec;
+import io.roster.testkit.sim.SimScheduler;
+import io.roster.testkit.sim.Simulation;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class VoterReplicaTest {
+  private static final NodeId NODE = new NodeId(new NodeName("a"), 1);
+  private static final ByteString PIECE = ByteString.copyFrom(new byte[257 << 10]);
+
+  /** Its snapshot has 15 MiB, and each entry causes changes of just over 1 MiB. */
+  private static final class LargeState implements LogState {
+    @Override
+    public void founded(boolean isAgain) {}
+
+    @Override
+    public void advance(long nanos, Consumer<ByteString> changes) {
+      Collections.nCopies(4, PIECE).forEach(changes);
+    }
+
+    @Override
+    public ByteString apply(NodeId proposer, ByteString command, Consumer<ByteString> changes) {
+      return command;
+    }
+
+    @Override
+    public long dueNanos() {
+      return Long.MAX_VALUE;
+    }
+
+    @Override
+    public Iterator<ByteString> frozen() {
+      return Collections.nCopies(60, PIECE).iterator();
+    }
+
+    @Override
+    public void restore(List<ByteString> chunks) {}
+  }
+
+  @ParameterizedTest
+  @CsvSource({"32, 4", "96, 6", "1024, 8"})
+  void changes_cause_a_snapshot_at_half_the_last_one_or_a_sixteenth_of_the_heap(
+      long heapMib, int changesMib) {
+    var simulation = new Simulation(1, false);
+    var thread = new SimScheduler(simulation, 0);
+    var context =
+        new VoterContext(
+            NODE,
+            "shop",
+            List.of(NODE.name()),
+            Optional.empty(),
+            LargeState::new,
+            thread,
+            simulation.fork(),
+            100);
+    var store = new VoterStore(context, new DiskWatch(thread));
+    var seats = new Seats(0, List.of(store.voter().id()), List.of());
+    var image = new AppliedLog(new LargeState(), LogSnapshot.NONE).wholeImage();
+    store.adopt(new LogSnapshot(new Lineage(List.of(1L)), 0, 1, seats, image), 1);
+    var replica = new VoterReplica(context, store, (_, _) -> {}, Runnable::run, heapMib << 20);
+    var log = RaftLog.create(100);
+    var step = LogCodec.STEPS.write(new LogStep(0, List.of()));
+
+    for (int index = 1; index <= 2 * changesMib; index++) {
+      log.appendEntry(new RaftEntry(index, 1, step, Optional.empty()));
+      replica.apply(log, index);
+
+      assertThat(store.snapshot().index()).isEqualTo(index - index % changesMib);
+    }
+  }
+}
