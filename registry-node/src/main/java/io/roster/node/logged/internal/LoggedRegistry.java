@@ -9,7 +9,6 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.time.HybridClock;
 import io.roster.net.transport.Transport;
-import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.log.internal.LogOutcome;
@@ -224,11 +223,7 @@ public final class LoggedRegistry {
         tenures.logChanged();
       }
       boolean isFirst = isNewLog && !hasShown;
-      replay =
-          isFirst
-              ? new RegistryData(
-                  new ClaimTable(0, ProtocolLimits.USUAL), new RegistryData.Observer() {})
-              : null;
+      replay = isFirst ? new RegistryData() : null;
       hasShown = !isFirst;
       requireNonNullElse(replay, parts.data()).restore(chunks);
       tenuresChanged();

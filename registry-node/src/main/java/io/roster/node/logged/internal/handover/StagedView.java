@@ -1,7 +1,6 @@
 package io.roster.node.logged.internal.handover;
 
 import com.google.protobuf.ByteString;
-import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.LogView;
 import io.roster.node.logged.internal.format.RegistryChange;
@@ -41,8 +40,7 @@ final class StagedView implements LogView {
   /** From the first call, which must precede the log's use, changes go only to the result. */
   RegistryData apart() {
     if (apart == null) {
-      apart =
-          new RegistryData(new ClaimTable(0, ProtocolLimits.USUAL), new RegistryData.Observer() {});
+      apart = new RegistryData();
     }
     return apart;
   }

@@ -28,8 +28,8 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.table.ClaimRow;
 import io.roster.node.names.internal.table.ClaimRow.Packed;
 import io.roster.node.names.internal.table.ClaimRow.Rest;
-import io.roster.node.names.internal.table.ClaimTable;
 import io.roster.node.names.internal.table.NameSet;
+import io.roster.node.names.internal.table.RowTable;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -46,15 +46,15 @@ import org.jspecify.annotations.Nullable;
  * The tenures, leases and names that a series of changes describes. Every node has one for its
  * lookups, and a voter has another for its decisions. One thread uses it.
  *
- * <p>The names are only in the rows of a {@link ClaimTable}. An epoch is unique in the log, so it
- * is also the number of its registration.
+ * <p>The names are only in the rows of a {@link RowTable}. An epoch is unique in the log, so it is
+ * also the number of its registration.
  */
 public final class RegistryData {
 
   /** The two tables of a voter share larger metadata. */
   private static final int COPIED_CHARS_MAX = 64;
 
-  private final ClaimTable table;
+  private final RowTable table;
   private final Observer observer;
   private final SortedMap<NodeId, NodeTenure> tenures = new TreeMap<>();
   private final Map<LeaseKey, LiveLease> leases = new LinkedHashMap<>();
@@ -84,8 +84,13 @@ public final class RegistryData {
     default void leaseEnded(LeaseEnded end) {}
   }
 
+  /** Data that no lookup reads. */
+  public RegistryData() {
+    this(RowTable.unsorted(), new Observer() {});
+  }
+
   /** Nothing else may write to {@code table}. */
-  public RegistryData(ClaimTable table, Observer observer) {
+  public RegistryData(RowTable table, Observer observer) {
     this.table = table;
     this.observer = observer;
   }

@@ -8,7 +8,6 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.time.HybridClock;
-import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.ReleasedTexts;
@@ -58,7 +57,6 @@ import io.roster.node.logged.internal.state.RegistryData.NodeTenure;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.table.ClaimRow.Packed;
-import io.roster.node.names.internal.table.ClaimTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -90,8 +88,7 @@ public final class RegistryState implements LogState {
   private static final RegistryDecision OVERTAKEN = new Refused("a later request came first");
 
   private final Duration longestLease;
-  private final RegistryData data =
-      new RegistryData(new ClaimTable(0, ProtocolLimits.USUAL), new RegistryData.Observer() {});
+  private final RegistryData data = new RegistryData();
   private final LeaseClocks clocks = new LeaseClocks();
   private Consumer<ByteString> changes = _ -> {};
   private long nowNanos;

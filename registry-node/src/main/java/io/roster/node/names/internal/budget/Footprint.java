@@ -19,12 +19,18 @@ record Footprint(long everywhere, long stored, long logged) {
   static final int LEASE_BYTES = 2_400;
 
   /** On a voter, for each process with names. */
-  static final int OWNER_BYTES = 270;
+  static final int OWNER_BYTES = 210;
 
   /** A voter has two tables, and a copy of one index while it takes a snapshot. */
-  private static final int LOGGED_BYTES = 320;
+  private static final int LOGGED_BYTES = 170;
 
-  private static final int LOGGED_NAME_COPIES = 11;
+  private static final int LOGGED_NAME_COPIES = 6;
+  private static final int LOGGED_LEASED_BYTES = 40;
+  private static final int LOGGED_UNPACKED_BYTES = 250;
+  private static final int LOGGED_METADATA_BYTES = 220;
+
+  /** The tables share labels whose two copies would take more. */
+  private static final int COPIED_LABEL_BYTES_MAX = 144;
 
   private static final int COPIES = 3;
 
@@ -48,10 +54,11 @@ record Footprint(long everywhere, long stored, long logged) {
   static Footprint of(String name, NodeId node, Map<String, String> metadata, boolean isLeased) {
     int text = bytes(name);
     long everywhere = ROW_BYTES + 4L * text + (isLeased ? LEASED_BYTES + text : 0);
-    long logged = LOGGED_BYTES + (long) LOGGED_NAME_COPIES * text;
+    long logged =
+        LOGGED_BYTES + (long) LOGGED_NAME_COPIES * text + (isLeased ? LOGGED_LEASED_BYTES : 0);
     if (text != name.length() || name.contains("?")) {
       everywhere += UNPACKED_BYTES;
-      logged += 2 * UNPACKED_BYTES;
+      logged += LOGGED_UNPACKED_BYTES;
     }
     long stored = STORED_BYTES + 2L * (text + node.name().value().length());
     if (metadata instanceof PackedMetadata packed) {
@@ -59,8 +66,7 @@ record Footprint(long everywhere, long stored, long logged) {
       int labels = bytes(packed.texts()) * 9 / 8;
       everywhere += METADATA_BYTES + labels + (long) MOVING_LABEL_BYTES * packed.size();
       stored += labels + (long) STORED_LABEL_BYTES * packed.size();
-      // The tables share large labels, but a snapshot keeps those that change meanwhile.
-      logged += 2 * METADATA_BYTES + labels * 3L / 2;
+      logged += LOGGED_METADATA_BYTES + Math.clamp(COPIED_LABEL_BYTES_MAX, labels, 2 * labels);
     }
     return new Footprint(everywhere, stored, logged);
   }

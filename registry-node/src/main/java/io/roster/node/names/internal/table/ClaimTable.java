@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Any thread can hide a process or a node. Lookups then miss all its names at once, although
  * removing them takes time.
  */
-public final class ClaimTable {
+public final class ClaimTable implements RowTable {
 
   private final RowMap rows;
 
@@ -64,7 +64,7 @@ public final class ClaimTable {
   public ClaimTable(long seed, ProtocolLimits limits) {
     this.limits = limits;
 
-    rows = new RowMap(seed);
+    rows = new RowMap(seed, /* segmentBits= */ 6);
     doubts = new Doubts(this);
   }
 
@@ -96,14 +96,14 @@ public final class ClaimTable {
 
   private @Nullable ClaimRow visibleRow(String name) {
     if (hiddenSize.get() == 0) {
-      return rows.get(name);
+      return rows.row(name);
     }
-    for (ClaimRow row = rows.get(name); row != null; ) {
+    for (ClaimRow row = rows.row(name); row != null; ) {
       if (isHidden(row)) {
         return reservedRow(row);
       }
       // Reads again: an owner is no longer hidden once its rows have been removed.
-      ClaimRow again = rows.get(name);
+      ClaimRow again = rows.row(name);
       if (row.equals(again)) {
         return row;
       }
@@ -132,7 +132,7 @@ public final class ClaimTable {
 
   /** The claim of a process of {@code node}, even if lookups show another. */
   public Optional<Claim> claimOf(String name, NodeId node) {
-    ClaimRow row = rows.get(name);
+    ClaimRow row = rows.row(name);
     return row == null ? Optional.empty() : row.claimOf(node);
   }
 
@@ -217,11 +217,12 @@ public final class ClaimTable {
         });
   }
 
+  @Override
   public @Nullable ClaimRow row(String name) {
-    return rows.get(name);
+    return rows.row(name);
   }
 
-  /** A live view. An iteration may go on while rows change, and misses none that stays. */
+  @Override
   public Iterable<ClaimRow> rows() {
     return rows;
   }
@@ -232,6 +233,7 @@ public final class ClaimTable {
   }
 
   /** The {@link #sortedRows} as they are now. */
+  @Override
   public Iterator<ClaimRow> frozenRows() {
     return rowsOf(Iterators.concat(sortedLocks.frozen(), sortedNames.frozen()), rows.frozen());
   }
@@ -241,7 +243,7 @@ public final class ClaimTable {
       @Override
       protected @Nullable ClaimRow computeNext() {
         while (names.hasNext()) {
-          ClaimRow row = rows.get(names.next());
+          ClaimRow row = rows.row(names.next());
           if (row != null) {
             return row;
           }
@@ -251,14 +253,11 @@ public final class ClaimTable {
     };
   }
 
+  @Override
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
   public void set(String name, @Nullable ClaimRow before, @Nullable ClaimRow row) {
     observer.changing(name, before, row);
-    if (row == null) {
-      rows.remove(name);
-    } else {
-      rows.put(row);
-    }
+    rows.set(name, before, row);
     if (before == null && row != null) {
       sorted(name).add(name);
     } else if (before != null && row == null) {

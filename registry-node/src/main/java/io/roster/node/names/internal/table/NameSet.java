@@ -1,6 +1,6 @@
 package io.roster.node.names.internal.table;
 
-import static java.util.Objects.requireNonNull;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Streams;
 import io.roster.core.identity.ProcessName;
@@ -9,8 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The names of one owner, without an object for each. Not thread-safe. */
 public final class NameSet {
-  /** Most owners never have a second name. */
-  private @Nullable ProcessName only;
+  /** {@link SortedNames} takes 400 bytes for its first name. */
+  private static final int FEW_MAX = 32;
+
+  private static final byte[] NONE = {'\n'};
+
+  /** Until there are many, each name is between line feeds, which no name contains. */
+  private byte[] few = NONE;
 
   private @Nullable SortedNames many;
   private int size;
@@ -20,20 +25,21 @@ public final class NameSet {
   }
 
   public boolean contains(ProcessName name) {
-    return many == null ? name.equals(only) : many.contains(name.value());
+    return many == null ? few().contains(line(name)) : many.contains(name.value());
   }
 
   public void add(ProcessName name) {
     if (contains(name)) {
       return;
     }
-    if (only != null) {
-      many = new SortedNames();
-      many.add(only.value());
-      only = null;
+    if (many == null && size == FEW_MAX) {
+      var all = new SortedNames();
+      stream().forEach(it -> all.add(it.value()));
+      many = all;
+      few = NONE;
     }
     if (many == null) {
-      only = name;
+      few = (few() + name.value() + '\n').getBytes(UTF_8);
     } else {
       many.add(name.value());
     }
@@ -46,14 +52,16 @@ public final class NameSet {
     }
     if (--size == 0) {
       clear();
+    } else if (many == null) {
+      few = few().replace(line(name), "\n").getBytes(UTF_8);
     } else {
-      requireNonNull(many).remove(name.value());
+      many.remove(name.value());
     }
     return true;
   }
 
   public void clear() {
-    only = null;
+    few = NONE;
     many = null;
     size = 0;
   }
@@ -61,7 +69,15 @@ public final class NameSet {
   /** The names as they are now, in order. The set may change meanwhile. */
   public Stream<ProcessName> stream() {
     return many == null
-        ? Stream.ofNullable(only)
+        ? few().lines().skip(1).sorted().map(ProcessName::new)
         : Streams.stream(many.frozen()).map(ProcessName::new);
+  }
+
+  private String few() {
+    return new String(few, UTF_8);
+  }
+
+  private static String line(ProcessName name) {
+    return '\n' + name.value() + '\n';
   }
 }

@@ -3,13 +3,16 @@ package io.roster.node.names.internal.table;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.collect.AbstractIterator;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -33,12 +36,21 @@ final class RowSegment {
   // The positions in a record. What a lookup reads is together at the end.
   private static final int EPOCH = 0;
   private static final int SINCE = 8;
-  private static final int NUMBER = 16;
-  private static final int TOKEN = 24;
-  private static final int SERIAL = 32;
-  private static final int OBJECT = 40;
-  private static final int LENGTH = 44;
-  private static final int NAME = 45;
+  private static final int SERIAL = 16;
+  private static final int OBJECT = 24;
+  private static final int TAIL_LENGTH = 28;
+  private static final int LENGTH = 29;
+  private static final int NAME = 30;
+
+  /** The number and the token follow the name, unless they are the epoch and zero. */
+  private static final int TAIL_BYTES = 16;
+
+  private static final int RECORD_BYTES_MAX = NAME + ProcessName.BYTES_MAX + TAIL_BYTES;
+
+  /** G1 gives a large array whole regions, which can double its size. */
+  private static final int PAGE_BITS = 15;
+
+  private static final int PAGE_BYTES = 1 << PAGE_BITS;
 
   // No record is at these positions.
   private static final long UNUSED = 0;
@@ -46,10 +58,14 @@ final class RowSegment {
   private static final int FIRST_RECORD = 2;
 
   /** It has no room, so nothing ever changes it. */
-  static final RowSegment EMPTY = new RowSegment(new long[1], new byte[0], new Object[0]);
+  static final RowSegment EMPTY = new RowSegment(new long[1], new byte[0][], 0, new Object[0]);
 
   private final long[] slots;
-  private final byte[] records;
+
+  /** A record is wholly in the page in which it begins. */
+  private final byte[][] pages;
+
+  private final int capacity;
   private final @Nullable Object[] objects;
 
   // Only the writer uses the following fields.
@@ -61,20 +77,33 @@ final class RowSegment {
   private int rowBytes;
   private int unsharedObjects;
 
-  private RowSegment(long[] slots, byte[] records, @Nullable Object[] objects) {
+  private RowSegment(long[] slots, byte[][] pages, int capacity, @Nullable Object[] objects) {
     this.slots = slots;
-    this.records = records;
+    this.pages = pages;
+    this.capacity = capacity;
     this.objects = objects;
   }
 
-  int slotCount() {
-    return slots.length;
+  Iterator<ClaimRow> rows() {
+    return new AbstractIterator<>() {
+      private int position;
+
+      @Override
+      protected @Nullable ClaimRow computeNext() {
+        while (position < slots.length) {
+          ClaimRow row = row(position++, null);
+          if (row != null) {
+            return row;
+          }
+        }
+        return endOfData();
+      }
+    };
   }
 
   /** The position of the name's slot, or -1. */
   int find(int hash, String name) {
-    int mask = slots.length - 1;
-    for (int i = hash & mask; ; i = (i + 1) & mask) {
+    for (int i = firstSlot(hash); ; i = nextSlot(i)) {
       long slot = (long) SLOT.getAcquire(slots, i);
       if (slot == UNUSED) {
         return -1;
@@ -88,11 +117,19 @@ final class RowSegment {
   /** How many names have this hash. */
   int count(int hash) {
     int count = 0;
-    int mask = slots.length - 1;
-    for (int i = hash & mask; slots[i] != UNUSED; i = (i + 1) & mask) {
+    for (int i = firstSlot(hash); slots[i] != UNUSED; i = nextSlot(i)) {
       count += hasHash(slots[i], hash) ? 1 : 0;
     }
     return count;
+  }
+
+  /** The highest byte of the hash has chosen the segment. */
+  private int firstSlot(int hash) {
+    return (int) (((hash & 0xffffffL) * slots.length) >>> 24);
+  }
+
+  private int nextSlot(int position) {
+    return position + 1 == slots.length ? 0 : position + 1;
   }
 
   private static boolean hasHash(long slot, int hash) {
@@ -102,15 +139,14 @@ final class RowSegment {
   private boolean hasName(int at, String name) {
     // Copying and comparing arrays takes fewer instructions than a loop over the characters.
     byte[] bytes = name.getBytes(ISO_8859_1);
-    return length(at) == bytes.length
-        && Arrays.equals(bytes, 0, bytes.length, records, at + NAME, at + NAME + bytes.length);
+    int from = offset(at) + NAME;
+    return Arrays.equals(bytes, 0, bytes.length, page(at), from, from + length(at));
   }
 
   /** A short cut for the owner of {@link #row}. */
   @Nullable Pid owner(int position) {
     int at = (int) (long) SLOT.getAcquire(slots, position);
-    if (at >= FIRST_RECORD
-        && objects[(int) INT.get(records, at + OBJECT)] instanceof ClaimRow.Rest rest) {
+    if (at >= FIRST_RECORD && objects[objectOf(at)] instanceof ClaimRow.Rest rest) {
       return new Pid(rest.node(), field(at, SERIAL));
     }
     ClaimRow row = row(position, null);
@@ -124,16 +160,18 @@ final class RowSegment {
       if (at < FIRST_RECORD) {
         return null;
       }
-      Object object = OBJECT_AT.getAcquire(objects, (int) INT.get(records, at + OBJECT));
+      Object object = OBJECT_AT.getAcquire(objects, objectOf(at));
       if (object instanceof ClaimRow.Rest rest) {
+        int tail = NAME + length(at);
+        boolean hasTail = size(at) > tail;
         return new ClaimRow.Packed(
-            name == null ? new String(records, at + NAME, length(at), ISO_8859_1) : name,
+            name == null ? new String(page(at), offset(at) + NAME, length(at), ISO_8859_1) : name,
             rest,
             field(at, SERIAL),
             field(at, EPOCH),
             field(at, SINCE),
-            field(at, NUMBER),
-            field(at, TOKEN));
+            field(at, hasTail ? tail : EPOCH),
+            hasTail ? field(at, tail + Long.BYTES) : 0);
       }
       if (object != null) { // otherwise the slot has just changed
         return (ClaimRow) object;
@@ -141,39 +179,63 @@ final class RowSegment {
     }
   }
 
+  private byte[] page(int at) {
+    return pages[at >>> PAGE_BITS];
+  }
+
+  private static int offset(int at) {
+    return at & (PAGE_BYTES - 1);
+  }
+
+  private int objectOf(int at) {
+    return (int) INT.get(page(at), offset(at) + OBJECT);
+  }
+
+  private int size(int at) {
+    return NAME + length(at) + page(at)[offset(at) + TAIL_LENGTH];
+  }
+
   private long field(int at, int field) {
-    return (long) LONG.get(records, at + field);
+    return (long) LONG.get(page(at), offset(at) + field);
   }
 
   private int length(int at) {
-    return records[at + LENGTH] & 0xff;
+    return page(at)[offset(at) + LENGTH] & 0xff;
   }
 
-  boolean hasRoomFor(String name) {
+  boolean hasRoom() {
     return (usedSlots + 1) * 4L <= slots.length * 3L
-        && usedBytes + NAME + name.length() <= records.length
+        && usedBytes < capacity
         && usedObjects < objects.length;
   }
 
   /** Whether a copy would free most of its memory. */
   boolean isMostlyEmpty() {
-    return slots.length > 64 && (rows < slots.length / 16 || rowBytes < records.length / 4);
+    return slots.length > 64 && (rows < slots.length / 16 || rowBytes < capacity / 4);
   }
 
   /** Replaces the row at {@code position}, or adds one if that is negative. Needs room. */
   void put(int position, int hash, ClaimRow row) {
     String name = row.name();
-    int at = allocate(NAME + name.length());
-    records[at + LENGTH] = (byte) name.length();
+    boolean hasTail =
+        row instanceof ClaimRow.Packed it && (it.number() != it.epoch() || it.token() != 0);
+    int tail = NAME + name.length();
+    int at = allocate(hasTail ? tail + TAIL_BYTES : tail);
+    byte[] page = page(at);
+    int start = offset(at);
+    page[start + LENGTH] = (byte) name.length();
     for (int i = 0; i < name.length(); i++) {
-      records[at + NAME + i] = (byte) name.charAt(i);
+      page[start + NAME + i] = (byte) name.charAt(i);
     }
     if (row instanceof ClaimRow.Packed packed) {
-      LONG.set(records, at + EPOCH, packed.epoch());
-      LONG.set(records, at + SINCE, packed.since());
-      LONG.set(records, at + NUMBER, packed.number());
-      LONG.set(records, at + SERIAL, packed.serial());
-      LONG.set(records, at + TOKEN, packed.token());
+      LONG.set(page, start + EPOCH, packed.epoch());
+      LONG.set(page, start + SINCE, packed.since());
+      LONG.set(page, start + SERIAL, packed.serial());
+      if (hasTail) {
+        page[start + TAIL_LENGTH] = TAIL_BYTES;
+        LONG.set(page, start + tail, packed.number());
+        LONG.set(page, start + tail + Long.BYTES, packed.token());
+      }
       setObject(at, packed.rest());
     } else {
       setObject(at, row);
@@ -202,13 +264,13 @@ final class RowSegment {
     if (number == usedObjects) {
       objects[usedObjects++] = object;
     }
-    INT.set(records, at + OBJECT, number);
+    INT.set(page(at), offset(at) + OBJECT, number);
   }
 
   private int takeSlot(int hash) {
-    int i = hash & (slots.length - 1);
+    int i = firstSlot(hash);
     while (slots[i] != UNUSED) {
-      i = (i + 1) & (slots.length - 1);
+      i = nextSlot(i);
     }
     usedSlots++;
     return i;
@@ -219,8 +281,8 @@ final class RowSegment {
     SLOT.setVolatile(slots, position, slot);
     if (former >= FIRST_RECORD) {
       rows--;
-      rowBytes -= NAME + length(former);
-      int number = (int) INT.get(records, former + OBJECT);
+      rowBytes -= size(former);
+      int number = objectOf(former);
       if (!(objects[number] instanceof ClaimRow.Rest rest && rest.isPlain())) {
         unsharedObjects--;
         OBJECT_AT.setRelease(objects, number, (Object) null);
@@ -228,20 +290,25 @@ final class RowSegment {
     }
   }
 
-  /** A copy without garbage, and with room for half as many rows again. */
+  /** A copy without garbage, and with room for a quarter more rows. */
   RowSegment rebuilt() {
+    int bytes = rowBytes + rowBytes / 4 + 256;
+    var empty = new byte[Math.ceilDiv(bytes, PAGE_BYTES)][];
+    Arrays.setAll(
+        empty, i -> new byte[Math.min(PAGE_BYTES, bytes - i * PAGE_BYTES) + RECORD_BYTES_MAX]);
     var next =
         new RowSegment(
-            new long[Integer.highestOneBit(4 * rows + 16)],
-            new byte[rowBytes + rowBytes / 2 + 512],
+            new long[2 * rows + 16],
+            empty,
+            bytes,
             new Object[2 * (unsharedObjects + nodes.size()) + rows / 16 + 4]);
     for (long slot : slots) {
       int from = (int) slot;
       if (from >= FIRST_RECORD) {
         int hash = (int) (slot >>> 32);
-        int at = next.allocate(NAME + length(from));
-        System.arraycopy(records, from, next.records, at, NAME + length(from));
-        next.setObject(at, requireNonNull(objects[(int) INT.get(records, from + OBJECT)]));
+        int at = next.allocate(size(from));
+        System.arraycopy(page(from), offset(from), next.page(at), offset(at), size(from));
+        next.setObject(at, requireNonNull(objects[objectOf(from)]));
         next.slots[next.takeSlot(hash)] = ((long) hash << 32) | at;
       }
     }
@@ -250,6 +317,6 @@ final class RowSegment {
 
   /** The current rows, for reading only. It shares the records, which never change. */
   RowSegment frozen() {
-    return new RowSegment(slots.clone(), records, objects.clone());
+    return new RowSegment(slots.clone(), pages, capacity, objects.clone());
   }
 }

@@ -17,6 +17,9 @@ final class SortedNames {
   /** More than twice the longest name, so that both halves of a full leaf have one. */
   private static final int LEAF_CHARS_MAX = 640;
 
+  /** A leaf has room for so many long names, because its key is a copy of one. */
+  private static final int LEAF_NAMES = 32;
+
   /** A buffer that doubled would waste more than its names take. */
   private static final int GROWTH_CHARS = 96;
 
@@ -77,7 +80,7 @@ final class SortedNames {
   void add(String name) {
     moveTo(name);
     current.insert(position, name);
-    if (current.names.length() > LEAF_CHARS_MAX) {
+    if (current.names.length() > Math.max(LEAF_CHARS_MAX, LEAF_NAMES * name.length())) {
       split(current);
       position = 0;
     }

@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NameBudgetTest {
   private static final NodeId SELF = node("a");
@@ -88,10 +90,28 @@ class NameBudgetTest {
     assertThat(budget.limitBytes()).isEqualTo(usual);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "8, 20, 0, false",
+    "4, 255, 0, false",
+    "4, 20, 60, false",
+    "16, 20, 1000, false",
+    "100, 20, 0, true",
+    "100, 20, 1000, true"
+  })
+  void a_voter_takes_as_many_names_as_another_node(
+      int nodes, int length, int labelBytes, boolean isLeased) {
+    Map<String, String> metadata = labelBytes == 0 ? Map.of() : Map.of("k", "v".repeat(labelBytes));
+    var name =
+        Footprint.of("n".repeat(length), SELF, Claim.checkedMetadata(NEW, metadata), isLeased);
+
+    assertThat(name.logged()).isLessThanOrEqualTo(name.onOneOf(nodes - 1));
+  }
+
   @Test
   void a_voter_lowers_its_limit_while_its_tables_exceed_their_weight() {
     IntStream.range(0, 99).forEach(i -> table.complete.add(node("n" + i)));
-    add(budget, 300_000);
+    add(budget, 560_000);
     budget.reserveForVoter(100_000);
     assertThat(budget.ownLimitBytes()).isBetween(1L, budget.usedBytes());
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 class RowMapTest {
 
-  private final RowMap rows = new RowMap(1);
+  private final RowMap rows = new RowMap(1, 2);
 
   /** Every third row is not packed. */
   private static ClaimRow row(String name, int number) {
@@ -65,11 +65,12 @@ class RowMapTest {
     var model = new HashMap<String, ClaimRow>();
     for (int percentPuts : List.of(90, 1, 50)) {
       Iterable<ClaimRow> frozen = rows.frozen();
+      var frozenRows = rows.frozenRows();
       var before = Map.copyOf(model);
       for (int i = 0; i < 60_000; i++) {
         String name = name(random.nextInt(10_000));
         ClaimRow expected = model.get(name);
-        assertThat(rows.get(name)).isEqualTo(expected);
+        assertThat(rows.row(name)).isEqualTo(expected);
         assertThat(rows.owner(name)).isEqualTo(expected == null ? null : expected.owner());
         if (random.nextInt(100) < percentPuts) {
           model.put(name, row(name, i));
@@ -81,6 +82,7 @@ class RowMapTest {
       }
       assertThat(byName(rows)).isEqualTo(model);
       assertThat(byName(frozen)).isEqualTo(before);
+      assertThat(byName(() -> frozenRows)).isEqualTo(before);
     }
   }
 
@@ -90,11 +92,35 @@ class RowMapTest {
     assertThat(wide).hasSameHashCodeAs("?????");
 
     rows.put(row("?????", 1));
-    assertThat(rows.get(wide)).isNull();
+    assertThat(rows.row(wide)).isNull();
 
     rows.put(row(wide, 2));
-    assertThat(rows.get("?????")).isEqualTo(row("?????", 1));
-    assertThat(rows.get(wide)).isEqualTo(row(wide, 2));
+    assertThat(rows.row("?????")).isEqualTo(row("?????", 1));
+    assertThat(rows.row(wide)).isEqualTo(row(wide, 2));
+  }
+
+  @Test
+  void the_order_of_frozen_rows_does_not_depend_on_the_order_of_changes() {
+    var all = IntStream.range(0, 500).mapToObj(i -> row(name(i), i)).toList();
+    var twin = new RowMap(1, 2);
+    all.forEach(rows::put);
+    all.reversed().forEach(twin::put);
+
+    assertThat(ImmutableList.copyOf(twin.frozenRows()))
+        .hasSize(500)
+        .isEqualTo(ImmutableList.copyOf(rows.frozenRows()));
+  }
+
+  @Test
+  void the_longest_rows_keep_their_numbers_and_tokens_across_pages() {
+    var rest = new ClaimRow.Rest(SampleClaims.node("a"), Optional.empty(), Map.of());
+    var all = new ArrayList<ClaimRow>();
+    for (int i = 1_000; i < 5_000; i++) {
+      all.add(new ClaimRow.Packed(i + "x".repeat(251), rest, 7, i, 8, i + i % 2, i % 3));
+    }
+    all.forEach(rows::put);
+
+    assertThat(byName(rows)).isEqualTo(byName(all));
   }
 
   /** Fails if a name is repeated. */
@@ -131,7 +157,7 @@ class RowMapTest {
               isReading.countDown();
               boolean isWhole = true;
               while (isWhole && written.getCount() > 0) {
-                ClaimRow row = rows.get("name");
+                ClaimRow row = rows.row("name");
                 isWhole = row != null && versions.contains(row) && rows.owner("name") != null;
               }
               return isWhole;
