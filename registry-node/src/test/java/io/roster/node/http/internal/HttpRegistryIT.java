@@ -3,6 +3,7 @@ package io.roster.node.http.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.base.Ascii;
 import com.google.common.collect.ImmutableSortedSet;
@@ -408,6 +409,20 @@ class HttpRegistryIT {
     user.send("GET /v1/names/current?consistent=true").isRefusal(400, "bad_request");
     user.send("GET /v1/names/current?consistent=yes").isRefusal(400, "bad_request");
     assertThat(user.send("GET /v1/names/current?consistent=false").status()).isEqualTo(200);
+  }
+
+  @Test
+  void a_voter_answers_a_consistent_lookup() throws Exception {
+    try (var voter = RosterNode.start(options("v").withQuorum("v"))) {
+      var reader =
+          new PortUser(
+              client, "http://" + HostPort.of(voter.httpAddress().orElseThrow()), user.headers());
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(
+              () ->
+                  reader.send("GET /v1/names/free?consistent=true").isRefusal(404, "no_such_name"));
+    }
   }
 
   @Test
