@@ -143,7 +143,7 @@ class LeaseTest {
     replies.put(Acquire.class, completedFuture(reply(new Granted(7, false))));
     assertThat(lease.register("x", Map.of())).isTrue();
 
-    replies.put(Renew.class, completedFuture(reply(new Granted(keptToken, false))));
+    replies.put(Renew.class, completedFuture(reply(new Done(keptToken))));
     advance(20);
 
     assertThat(lease.isAlive()).isEqualTo(lives);
