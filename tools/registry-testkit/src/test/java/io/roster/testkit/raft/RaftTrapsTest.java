@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
+import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.log.internal.message.LogMessage.Fetch;
@@ -62,6 +63,25 @@ class RaftTrapsTest {
     cluster.network.heal();
 
     assertThat(cluster.settle()).isLessThan(SECOND);
+  }
+
+  @Test
+  void a_voter_that_has_missed_the_request_for_its_vote_is_asked_again_in_that_term() {
+    var cluster = RaftSim.of(2).started();
+    var candidate = cluster.leader();
+    var other = cluster.followers().getFirst();
+    cluster.separate(candidate);
+    var _ = candidate.write();
+    cluster.runMillis(2000);
+    cluster.stall(it -> it.to().equals(other) && it.is(VoteRequest.class));
+    cluster.network.heal();
+    int term = candidate.status.term() + 5;
+    cluster.await("the longest timeout", () -> candidate.status.term() == term);
+
+    cluster.restart(other);
+    cluster.settle();
+
+    assertThat(cluster.leader().status.term()).isEqualTo(term);
   }
 
   @Test

@@ -182,6 +182,7 @@ final class RaftHost {
       ledNanos = now;
       timing.leaderKnown();
     }
+    run(() -> repairs.repeatVoteRequest(rules.present()));
     leading()
         .ifPresent(it -> it.review(rules, givesWay, holdsTime, replica.applied.untilDueNanos()));
   }

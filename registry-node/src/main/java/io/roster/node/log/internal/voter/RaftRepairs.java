@@ -9,11 +9,14 @@ import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
+import io.microraft.model.message.VoteRequest;
 import io.roster.node.log.internal.message.LogMessage.Raft;
 import io.roster.node.log.internal.message.RaftPacket;
 import io.roster.node.log.internal.message.VoterId;
+import io.roster.node.log.internal.protocol.PresentVoters;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Works around the faults of MicroRaft 0.9 in its messages. {@code RaftTrapsTest} has each case.
@@ -27,6 +30,7 @@ final class RaftRepairs {
 
   private long firstIndex = Long.MAX_VALUE;
   private boolean hasYielded;
+  private @Nullable VoteRequest lastVoteRequest;
 
   RaftRepairs(RaftNodeImpl node) {
     this.node = node;
@@ -42,9 +46,26 @@ final class RaftRepairs {
   void sending(VoterId to, RaftMessage message) {
     if (message instanceof PreVoteRequest) {
       hasYielded = false;
+    } else if (message instanceof VoteRequest request) {
+      lastVoteRequest = request;
     } else if (message instanceof PreVoteResponse reply && reply.isGranted()) {
       // Two voters that ask at the same time would split the vote. The first name goes ahead.
       hasYielded |= to.name().compareTo(((VoterId) reply.getSender()).name()) < 0;
+    }
+  }
+
+  /** The library asks once in a term, so a voter that returns would wait for the next one. */
+  void repeatVoteRequest(PresentVoters present) {
+    if (state.candidateState() == null || lastVoteRequest == null) {
+      return;
+    }
+    for (RaftEndpoint member : state.remoteVotingMembers()) {
+      if (present
+          .of(((VoterId) member).name())
+          .filter(it -> it.term() < state.term())
+          .isPresent()) {
+        node.send(member, lastVoteRequest);
+      }
     }
   }
 
