@@ -11,6 +11,7 @@ import io.roster.node.admin.internal.metrics.GossipMetrics;
 import io.roster.node.admin.internal.metrics.NodeMetrics;
 import io.roster.node.admin.internal.metrics.SickMetrics;
 import io.roster.node.admin.internal.metrics.VoterMetrics;
+import io.roster.node.admin.internal.registry.ClusterHistory;
 import io.roster.node.admin.internal.registry.LeaseAdminRoutes;
 import io.roster.node.admin.internal.registry.ProcessRoutes;
 import io.roster.node.admin.internal.registry.RegistryOverview;
@@ -100,10 +101,12 @@ public final class Admin implements AutoCloseable {
     new ToolboxRoutes(parts, messages).install(routes);
     new KeyRoutes(parts.membership().keyRotation()).install(routes);
     new LeaseAdminRoutes(parts.services().registry()).install(routes);
-    var overview = new RegistryOverview(parts);
+    var history = new ClusterHistory(parts, peers);
+    history.install(routes);
+    var overview = new RegistryOverview(parts, history);
     overview.install(routes);
     metrics.install(parts.services().registry(), overview::lockCount);
-    startPicture(peers);
+    startPicture(peers, history);
     expiry.watch(part);
     server = AdminServer.start(options, routes);
     port = server.port();
@@ -115,11 +118,12 @@ public final class Admin implements AutoCloseable {
         });
   }
 
-  private void startPicture(PeerChannel peers) {
+  private void startPicture(PeerChannel peers, ClusterHistory history) {
     routes.get(
         "/picture", it -> picture.update(it.number("incarnation", 0), it.number("version", 0)));
     new WorkerTypeRoutes(parts, picture, peers).install(routes);
     var peerRoutes = new PeerRoutes(options.name(), peers);
+    peerRoutes.offer(ClusterHistory.RECALL, history::recall);
     peerRoutes.install(routes);
     peers.listen(picture::onLoad, peerRoutes::answer);
     picture.start(new LoadSampler(metrics.totals(), scans), peers);

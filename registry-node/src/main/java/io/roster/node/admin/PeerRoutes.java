@@ -46,6 +46,11 @@ final class PeerRoutes {
     this.peers = peers;
   }
 
+  /** Answers a question that has no route on the admin port. */
+  void offer(String question, AdminRoutes.Handler handler) {
+    handlers.put(question, handler);
+  }
+
   void install(RouteTable routes) {
     for (var entry : routes.entries()) {
       var route = entry.method() + " " + entry.path();

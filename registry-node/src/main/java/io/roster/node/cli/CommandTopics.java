@@ -22,7 +22,7 @@ final class CommandTopics {
       List.of(
           new Topic(
               "Use the registry",
-              "cluster register watch lock names whereis locks leases groups conflicts"),
+              "cluster register watch lock names whereis locks leases groups conflicts history"),
           new Topic("Send messages", "call send types topics rpc"),
           new Topic("Manage workers", "workers moves dead-letters kill drain undrain"),
           new Topic("Run a node", "node certs token store"),

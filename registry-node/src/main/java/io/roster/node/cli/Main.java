@@ -16,6 +16,7 @@ import io.roster.node.cli.internal.operate.RpcCommand;
 import io.roster.node.cli.internal.operate.TokenCommand;
 import io.roster.node.cli.internal.registry.ChildCommand;
 import io.roster.node.cli.internal.registry.ConflictsCommand;
+import io.roster.node.cli.internal.registry.HistoryCommand;
 import io.roster.node.cli.internal.registry.LeasesCommand;
 import io.roster.node.cli.internal.registry.LockCommand;
 import io.roster.node.cli.internal.registry.RegisterCommand;
@@ -164,6 +165,7 @@ public final class Main implements Runnable {
         new CertsCommand(),
         new ClusterCommand(),
         new ConflictsCommand(),
+        new HistoryCommand(),
         new DeadLettersCommand(),
         new DoctorCommand(),
         new ExportCommand(),

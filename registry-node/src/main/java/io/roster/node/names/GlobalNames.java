@@ -22,6 +22,7 @@ import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.NamesInput.Mode;
 import io.roster.node.names.internal.engine.LeasedNames;
+import io.roster.node.names.internal.history.NameHistory;
 import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.names.internal.turns.LineHost;
@@ -94,6 +95,7 @@ public final class GlobalNames implements NameRegistry, AutoCloseable {
     var _ = system.extension(LeasedNames.class, () -> part.new ForLeases());
     var _ = system.extension(OwnerSearch.class, () -> part.search);
     var _ = system.extension(LineHost.class, () -> part.lines);
+    var _ = system.extension(NameHistory.class, () -> part.history);
     return new GlobalNames(part);
   }
 

@@ -48,6 +48,7 @@ import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.conflict.LockOwners;
 import io.roster.node.names.internal.engine.LeasedNames;
 import io.roster.node.names.internal.engine.NameEngine;
+import io.roster.node.names.internal.history.NameHistory;
 import io.roster.node.names.internal.search.OwnerSearch;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.names.internal.table.NameSet;
@@ -102,6 +103,7 @@ final class NamesPart {
   final Part searchPart;
   final OwnerSearch search;
   final LineHost lines;
+  final NameHistory history;
   private final Transport transport;
   private final Membership membership;
   private final NameStore store;
@@ -110,6 +112,7 @@ final class NamesPart {
   private final SharedWrites writes;
   private final NameTable table;
   private final NameBudget budget;
+  private final LockOwners locks;
   private final Tenure tenure;
   private final StartGate gate;
   private final NameEngine engine;
@@ -162,7 +165,9 @@ final class NamesPart {
     budget.watch(replica.table);
     lines = new LineHost(transport, new LineTable(replica::whereis), part, writes);
     table.followWaiters(lines.table::hasLine);
-    table.followLocks(LockOwners.of(system), options.loserGrace());
+    history = new NameHistory(system, replica, membership);
+    locks = LockOwners.of(system);
+    table.followLocks(locks, options.loserGrace());
     tenure = Tenure.of(system);
     gate = StartGate.of(system);
     engine =
@@ -265,6 +270,9 @@ final class NamesPart {
     var call = registrations.add(self, new Registration.Unknown(name, "the node is stopping"));
     budget.countPending(growth);
     var result = call.result().whenComplete((_, _) -> budget.countPending(-growth));
+    if (mode instanceof Mode.Transfer(Pid from)) {
+      result = result.whenComplete((outcome, _) -> history.transferred(from, outcome));
+    }
     long deadline = part.nowNanos() + gate.extend(options.registerTimeout()).toNanos();
     var input =
         new NamesInput.Register(call.id(), name, pid, metadata, mode, clock.next(), deadline);
@@ -337,19 +345,18 @@ final class NamesPart {
    */
   private void processExited(Pid pid, ExitReason reason) {
     if (reason instanceof ExitReason.Moved && !closed && !ProcessRuntime.of(system).isWorker(pid)) {
-      var _ = part.timers().after(MOVE_DELAY, () -> release(pid));
+      var _ = part.timers().after(MOVE_DELAY, () -> release(pid, reason));
     } else {
-      release(pid);
+      release(pid, locks.reasonBehind(pid, reason));
     }
   }
 
-  private void release(Pid pid) {
+  private void release(Pid pid, ExitReason reason) {
     replica.table.hide(pid);
     part.execute(
         () -> {
           try {
-            releaseMany(pid);
-            engine.handle(new NamesInput.Exited(pid));
+            history.exited(pid, reason, () -> releaseAll(pid));
           } finally {
             replica.table.unhide(pid);
           }
@@ -357,11 +364,12 @@ final class NamesPart {
   }
 
   /** The effects of releasing a leak in one input would take more heap than its names. */
-  private void releaseMany(Pid pid) {
+  private void releaseAll(Pid pid) {
     NameSet names = table.namesOf(pid);
     if (names.size() > RELEASES_AT_ONCE_MAX) {
       names.stream().forEach(name -> engine.handle(new NamesInput.Unregister(0, name, pid)));
     }
+    engine.handle(new NamesInput.Exited(pid));
   }
 
   private void queue(NamesInput input) {
@@ -520,12 +528,15 @@ final class NamesPart {
         if (lines.ownerChanged(name)) {
           engine.handle(new NamesInput.Flush()); // the next in line must not wait for a batch
         }
+        before.ifPresent(claim -> history.changed(claim, now));
         watches.changed(name, before.map(Claim::owner), now.map(Claim::owner));
         if (before.isPresent() && now.isPresent()) {
           watches.changedMetadata(before.get(), now.get());
         }
       }
       case NamesEffect.Displaced(Claim claim) -> onDisplaced.accept(claim);
+      case NamesEffect.Ended(var claim, var cause, var detail) ->
+          history.ended(claim, cause, detail);
       case NamesEffect.Submit(long ticket, var operation) ->
           store.submit(operation, answer -> queue(new NamesInput.Stored(ticket, answer)));
       case NamesEffect.Scan() -> store.scan(this::onScanned);
@@ -582,6 +593,7 @@ final class NamesPart {
   private synchronized void record(Conflict conflict) {
     if (conflicts.get(conflict.loser().id()) == null) {
       conflicts.put(conflict.loser().id(), conflict);
+      history.lost(conflict.loser(), conflict.winner());
     }
   }
 
@@ -629,7 +641,13 @@ final class NamesPart {
 
     @Override
     public void send(NamesInput input) {
-      queue(input);
+      part.execute(
+          () -> {
+            if (input instanceof NamesInput.Unreserve(Claim reservation)) {
+              history.unreserved(reservation);
+            }
+            engine.handle(input);
+          });
     }
 
     @Override

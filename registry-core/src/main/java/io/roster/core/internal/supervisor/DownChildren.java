@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 
 /**
@@ -48,6 +49,8 @@ public final class DownChildren {
   private final ProcessSystem system;
   private final Map<Key, Exit> down = new ConcurrentHashMap<>();
 
+  private volatile Consumer<Pid> listener = pid -> {};
+
   private DownChildren(ProcessSystem system) {
     this.system = system;
   }
@@ -56,7 +59,13 @@ public final class DownChildren {
     return system.extension(DownChildren.class, () -> new DownChildren(system));
   }
 
+  /** {@code only} gets the last process of each child that is added. It must not block. */
+  public void listen(Consumer<Pid> only) {
+    listener = only;
+  }
+
   public void add(Key child, Pid pid, ExitReason reason) {
+    listener.accept(pid);
     if (down.size() < CHILDREN_MAX) {
       down.put(child, new Exit(pid, system.ticker().nowNanos()));
     }

@@ -18,7 +18,10 @@ public enum EndedShare {
   NAME_CHANGES(12),
   FORMER_OWNERS(5),
   LOST_CLAIMS(3),
-  CONFLICTS(10);
+  CONFLICTS(10),
+  HISTORY(6),
+  /** What the history knows of ended leases and of children that stay down. */
+  HISTORY_OWNERS(1);
 
   private static final long HEAP_BYTES = Math.min(Runtime.getRuntime().maxMemory(), 2L << 30);
 

@@ -21,6 +21,7 @@ import io.roster.node.fleet.internal.host.routing.RoutedCasts;
 import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.host.routing.StartChecks;
 import io.roster.node.fleet.internal.host.routing.WorkerLocator;
+import io.roster.node.names.internal.history.NameHistory;
 import io.roster.worker.Workers;
 import java.util.function.Supplier;
 
@@ -168,7 +169,9 @@ final class DeliveryAssembly {
             base.loop.part().timers(),
             ShardLoop::nowMicros);
     var codec = base.ports.messages();
-    var reports = new ActivationReports(base.names, base.running, base.links::announce, base.log);
+    var reports =
+        new ActivationReports(
+            base.names, base.running, base.links::announce, base.log, NameHistory.of(base.system));
     return new ActivationPorts(
         codec, codec.warnings(), clocks, base.limits, mailTransport, reports);
   }

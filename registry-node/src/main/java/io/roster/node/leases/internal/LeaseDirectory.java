@@ -7,6 +7,7 @@ import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseSummary;
+import io.roster.node.names.internal.history.LeaseOwners;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -23,6 +24,7 @@ import java.util.function.IntConsumer;
 public final class LeaseDirectory implements LeaseSummary.Observer {
   private final NodeId self;
   private final IntConsumer onAdded;
+  private final LeaseOwners owners;
   private final NavigableMap<String, LeaseSummary> byKey = new ConcurrentSkipListMap<>();
   private final Map<Pid, LeaseSummary> byProcess = new ConcurrentHashMap<>();
   private final AtomicLongMap<EndCause> ends = AtomicLongMap.create();
@@ -41,7 +43,9 @@ public final class LeaseDirectory implements LeaseSummary.Observer {
   }
 
   /** {@code onAdded} gets each change of the number of leases. */
-  LeaseDirectory(NodeId self, IntConsumer onAdded) {
+  LeaseDirectory(NodeId self, IntConsumer onAdded, LeaseOwners owners) {
+    this.owners = owners;
+    owners.follow(process -> find(process).map(LeaseSummary::label));
     this.onAdded = onAdded;
     this.self = self;
   }
@@ -106,6 +110,9 @@ public final class LeaseDirectory implements LeaseSummary.Observer {
   public void ended(End end) {
     LeaseSummary lease = byKey.remove(end.key().shown());
     if (lease != null) {
+      lease
+          .processes()
+          .forEach(it -> owners.ended(it, lease.label(), end.cause().ofNames(), end.reason()));
       lease.processes().forEach(byProcess::remove);
       hosted.addAndGet(-oneIfHosted(lease));
       ends.incrementAndGet(end.cause());

@@ -42,6 +42,7 @@ import io.roster.node.leases.wire.LeaseCodec;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.engine.LeasedNames;
+import io.roster.node.names.internal.history.NameHistory;
 import io.roster.node.names.internal.turns.LineHost;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
@@ -100,7 +101,8 @@ final class LeasePart {
     lines = LineHost.of(system);
     table = ports.table();
     budget = NameBudget.of(system);
-    directory = new LeaseDirectory(system.node(), budget::countLeases);
+    directory =
+        new LeaseDirectory(system.node(), budget::countLeases, NameHistory.of(system).leases);
     var resources = new Resources();
     part = ports.quorum().isEnabled() ? table.part() : table.part().startBeside("leases");
     var machine = new ClientLeases(system.node(), resources, part.nowNanos());

@@ -70,7 +70,11 @@ public final class LockHolder {
   private void tieTo(Pid owner) {
     var owners = LockOwners.of(system);
     owners.add(pid, owner);
-    ExitHook release = (_, _) -> release();
+    ExitHook release =
+        (_, reason) -> {
+          owners.ownerExited(pid, reason);
+          release();
+        };
     if (!system.onExit(owner, release)) {
       release();
     }

@@ -217,11 +217,15 @@ public final class LoggedRegistry {
 
     private boolean hasShown;
 
+    /** The latest change, unless a snapshot has followed it. */
+    private @Nullable RegistryChange latest;
+
     @Override
     public void restore(List<ByteString> chunks, boolean isNewLog) {
       if (isNewLog) {
         tenures.logChanged();
       }
+      latest = null;
       boolean isFirst = isNewLog && !hasShown;
       replay = isFirst ? new RegistryData() : null;
       hasShown = !isFirst;
@@ -232,6 +236,7 @@ public final class LoggedRegistry {
     @Override
     public void apply(ByteString bytes) {
       RegistryChange change = RegistryFormat.CHANGES.decode(bytes);
+      latest = change;
       if (replay != null
           && change instanceof RegistryChange.TenureSet it
           && it.node().equals(parts.self())) {
@@ -262,6 +267,10 @@ public final class LoggedRegistry {
     @Override
     public void nameChanged(ProcessName name, @Nullable Packed before, @Nullable Packed now) {
       shown.changed(name, before, now);
+      if (before != null
+          && (now == null || now.since() != before.since() || now.token() != before.token())) {
+        shown.explainEnd(before, latest);
+      }
       if (now != null) {
         tenures.granted(now.owner());
       }

@@ -3,8 +3,10 @@ package io.roster.node.logged.internal;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
+import io.roster.node.logged.internal.format.RegistryChange;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.history.OwnerEnd;
 import io.roster.node.names.internal.table.ClaimRow.Packed;
 import io.roster.node.names.internal.table.ClaimTable;
 import io.roster.node.names.internal.table.NameSet;
@@ -37,6 +39,27 @@ final class ShownNames {
     if (!former.equals(next)) {
       parts.effects().accept(new NamesEffect.Publish(name, former, next));
     }
+  }
+
+  /** Reports what only the log knows. {@code cause} is null for a snapshot. */
+  void explainEnd(Packed row, @Nullable RegistryChange cause) {
+    if (row.token() != 0) {
+      Claim grant = row.winner().orElseThrow().withEpoch(row.token());
+      switch (cause) {
+        case RegistryChange.LeaseEnded it -> report(grant, it.cause().ofNames(), it.reason());
+        case RegistryChange.LeaseReleased _, RegistryChange.NameFreed _ ->
+            report(grant, OwnerEnd.RELEASED, "");
+        case null, default -> report(grant, OwnerEnd.UNKNOWN, ""); // for its token
+      }
+    } else if (parts.data().tenure(row.rest().node()).isEmpty()) {
+      boolean isOwn = row.rest().node().equals(parts.self());
+      shown(row)
+          .ifPresent(it -> report(it, isOwn ? OwnerEnd.QUORUM_LOST : OwnerEnd.UNREACHABLE, ""));
+    }
+  }
+
+  private void report(Claim claim, OwnerEnd cause, String detail) {
+    parts.effects().accept(new NamesEffect.Ended(claim, cause, detail));
   }
 
   private Optional<Claim> shown(@Nullable Packed row) {

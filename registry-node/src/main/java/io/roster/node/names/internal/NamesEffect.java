@@ -5,6 +5,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.history.OwnerEnd;
 import io.roster.node.quorum.internal.protocol.TenureInput;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,9 @@ public sealed interface NamesEffect {
 
   /** A local claim was released or replaced on purpose, and not by the exit of its process. */
   record Displaced(Claim claim) implements NamesEffect {}
+
+  /** Tells the history why the log has freed a name. */
+  record Ended(Claim claim, OwnerEnd cause, String detail) implements NamesEffect {}
 
   record Submit(long ticket, StoreOperation operation) implements NamesEffect {}
 

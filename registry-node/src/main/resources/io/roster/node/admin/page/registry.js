@@ -2,7 +2,8 @@ import { ask, byId, cell, cluster, duration, element, fill, fillTable, link, num
 import { openLease } from './details.js';
 
 const WAITERS_SHOWN = 3;
-const LEVELS = { registered: 'good', locked: 'good', opened: 'good', 'taken over': 'warn', expired: 'bad', ended: 'bad' };
+const LEVELS = { registered: 'good', locked: 'good', opened: 'good', expired: 'bad', ended: 'bad',
+  'taken-over': 'warn', unreachable: 'warn', conflict: 'bad', crashed: 'bad', 'quorum-lost': 'bad', 'lease-ended': 'bad' };
 
 /** The last reply, with the `prefix` of its names. */
 let overview;
@@ -49,9 +50,13 @@ function drawCard(id, columns, rows, total) {
   byId(id).querySelector('.note').textContent = rows.length === overview.rowsMax && total !== rows.length ? share : '';
 }
 
-const change = ({ atMs, kind, subject, verb, detail }) => element('li', {},
-  element('time', {}, time(atMs)), tag(kind, kind),
-  element('span', {}, element('bdi', {}, subject), ' ', element('span', { className: LEVELS[verb] ?? 'soft' }, verb), ' ', soft(detail)));
+const level = (key, text) => element('bdi', { className: LEVELS[key] ?? 'soft' }, text);
+const happened = ({ verb, detail, cause, node, reason, remedy }) => (cause
+  ? [soft(`on ${node}: `), level(cause, reason), soft(remedy && `; ${remedy}`)]
+  : [level(verb, verb), ' ', soft(detail)]);
+const change = it => element('li', {},
+  element('time', {}, time(it.atMs)), tag(it.kind, it.kind),
+  element('span', {}, element('bdi', {}, it.subject), ' ', ...happened(it)));
 
 const isInUse = () => overview && (!cluster.hasWorkers || overview.leaseCount + overview.lockCount + overview.changes.length > 0);
 

@@ -105,5 +105,6 @@ class RegistryPageIT {
     assertThat(page.locator("#outcome")).hasText("The lease has ended.");
     assertThat(page.locator("#locks .empty")).isVisible();
     assertThat(page.locator("#changes")).containsText(MARKUP + " ended by an operator");
+    assertThat(page.locator("#changes")).containsText("leader on a: its lease ended: an operator");
   }
 }

@@ -8,6 +8,7 @@ import io.roster.node.internal.NodeParts;
 import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.history.NameHistory;
 import io.roster.node.names.internal.table.ClaimTable;
 import io.roster.node.names.internal.turns.LineHost;
 import io.roster.node.names.internal.turns.LineTable;
@@ -45,12 +46,13 @@ public final class RegistryOverview {
   /** {@code holder} and {@code lease} are as in {@link ListedLock}. */
   record HeldName(String name, String holder, String lease, Map<String, String> metadata) {}
 
-  public RegistryOverview(NodeParts parts) {
+  public RegistryOverview(NodeParts parts, ClusterHistory history) {
     registry = parts.services().registry();
     names = parts.names();
     table = parts.services().replica().table;
     lines = LineHost.of(parts.system()).table;
-    changes = new RegistryChanges(registry.leases(), parts.fleet().refs()::isWorker);
+    changes = new RegistryChanges(registry.leases(), parts.fleet().refs()::isWorker, history);
+    NameHistory.of(parts.system()).listen(changes::ownerEnded);
     lockCount = new CachedScan<>(() -> table.count(Claim.LOCK_PREFIX), Ticker.SYSTEM, 50);
   }
 

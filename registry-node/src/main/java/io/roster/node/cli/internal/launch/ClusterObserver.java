@@ -7,15 +7,19 @@ import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.cli.internal.launch.ClusterLayout.Port;
 import io.roster.node.cli.internal.launch.ClusterReport.Side;
 import io.roster.node.cli.internal.launch.ClusterRunner.Shape;
+import io.roster.node.names.internal.history.HistoryReport;
+import io.roster.node.names.internal.history.OwnerEnd;
 import io.roster.node.quorum.internal.QuorumHealth;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -49,6 +53,8 @@ final class ClusterObserver {
     Shape shape = runner.shape();
     Map<String, NodeHoldings> before = holdings(shape, new ArrayList<>());
     shape.paused().forEach(it -> before.put(it, lastRead.getOrDefault(it, NodeHoldings.NONE)));
+    Set<HistoryReport.Owner> earlier = ends(shape);
+    long startMs = System.currentTimeMillis();
     runner.apply(fault);
     long start = System.nanoTime();
     long settled = start;
@@ -61,10 +67,17 @@ final class ClusterObserver {
       boolean isLate = now - start > SETTLE_MAX.toNanos();
       if (isLate || now - settled > REACTION.toNanos()) {
         Map<String, NodeHoldings> after = holdings(shape, problems);
-        var names = NameOutcome.between(before, after, shape.paused());
+        List<HistoryReport.Owner> ends =
+            ends(shape).stream()
+                .filter(
+                    it ->
+                        it.cause() == OwnerEnd.KEPT
+                            ? !earlier.contains(it)
+                            : it.untilMs() >= startMs)
+                .toList();
+        var names = NameOutcome.explained(NameOutcome.between(before, after, shape.paused()), ends);
         boolean mayChange =
-            now - settled < TAKEOVER.toNanos()
-                && names.stream().anyMatch(it -> it.to().size() != 1);
+            now - settled < TAKEOVER.toNanos() && names.stream().anyMatch(NameOutcome::mayChange);
         if (isLate || (problems.isEmpty() && !mayChange)) {
           return new ClusterReport(
               verb, fault.headline(), sides(shape, after), names, String.join("; ", problems));
@@ -84,6 +97,19 @@ final class ClusterObserver {
     }
     lastRead.keySet().retainAll(shape.paused());
     lastRead.putAll(all);
+    return all;
+  }
+
+  /** The owners of lost names, as each side remembers them. */
+  private Set<HistoryReport.Owner> ends(Shape shape) {
+    var all = new LinkedHashSet<HistoryReport.Owner>();
+    for (List<String> side : shape.sides()) {
+      try {
+        all.addAll(admin(side.getFirst()).value("/history", HistoryReport.class).owners());
+      } catch (CommandFailure _) {
+        // The report then lacks these reasons.
+      }
+    }
     return all;
   }
 

@@ -7,7 +7,10 @@ import com.google.common.collect.ListMultimap;
 import com.google.gson.annotations.SerializedName;
 import io.roster.node.admin.NodeView.ConflictRow;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.history.HistoryReport;
+import io.roster.node.names.internal.history.OwnerEnd;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,13 +22,25 @@ import java.util.stream.Stream;
  *
  * @param from the nodes of its former owners, or of a conflict's losers
  * @param to the nodes of its owners, or of a conflict's winner
+ * @param reason why the former owner has ended, or empty
  */
-record NameOutcome(String name, boolean lock, Kind outcome, List<String> from, List<String> to) {
+record NameOutcome(
+    String name,
+    boolean lock,
+    Kind outcome,
+    List<String> from,
+    List<String> to,
+    String reason,
+    String remedy) {
 
   /** In the order of a report. */
   enum Kind {
     @SerializedName("conflict")
     CONFLICT,
+    @SerializedName("kept")
+    KEPT,
+    @SerializedName("merged")
+    MERGED,
     @SerializedName("ended")
     ENDED,
     @SerializedName("duplicated")
@@ -41,6 +56,9 @@ record NameOutcome(String name, boolean lock, Kind outcome, List<String> from, L
     @SerializedName("registered")
     REGISTERED
   }
+
+  private static final Comparator<NameOutcome> ORDER =
+      Comparator.comparing(NameOutcome::outcome).thenComparing(NameOutcome::name);
 
   private record Owner(String node, String id) {}
 
@@ -70,8 +88,43 @@ record NameOutcome(String name, boolean lock, Kind outcome, List<String> from, L
                   .map(it -> of(name, it, nodes(from), nodes(to)))
                   .stream();
             })
-        .sorted(Comparator.comparing(NameOutcome::outcome).thenComparing(NameOutcome::name))
+        .sorted(ORDER)
         .toList();
+  }
+
+  /** Adds the reasons among these recent ends, and the workers whose states were merged or kept. */
+  static List<NameOutcome> explained(List<NameOutcome> outcomes, List<HistoryReport.Owner> ends) {
+    var byName = new HashMap<List<?>, NameOutcome>();
+    outcomes.forEach(it -> byName.put(List.of(it.name, it.lock), it));
+    // The best reason comes first, but a kept state replaces a merged one.
+    for (var end :
+        ends.stream().sorted(Comparator.comparing(HistoryReport.Owner::cause)).toList()) {
+      List<?> key = List.of(end.name(), end.lock());
+      NameOutcome known = byName.get(key);
+      if (end.cause() == OwnerEnd.MERGED || end.cause() == OwnerEnd.KEPT) {
+        Kind kind = end.cause() == OwnerEnd.KEPT ? Kind.KEPT : Kind.MERGED;
+        byName.put(
+            key,
+            of(end.name(), kind, List.of(end.node()), known == null ? List.of() : known.to)
+                .because(end));
+      } else if (known != null && known.reason.isEmpty() && known.from.contains(end.node())) {
+        byName.put(key, known.because(end));
+      }
+    }
+    return byName.values().stream().sorted(ORDER.thenComparing(NameOutcome::lock)).toList();
+  }
+
+  private NameOutcome because(HistoryReport.Owner end) {
+    return new NameOutcome(name, lock, outcome, from, to, end.reason(), end.remedy());
+  }
+
+  /** Whether a takeover or a merge may still follow. */
+  boolean mayChange() {
+    return outcome == Kind.KEPT || hadRivals() || (outcome != Kind.MERGED && to.size() != 1);
+  }
+
+  private boolean hadRivals() {
+    return outcome == Kind.MOVED && from.size() > 1;
   }
 
   private static Optional<Kind> kind(
@@ -112,7 +165,7 @@ record NameOutcome(String name, boolean lock, Kind outcome, List<String> from, L
   private static NameOutcome of(String name, Kind kind, List<String> from, List<String> to) {
     boolean isLock = name.startsWith(Claim.LOCK_PREFIX);
     return new NameOutcome(
-        isLock ? name.substring(Claim.LOCK_PREFIX.length()) : name, isLock, kind, from, to);
+        isLock ? name.substring(Claim.LOCK_PREFIX.length()) : name, isLock, kind, from, to, "", "");
   }
 
   private static ListMultimap<String, Owner> owners(Map<String, NodeHoldings> nodes) {
@@ -139,10 +192,14 @@ record NameOutcome(String name, boolean lock, Kind outcome, List<String> from, L
   }
 
   String describe() {
-    String former =
-        String.join(
-            " and ",
-            from.stream().filter(it -> outcome != Kind.MOVED || !to.contains(it)).toList());
+    boolean isState = outcome == Kind.MERGED || outcome == Kind.KEPT;
+    return change()
+        + (reason.isEmpty() || isState ? "" : " (" + reason + ")")
+        + (remedy.isEmpty() ? "" : "; " + remedy);
+  }
+
+  private String change() {
+    String former = String.join(" and ", from);
     String present = String.join(" and ", to);
     return switch (outcome) {
       case CONFLICT ->
@@ -151,7 +208,12 @@ record NameOutcome(String name, boolean lock, Kind outcome, List<String> from, L
       case DUPLICATED -> "has owners on " + present;
       case PAUSED -> "is out of reach on " + former;
       case LEASED -> "was on " + former + ", and returns if its lease is renewed";
-      case MOVED -> "moved from " + former + " to " + present;
+      case KEPT -> "ran on both sides: its state from " + former + " was kept";
+      case MERGED -> "ran on both sides: its state from " + former + " was merged";
+      case MOVED ->
+          hadRivals()
+              ? "ran on " + former + ", and continues on " + present
+              : "moved from " + former + " to " + present;
       case RESTARTED -> "has a new owner on " + present;
       case REGISTERED -> "registered on " + present;
     };

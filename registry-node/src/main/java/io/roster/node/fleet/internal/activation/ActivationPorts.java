@@ -13,6 +13,7 @@ import io.roster.node.fleet.internal.mail.Addressee;
 import io.roster.node.fleet.internal.mail.SendWindows;
 import io.roster.node.fleet.internal.mail.StoredWork;
 import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Kept;
 import io.roster.worker.WorkerType;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -137,6 +138,8 @@ public record ActivationPorts(
 
     default void onFailedStart(
         Activation worker, ExitReason reason, String why, boolean hasNeverRun) {}
+
+    default void onMerged(Kept state) {}
 
     /** A write has failed for good, and the worker exits. */
     default void onRejected(Activation worker, Change.Result result) {}

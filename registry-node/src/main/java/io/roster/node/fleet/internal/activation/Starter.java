@@ -307,6 +307,7 @@ final class Starter<S> {
       try {
         if (other.state().equals(Row.NO_STATE) || merge(other, merged.isEmpty(), wake)) {
           merged.add(other.id());
+          ports.listener().onMerged(other);
         }
       } catch (CodecException | RuntimeException e) {
         LOG.warn(

@@ -12,6 +12,11 @@ import java.util.List;
 public record LeaseSummary(
     LeaseKey key, LeaseOrigin origin, long ttlNanos, NodeId host, List<Pid> processes) {
 
+  /** The label of its holder, or else its key. */
+  public String label() {
+    return origin.holder().isEmpty() ? key.shown() : origin.holder();
+  }
+
   /** Follows the records of a node. It runs on the thread of the leases, and must not block. */
   public interface Observer {
     /** The lease is new, or its summary may have changed. */

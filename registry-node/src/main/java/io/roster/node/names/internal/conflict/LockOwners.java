@@ -4,12 +4,14 @@ import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.signal.ExitReason;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The local processes for which another process, the holder, claims a lock. Thread-safe. */
 public final class LockOwners {
   private final Map<Pid, Pid> byHolder = new ConcurrentHashMap<>();
+  private final Map<Pid, ExitReason> exits = new ConcurrentHashMap<>();
   private final Multiset<Pid> owners = ConcurrentHashMultiset.create();
 
   public static LockOwners of(ProcessSystem system) {
@@ -23,6 +25,19 @@ public final class LockOwners {
 
   public void remove(Pid holder) {
     owners.remove(byHolder.remove(holder));
+    exits.remove(holder);
+  }
+
+  public void ownerExited(Pid holder, ExitReason reason) {
+    exits.put(holder, reason);
+    if (!byHolder.containsKey(holder)) {
+      exits.remove(holder);
+    }
+  }
+
+  /** The exit reason of the owner, if {@code process} is a holder that exits because of that. */
+  public ExitReason reasonBehind(Pid process, ExitReason own) {
+    return exits.getOrDefault(process, own);
   }
 
   /** Any other process than a holder claims for itself. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.roster.node.admin.NodeView.ConflictRow;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.history.HistoryReport;
+import io.roster.node.names.internal.history.OwnerEnd;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,35 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterReportTest {
   private static final List<String> NODES = List.of("a", "b", "c");
+
+  @Test
+  void a_report_has_the_best_reason_and_shows_workers_of_both_sides_as_merged_or_kept() {
+    var before =
+        Map.of(
+            "a",
+            owning(Map.of("one", "1", "cart", "2", "same", "3")),
+            "b",
+            owning(Map.of("cart", "4", "same", "5")));
+    var after = Map.of("b", owning(Map.of("cart", "4", "same", "5")));
+    var ends =
+        List.of(
+            end("one", OwnerEnd.UNREACHABLE, ""),
+            end("one", OwnerEnd.QUORUM_LOST, "stand by"),
+            end("cart", OwnerEnd.MERGED, ""),
+            end("idle", OwnerEnd.KEPT, "merge it"));
+
+    assertThat(NameOutcome.explained(NameOutcome.between(before, after, Set.of()), ends))
+        .map(it -> it.name() + " " + it.describe())
+        .containsExactly(
+            "idle ran on both sides: its state from a was kept; merge it",
+            "cart ran on both sides: its state from a was merged",
+            "one ended on a (QUORUM_LOST); stand by",
+            "same ran on a and b, and continues on b");
+  }
+
+  private static HistoryReport.Owner end(String name, OwnerEnd cause, String remedy) {
+    return new HistoryReport.Owner(name, false, "a", "", 1, 1, 2, cause, cause.name(), remedy);
+  }
 
   @Test
   void nodes_that_a_split_leaves_out_form_another_side() {
@@ -94,7 +125,8 @@ class ClusterReportTest {
 
   @Test
   void the_text_cuts_a_long_list_and_keeps_names_from_controlling_the_terminal() {
-    var ended = new NameOutcome("x\033", false, NameOutcome.Kind.ENDED, List.of("c"), List.of());
+    var ended =
+        new NameOutcome("x\033", false, NameOutcome.Kind.ENDED, List.of("c"), List.of(), "", "");
     var names = Collections.nCopies(ClusterReport.ROWS_MAX + 2, ended);
 
     String text = new ClusterReport("kill", "killed c", List.of(), names, "a sees a,c").text();

@@ -9,6 +9,9 @@ import io.roster.node.fleet.internal.activation.ActivationPorts;
 import io.roster.node.fleet.internal.activation.Ending.Cause;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.store.Change;
+import io.roster.node.fleet.internal.store.Kept;
+import io.roster.node.names.internal.history.NameHistory;
+import io.roster.node.names.internal.history.OwnerNote;
 import io.roster.node.names.internal.table.WorkerNames;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,7 +19,11 @@ import org.slf4j.Logger;
 
 /** Passes what happens to the activations of this node on to names, counters and other nodes. */
 public record ActivationReports(
-    NameReports names, RunningWorkers running, Consumer<ShardTraffic> toAllNodes, FailureLog log)
+    NameReports names,
+    RunningWorkers running,
+    Consumer<ShardTraffic> toAllNodes,
+    FailureLog log,
+    NameHistory history)
     implements ActivationPorts.Listener {
   private static final Logger LOG = Loggers.of(ActivationReports.class);
 
@@ -67,6 +74,11 @@ public record ActivationReports(
           new ShardTraffic.StartFailed(
               worker.name(), worker.ownership().generation(), reason.toString()));
     }
+  }
+
+  @Override
+  public void onMerged(Kept state) {
+    history.merged(state.name(), OwnerNote.ofState(state.id(), state.node(), state.sinceMillis()));
   }
 
   @Override

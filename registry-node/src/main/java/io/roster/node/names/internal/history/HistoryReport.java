@@ -1,0 +1,156 @@
+package io.roster.node.names.internal.history;
+
+import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.history.NameHistory.Recalled;
+import io.roster.node.names.internal.history.OwnerNote.Grant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reply of {@code GET /history}. The components are JSON keys.
+ *
+ * @param owners by name, oldest first
+ * @param sinceMs earlier ends may be missing
+ * @param truncated whether some owners did not fit, or the kept states could not be read
+ * @param silentNodes the members that did not reply, including the dead ones
+ * @param oldNodes those whose release has no history
+ */
+public record HistoryReport(
+    List<Owner> owners,
+    long sinceMs,
+    boolean truncated,
+    List<String> silentNodes,
+    List<String> oldNodes) {
+
+  /**
+   * One owner, or a worker's state from one side of a split.
+   *
+   * @param untilMs zero for a present owner. A kept state has only its {@code fromMs}, and repeats
+   *     it
+   * @param remedy empty if there is none
+   */
+  public record Owner(
+      String name,
+      boolean lock,
+      String node,
+      String owner,
+      long token,
+      long fromMs,
+      long untilMs,
+      OwnerEnd cause,
+      String reason,
+      String remedy) {
+    public String explanation() {
+      return remedy.isEmpty() ? reason : reason + "; " + remedy;
+    }
+  }
+
+  /** Merges the notes of at least one node. */
+  public static HistoryReport of(List<Recalled> nodes, List<String> silent, List<String> old) {
+    var byOwner = new LinkedHashMap<List<?>, Evidence>();
+    for (Recalled node : nodes) {
+      node.notes().stream()
+          .sorted(Comparator.comparingLong(OwnerNote::atMs))
+          .forEach(
+              it -> byOwner.computeIfAbsent(it.key(), _ -> new Evidence()).add(node.node(), it));
+    }
+    var sorted = new ArrayList<>(byOwner.values());
+    sorted.sort(
+        Comparator.comparing((Evidence it) -> it.best().name())
+            .thenComparingLong(it -> it.best().grant().sinceMs())
+            .thenComparingLong(Evidence::token));
+    var owners = new ArrayList<Owner>();
+    OwnerNote previous = null;
+    for (Evidence it : sorted) {
+      owners.add(it.toOwner(previous));
+      previous = it.best();
+    }
+    return new HistoryReport(
+        owners,
+        nodes.stream().mapToLong(Recalled::sinceMs).min().orElseThrow(),
+        nodes.stream().anyMatch(Recalled::truncated),
+        silent,
+        old);
+  }
+
+  /** The names of these notes, the most important and recent loss first. */
+  public static List<String> namesIn(List<Recalled> nodes) {
+    return nodes.stream()
+        .flatMap(it -> it.notes().stream())
+        .sorted(
+            Comparator.comparing((OwnerNote it) -> it.cause().shelf)
+                .thenComparingLong(it -> -it.atMs()))
+        .map(OwnerNote::name)
+        .distinct()
+        .toList();
+  }
+
+  /** All that the nodes have seen of one owner. */
+  private static final class Evidence {
+    private final Map<String, OwnerNote> byNode = new TreeMap<>();
+    private final Set<String> missedBy = new TreeSet<>();
+    private final LongSummaryStatistics tokens = new LongSummaryStatistics();
+    private @Nullable OwnerNote confirmed;
+
+    /** Takes the notes of a node in their order. */
+    void add(String node, OwnerNote note) {
+      tokens.accept(note.grant().token());
+      byNode.merge(
+          node, note, (known, next) -> known.cause().isGuess() ? next : known.orBetter(next));
+      if (note.cause() == OwnerEnd.UNREACHABLE) {
+        missedBy.add(node);
+      } else if (note.cause() == OwnerEnd.NONE
+          && note.grant().pid().nodeName().value().equals(node)) {
+        confirmed = note;
+      }
+    }
+
+    /** An owner has not ended while its own node shows it, whatever others have seen. */
+    OwnerNote best() {
+      return confirmed != null
+          ? confirmed
+          : byNode.values().stream().reduce(OwnerNote::orBetter).orElseThrow();
+    }
+
+    /** A lease keeps its first token. A process gets a higher one when it wins a conflict. */
+    long token() {
+      return best().grant().isLease() ? tokens.getMin() : tokens.getMax();
+    }
+
+    Owner toOwner(@Nullable OwnerNote previous) {
+      OwnerNote note = best();
+      Grant grant = note.grant();
+      boolean isLock = note.name().startsWith(Claim.LOCK_PREFIX);
+      boolean isPresent = note.cause() == OwnerEnd.NONE;
+      String gap =
+          isPresent && !missedBy.isEmpty()
+              ? "; it was unreachable from " + String.join(", ", missedBy)
+              : "";
+      return new Owner(
+          note.name().substring(isLock ? Claim.LOCK_PREFIX.length() : 0),
+          isLock,
+          grant.pid().nodeName().value(),
+          grant.owner(),
+          token(),
+          previous != null && hasReplaced(previous) ? previous.atMs() : grant.sinceMs(),
+          isPresent ? 0 : note.atMs(),
+          note.cause(),
+          note.reason() + gap,
+          note.remedy());
+    }
+
+    private boolean hasReplaced(OwnerNote previous) {
+      return (previous.cause() == OwnerEnd.TAKEN_OVER || previous.cause() == OwnerEnd.TRANSFERRED)
+          && previous.name().equals(best().name())
+          && previous.grant().sinceMs() == best().grant().sinceMs();
+    }
+  }
+}

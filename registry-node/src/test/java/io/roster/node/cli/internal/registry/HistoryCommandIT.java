@@ -1,0 +1,72 @@
+package io.roster.node.cli.internal.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.naming.Registration;
+import io.roster.core.signal.ExitReason;
+import io.roster.node.RosterNode;
+import io.roster.node.admin.TokenFile;
+import io.roster.node.cli.Main;
+import io.roster.node.cli.internal.console.AdminAddress;
+import io.roster.node.cli.internal.console.AdminClient;
+import io.roster.node.config.HostPort;
+import io.roster.node.config.NodeOptions;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(240)
+class HistoryCommandIT {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final String NAME = "jobs/été & co";
+
+  @Test
+  void the_command_and_the_page_have_the_reason_that_only_another_node_knows() throws Exception {
+    try (var a = RosterNode.start(NodeOptions.loopback("a"));
+        var b = RosterNode.start(NodeOptions.loopback("b", HostPort.of(a.gossipAddress())))) {
+      Pid owner = b.system().spawn(self -> self.receive(Void.class));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> b.names().register(NAME, owner) instanceof Registration.Registered);
+      assertThat(a.names().await(NAME, TIMEOUT)).isPresent();
+      b.system().exit(owner, new ExitReason.Crashed("disk\033\ud800full"));
+      var admin =
+          new AdminClient(
+              new AdminAddress(false, HostPort.of(a.adminAddress())),
+              TokenFile.find(a.adminAddress()).orElse(""),
+              Optional.empty());
+
+      eventually(
+          () -> run(a, NAME), owner.toString(), "Crashed: disk full", "goes back to", "exit 0");
+      eventually(() -> run(a, NAME, "--json"), "\"cause\":\"crashed\"", "\"silentNodes\":[]");
+      eventually(() -> admin.get("/history").toString(), NAME, "disk full");
+      eventually(
+          () -> admin.get("/picture/registry").toString(), "\"verb\":\"released\"", "disk full");
+      assertThat(run(a, "x".repeat(255))).contains("remembers an owner", "exit 1");
+      assertThat(run(a, "")).contains("expected a name", "exit 2");
+
+      b.crash();
+      eventually(() -> run(a, NAME), "has not reported why", "did not reply: b");
+    }
+  }
+
+  private static void eventually(Supplier<String> text, String... parts) {
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(text.get()).contains(parts));
+  }
+
+  private static String run(RosterNode node, String... args) {
+    var out = new StringWriter();
+    var all = new ArrayList<>(List.of("history", "--admin=" + HostPort.of(node.adminAddress())));
+    all.addAll(List.of(args));
+    int code = Main.run(new PrintWriter(out), new PrintWriter(out), all.toArray(String[]::new));
+    return out + "exit " + code;
+  }
+}
