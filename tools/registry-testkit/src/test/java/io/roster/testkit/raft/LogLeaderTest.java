@@ -104,7 +104,7 @@ class LogLeaderTest {
 
     leader.crash();
 
-    assertThat(cluster.settle()).isLessThan(TWO_SECONDS);
+    assertThat(cluster.settle()).isLessThan(Duration.ofSeconds(1));
   }
 
   @Test

@@ -7,6 +7,8 @@ import java.io.UncheckedIOException;
 
 /** Times a voter's work on its disk, and remembers recent trouble. */
 final class DiskWatch {
+  static final String SLOW = "its disk is slow";
+
   private static final long SLOW_NANOS = 200_000_000L;
   private static final long BLOCKED_NANOS = 1_000_000_000L;
   private static final long MEMORY_NANOS = 10_000_000_000L;
@@ -41,7 +43,7 @@ final class DiskWatch {
   void synced(long nanos) {
     boolean isSlow = nanos >= SLOW_NANOS;
     if (isSlow && wasSlow) {
-      report("its disk is slow");
+      report(SLOW);
     }
     wasSlow = isSlow;
   }

@@ -174,7 +174,9 @@ final class RaftHost {
     long now = context.scheduler().nowNanos();
     boolean lacksSoundMajority =
         rules.present().summary(context.voters(), Optional.empty()).isStoppedByTrouble();
-    timing.expectSlowDisks(lacksSoundMajority);
+    timing.expectSlowDisks(
+        lacksSoundMajority
+            && rules.present().all().stream().anyMatch(it -> it.trouble().equals(DiskWatch.SLOW)));
     // With both delays, commands would fail before the election ends.
     isReluctant = givesWay && !lacksSoundMajority;
     replica.feed.forgetSilent(now);
