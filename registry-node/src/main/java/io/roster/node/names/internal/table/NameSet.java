@@ -3,7 +3,9 @@ package io.roster.node.names.internal.table;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.collect.Streams;
+import com.google.common.primitives.Bytes;
 import io.roster.core.identity.ProcessName;
+import java.util.Arrays;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +14,9 @@ public final class NameSet {
   /** {@link SortedNames} takes 400 bytes for its first name. */
   private static final int FEW_MAX = 32;
 
-  private static final byte[] NONE = {'\n'};
+  private static final byte[] NONE = {};
 
-  /** Until there are many, each name is between line feeds, which no name contains. */
+  /** Until there are many, each name is one byte for its length, and then its UTF-8. */
   private byte[] few = NONE;
 
   private @Nullable SortedNames many;
@@ -25,7 +27,7 @@ public final class NameSet {
   }
 
   public boolean contains(ProcessName name) {
-    return many == null ? few().contains(line(name)) : many.contains(name.value());
+    return many == null ? find(bytes(name)) >= 0 : many.contains(name.value());
   }
 
   public void add(ProcessName name) {
@@ -39,7 +41,8 @@ public final class NameSet {
       few = NONE;
     }
     if (many == null) {
-      few = (few() + name.value() + '\n').getBytes(UTF_8);
+      byte[] added = bytes(name);
+      few = Bytes.concat(few, new byte[] {(byte) added.length}, added);
     } else {
       many.add(name.value());
     }
@@ -53,7 +56,8 @@ public final class NameSet {
     if (--size == 0) {
       clear();
     } else if (many == null) {
-      few = few().replace(line(name), "\n").getBytes(UTF_8);
+      int at = find(bytes(name));
+      few = Bytes.concat(Arrays.copyOf(few, at), Arrays.copyOfRange(few, end(at), few.length));
     } else {
       many.remove(name.value());
     }
@@ -69,15 +73,33 @@ public final class NameSet {
   /** The names as they are now, in order. The set may change meanwhile. */
   public Stream<ProcessName> stream() {
     return many == null
-        ? few().lines().skip(1).sorted().map(ProcessName::new)
+        ? decodeFew().sorted().map(ProcessName::new)
         : Streams.stream(many.frozen()).map(ProcessName::new);
   }
 
-  private String few() {
-    return new String(few, UTF_8);
+  private Stream<String> decodeFew() {
+    var names = Stream.<String>builder();
+    for (int at = 0; at < few.length; at = end(at)) {
+      names.add(new String(few, at + 1, end(at) - at - 1, UTF_8));
+    }
+    return names.build();
   }
 
-  private static String line(ProcessName name) {
-    return '\n' + name.value() + '\n';
+  /** The position of the name's length in {@link #few}, or -1. */
+  private int find(byte[] name) {
+    for (int at = 0; at < few.length; at = end(at)) {
+      if (Arrays.equals(few, at + 1, end(at), name, 0, name.length)) {
+        return at;
+      }
+    }
+    return -1;
+  }
+
+  private int end(int at) {
+    return at + 1 + Byte.toUnsignedInt(few[at]);
+  }
+
+  private static byte[] bytes(ProcessName name) {
+    return name.value().getBytes(UTF_8);
   }
 }

@@ -123,9 +123,9 @@ final class RowSegment {
     return count;
   }
 
-  /** The highest byte of the hash has chosen the segment. */
+  /** The highest bits of the hash have chosen the segment. */
   private int firstSlot(int hash) {
-    return (int) (((hash & 0xffffffL) * slots.length) >>> 24);
+    return (int) ((Integer.toUnsignedLong(hash << RowMap.SEGMENT_BITS_MAX) * slots.length) >>> 32);
   }
 
   private int nextSlot(int position) {
