@@ -108,6 +108,28 @@ class NameBudgetTest {
     assertThat(name.logged()).isLessThanOrEqualTo(name.onOneOf(nodes - 1));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "4, 1, 1, 1, 1.4",
+    "8, 1, 1, 1.3, 1.8",
+    "16, 1, 1.3, 1.6, 2.2",
+    "100, 1.1, 1.6, 1.8, 2.7"
+  })
+  void the_factors_of_the_upgrade_guide_are_enough_for_a_voter(
+      int nodes, double leased, double plain, double labelled, double ownProcess) {
+    for (int bytes = 0; bytes <= 1_000; bytes++) {
+      var metadata =
+          Claim.checkedMetadata(NEW, bytes == 0 ? Map.of() : Map.of("k", "v".repeat(bytes)));
+      var ofLease = Footprint.of("n".repeat(20), SELF, metadata, true);
+      var name = Footprint.of("n".repeat(20), SELF, metadata, false);
+      double before = name.onOneOf(nodes - 1);
+
+      assertThat((double) ofLease.logged() / ofLease.onOneOf(nodes - 1)).isLessThan(leased);
+      assertThat(name.logged() / before).isLessThan(bytes == 0 ? plain : labelled);
+      assertThat((name.logged() + Footprint.OWNER_BYTES) / before).isLessThan(ownProcess);
+    }
+  }
+
   @Test
   void a_voter_lowers_its_limit_while_its_tables_exceed_their_weight() {
     IntStream.range(0, 99).forEach(i -> table.complete.add(node("n" + i)));
