@@ -18,7 +18,10 @@ import java.util.function.IntConsumer;
  *
  * <p>A release without the voters' log would grant its names again. Such a node gets no link, so
  * {@link Admission} stops it at its start. That cannot stop one that already runs, and its workers
- * need the links, so nobody is refused while it is up.
+ * need the links, so old nodes are accepted while it is up. An old node counts as running if it was
+ * up before this node moved to the log, or stays up for {@link #START_MAX}.
+ *
+ * <p>A node without voters also needs this, because it can adopt the voters of another node.
  */
 public final class OldNodeRefusal {
   private static final int LOG_PROTOCOL = 8;

@@ -9,7 +9,7 @@ import io.roster.node.names.internal.NamesInput;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** The default mode, for names that run without a node. */
+/** The default mode, for callers of the released {@code GlobalNames.start}, which needs no node. */
 record TableEngine(Scheduler thread, Host<NamesInput, NamesEffect> host) implements NameEngine {
   TableEngine(Ports ports, NameTable table) {
     this(ports.part(), new Host<>(table, ports.part(), ports.effects()));
