@@ -32,6 +32,7 @@ public final class LogFile implements AutoCloseable {
   private static final String CREATED = "created";
 
   private final LogFolder folder;
+  private final String node;
   private final String owner;
   private final long bytesMax;
   private @Nullable Closeable lock;
@@ -48,6 +49,7 @@ public final class LogFile implements AutoCloseable {
 
   public LogFile(LogFolder folder, String cluster, String node, long bytesMax) {
     this.folder = folder;
+    this.node = node;
     this.owner = "node \"" + node + "\" of cluster \"" + cluster + "\"";
     this.bytesMax = bytesMax;
   }
@@ -232,8 +234,8 @@ public final class LogFile implements AutoCloseable {
       }
     }
     String path = folder.path() + "/" + LOG + ": ";
-    throw failure instanceof UnusableLogException
-        ? new UnusableLogException(path + failure.getMessage())
+    throw failure instanceof UnusableLogException unusable
+        ? unusable.at(path, node)
         : new IOException(path + failure, failure);
   }
 }

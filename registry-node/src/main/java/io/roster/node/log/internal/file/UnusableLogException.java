@@ -9,15 +9,26 @@ import java.io.IOException;
 public final class UnusableLogException extends IOException {
   private static final long serialVersionUID = 1;
 
+  private final boolean isDamage;
+
   UnusableLogException(String message) {
+    this(message, false);
+  }
+
+  private UnusableLogException(String message, boolean isDamage) {
     super(message);
+    this.isDamage = isDamage;
   }
 
   static UnusableLogException damaged(String finding) {
-    return new UnusableLogException(
-        "the log is damaged: "
-            + finding
-            + ". Check the disk. Then stop this node, move the file's folder away, and start the"
-            + " node, which rejoins the other voters as an empty voter. Do not restore an earlier copy");
+    return new UnusableLogException("the log is damaged: " + finding, true);
+  }
+
+  /** Completes the message. Other nodes show it too, so the remedy names the voter. */
+  UnusableLogException at(String prefix, String voter) {
+    String remedy =
+        ". Check the disk. Then stop voter %s, move the file's folder away, and start it again as an empty voter. Do not restore an earlier copy"
+            .formatted(voter);
+    return new UnusableLogException(prefix + getMessage() + (isDamage ? remedy : ""));
   }
 }
