@@ -11,6 +11,7 @@ import io.roster.node.health.internal.protocol.Diagnosis;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.log.internal.LogHealth;
+import io.roster.node.log.internal.LogStatus;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -173,7 +174,8 @@ public final class Doctor {
   }
 
   /** A voter that still votes, with a slow disk or without any, is only a warning. */
-  static List<Check> examineLog(LogHealth log) {
+  static List<Check> examineLog(LogStatus status) {
+    var log = LogHealth.of(status);
     boolean areUsable = log.voters().stream().noneMatch(LogHealth.Row::hasFailed);
     var findings = new ArrayList<>(log.troubles());
     var inMemory =
@@ -191,7 +193,7 @@ public final class Doctor {
             ? "each present voter has a usable log on disk"
             : (areUsable ? WARNING : "") + String.join("; ", findings);
     return List.of(
-        unless("leader", log.outage(), log.leader() + " leads the voters"),
+        unless("leader", log.outage().or(status::refusal), log.leader() + " leads the voters"),
         new Check("voter logs", areUsable, logs));
   }
 

@@ -87,7 +87,7 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     checks.addAll(
         Doctor.examineNodes(snapshot.members().members(), gone, parts.sickNodes().diagnosis()));
     checks.addAll(Doctor.examineQuorum(parts.quorum()));
-    parts.log().map(Doctor::examineLog).ifPresent(checks::addAll);
+    parts.logStatus().map(Doctor::examineLog).ifPresent(checks::addAll);
     checks.add(new NodeView.Check("budget", true, view.picture().describeBudget(Doctor.WARNING)));
     NameBudget room = NameBudget.of(parts.system());
     checks.add(

@@ -10,6 +10,7 @@ import io.roster.node.hazelcast.HazelcastArbiter;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.http.internal.HttpPort;
 import io.roster.node.log.internal.LogHealth;
+import io.roster.node.log.internal.LogStatus;
 import io.roster.node.logged.internal.handover.Handover;
 import io.roster.node.names.GlobalNames;
 import io.roster.node.quorum.internal.QuorumHealth;
@@ -55,6 +56,10 @@ public record NodeParts(
   /** Empty without voters. */
   public Optional<LogHealth> log() {
     return logOf(system);
+  }
+
+  public Optional<LogStatus> logStatus() {
+    return Handover.of(system).logStatus();
   }
 
   public static Optional<LogHealth> logOf(ProcessSystem system) {

@@ -9,7 +9,6 @@ import io.roster.node.admin.NodeView.NameRow;
 import io.roster.node.admin.NodeView.WorkerRow;
 import io.roster.node.health.internal.protocol.Diagnosis;
 import io.roster.node.health.internal.protocol.Symptom;
-import io.roster.node.log.internal.LogHealth;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.util.List;
@@ -58,9 +57,10 @@ class DoctorTest {
   void only_a_log_that_costs_a_vote_fails_a_check(
       LogStatus.Role role, String trouble, boolean lacksDirectory, boolean ok, String detail) {
     var seat = new LogStatus.Seat(new NodeName("b"), role, 0, trouble, lacksDirectory);
-    var status = new LogStatus(Optional.of(new NodeName("a")), List.of(seat), Map.of());
+    var status =
+        new LogStatus(Optional.of(new NodeName("a")), List.of(seat), Map.of(), Optional.empty());
 
-    var checks = Doctor.examineLog(LogHealth.of(status));
+    var checks = Doctor.examineLog(status);
 
     assertThat(checks).map(Check::ok).containsExactly(true, ok);
     assertThat(checks.getLast().detail()).startsWith(detail);

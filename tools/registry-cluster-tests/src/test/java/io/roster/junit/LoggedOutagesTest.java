@@ -184,10 +184,16 @@ class LoggedOutagesTest {
     cluster.advance(TTL.dividedBy(2));
 
     assertThat(put(open(), "new", LATEST).toString()).contains("UNAVAILABLE", "founded a new log");
+    var refusals =
+        Lists.transform(
+            cluster.nodes(),
+            it -> Handover.of(it.system()).logStatus().orElseThrow().refusal().orElse(""));
+    assertThat(refusals).allMatch(it -> it.matches(".* in \\d\\d s .*"));
     assertThat(ask(new Renew(holder))).isInstanceOf(Done.class);
     cluster.advance(TTL.dividedBy(2));
     assertThat(put(open(), "new", LATEST)).isInstanceOf(Granted.class);
     assertThat(lock(holder)).isEqualTo(grant);
+    assertThat(refusals).containsOnly("");
   }
 
   @Test

@@ -309,7 +309,7 @@ public final class ClusterPicture {
             self.name().value(),
             failingChecks.get(),
             parts.quorum(),
-            parts.log(),
+            parts.logStatus(),
             budgets.byNode(now),
             children.all(now),
             parts.sickNodes().diagnosis().lines());

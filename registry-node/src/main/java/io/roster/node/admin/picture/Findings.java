@@ -7,6 +7,7 @@ import io.roster.node.common.internal.meters.DeadLetterCount;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
 import io.roster.node.log.internal.LogHealth;
+import io.roster.node.log.internal.LogStatus;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ final class Findings {
       String self,
       String notReady,
       QuorumHealth quorum,
-      Optional<LogHealth> log,
+      Optional<LogStatus> log,
       Map<String, BudgetStatus> budgets,
       List<String> downChildren,
       List<String> sickNodes) {}
@@ -95,8 +96,14 @@ final class Findings {
         first.level, first.text, findings.found.stream().skip(1).map(Finding::text).toList());
   }
 
-  private void addLog(LogHealth log, boolean hasQuorum) {
+  private void addLog(LogStatus status, boolean hasQuorum) {
+    var log = LogHealth.of(status);
     log.outage().ifPresent(text -> add(hasQuorum, "bad", text));
+    // The reasons are too long for a headline, so a short finding precedes them.
+    add(status.refusal().isPresent(), "bad", "new names and locks are refused");
+    status.refusal().ifPresent(text -> add(true, "bad", text));
+    log.voters()
+        .forEach(it -> add(it.hasFailed(), "warn", "voter " + it.name() + " cannot use its log"));
     log.troubles().forEach(text -> add(true, "warn", text));
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -43,6 +44,11 @@ public interface LogState {
    * Long#MAX_VALUE}. Until then, the leader logs the time every 250 ms.
    */
   long dueNanos();
+
+  /** For operators: why the state refuses commands for now, and for how long. */
+  default Optional<String> refusal() {
+    return Optional.empty();
+  }
 
   /**
    * A snapshot of the present state, in chunks of any size. The voter reads them between later

@@ -12,9 +12,13 @@ import java.util.stream.Collectors;
  * @param leader a hint: for a moment, two nodes can each see themselves here
  * @param voters all named voters, by name
  * @param copies for each present voter that has read its folder, whether its log has had a batch
+ * @param refusal the {@link LogState#refusal} of the voter that this node follows
  */
 public record LogStatus(
-    Optional<NodeName> leader, List<Seat> voters, Map<NodeName, Boolean> copies) {
+    Optional<NodeName> leader,
+    List<Seat> voters,
+    Map<NodeName, Boolean> copies,
+    Optional<String> refusal) {
 
   /** What a voter does for the log. */
   public enum Role {

@@ -2,10 +2,12 @@ package io.roster.node.admin.picture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.identity.NodeName;
 import io.roster.node.admin.picture.NodeStatus.State;
 import io.roster.node.common.internal.meters.DeadLetterCount;
 import io.roster.node.internal.metrics.StoreHealth;
 import io.roster.node.internal.metrics.StoredStates;
+import io.roster.node.log.internal.LogStatus;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.time.Instant;
 import java.util.List;
@@ -183,6 +185,27 @@ class FindingsTest {
 
     assertThat(verdict.level()).isEqualTo(level);
     assertThat(verdict.headline()).startsWith(headline);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', warn, voter b cannot use its log",
+    "for 9 s, bad, new names and locks are refused"
+  })
+  void a_fault_of_the_log_has_a_short_headline_and_its_reason_below(
+      String refusal, String level, String headline) {
+    var seat = new LogStatus.Seat(new NodeName("b"), LogStatus.Role.JOINING, 0, "damaged", false);
+    var log =
+        new LogStatus(
+            Optional.of(new NodeName("a")), List.of(seat), Map.of(), refusal.lines().findAny());
+    var from =
+        new Findings.Viewpoint(
+            "a", "", QuorumHealth.OFF, Optional.of(log), Map.of(), List.of(), List.of());
+
+    var verdict = Findings.verdict(from, List.of(up("a")), RUNNING, Optional.empty());
+
+    assertThat(verdict).returns(level, Verdict::level).returns(headline, Verdict::headline);
+    assertThat(verdict.details()).startsWith(log.refusal().orElse("voter b: damaged"));
   }
 
   @Test

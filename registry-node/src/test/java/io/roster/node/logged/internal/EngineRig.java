@@ -137,7 +137,7 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
 
   @Override
   public LogStatus status() {
-    return new LogStatus(Optional.empty(), List.of(), Map.of());
+    return new LogStatus(Optional.empty(), List.of(), Map.of(), Optional.empty());
   }
 
   @Override

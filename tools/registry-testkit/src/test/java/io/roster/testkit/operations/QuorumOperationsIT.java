@@ -23,6 +23,7 @@ import io.roster.worker.WorkerType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -120,6 +121,7 @@ class QuorumOperationsIT {
               assertThat(run(b, "doctor"))
                   .containsPattern("voter logs +WRONG +voter a: .*damaged")
                   .contains(damaged.toString());
+              assertThat(b.view().verdict().line()).contains("Then stop voter a,");
               assertThat(a.view().readiness().failing()).contains("it cannot vote");
               String members = run(b, "members");
               String leader = members.contains("b leader") ? "b" : "c";
@@ -130,6 +132,24 @@ class QuorumOperationsIT {
               assertThat(metric(b, "roster_quorum_leader", "voter=\"a")).isZero();
               assertThat(metric(b, "roster_quorum_voter_lag", "voter=\"a")).isPositive();
               assertThat(metric(b, "roster_quorum_voter_trouble", "voter=\"a")).isOne();
+            });
+  }
+
+  @Test
+  void doctor_and_verdict_say_how_long_a_founding_refuses_grants() throws Exception {
+    var a = nodes.launch(A.withQuorum("a").withLongestLease(Duration.ofHours(1)));
+    String reason = "the voters have founded a new log, .* in 3\\d{3} s";
+
+    eventually()
+        .untilAsserted(
+            () -> {
+              assertThat(run(a, "doctor"))
+                  .containsPattern("leader +WRONG +" + reason)
+                  .endsWith("exit 1");
+              var verdict = a.view().verdict();
+              assertThat(verdict.level()).isEqualTo("bad");
+              assertThat(verdict.line())
+                  .containsPattern("^new names and locks are refused; " + reason);
             });
   }
 

@@ -32,6 +32,7 @@ public sealed interface LogMessage {
    * @param lags from a leader, the committed entries that each member lacks
    * @param givesWay whether it would rather not lead
    * @param isUsed whether its copy has had a batch
+   * @param refusal why its state refuses commands for now
    */
   record Status(
       Optional<VoterDisk> disk,
@@ -42,7 +43,8 @@ public sealed interface LogMessage {
       String trouble,
       boolean givesWay,
       Optional<Progress> progress,
-      boolean isUsed)
+      boolean isUsed,
+      Optional<String> refusal)
       implements LogMessage {
 
     public static Status unusable(List<NodeName> voters, String trouble) {
@@ -55,7 +57,8 @@ public sealed interface LogMessage {
           trouble,
           true,
           Optional.empty(),
-          false);
+          false,
+          Optional.empty());
     }
 
     public Lineage lineage() {

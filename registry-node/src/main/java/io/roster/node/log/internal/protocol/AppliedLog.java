@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 
@@ -70,6 +71,10 @@ public final class AppliedLog {
   public long untilDueNanos() {
     long due = state.dueNanos();
     return due == Long.MAX_VALUE ? due : Math.max(due, nanos) - nanos;
+  }
+
+  public Optional<String> refusal() {
+    return state.refusal();
   }
 
   public long position() {

@@ -96,7 +96,11 @@ public final class PresentVoters {
       boolean inMemory = of(name).flatMap(Status::disk).filter(it -> !it.isDurable()).isPresent();
       seats.add(new LogStatus.Seat(name, role, lags.getOrDefault(name, 0L), trouble, inMemory));
     }
-    return new LogStatus(source.flatMap(Status::leader), List.copyOf(seats), Map.copyOf(copies));
+    return new LogStatus(
+        source.flatMap(Status::leader),
+        List.copyOf(seats),
+        Map.copyOf(copies),
+        source.flatMap(Status::refusal));
   }
 
   private static LogStatus.Role role(Status voter, Optional<Status> source) {

@@ -128,7 +128,8 @@ final class OpenVoter {
         trouble,
         givesWay,
         raft.map(RaftHost::progress),
-        store.isUsed());
+        store.isUsed(),
+        raft.flatMap(RaftHost::refusal));
   }
 
   void close() {

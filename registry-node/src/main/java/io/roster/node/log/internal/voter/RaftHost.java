@@ -121,6 +121,10 @@ final class RaftHost {
     return Optional.ofNullable((VoterId) node.getLeaderEndpoint()).map(VoterId::name);
   }
 
+  Optional<String> refusal() {
+    return replica.applied.refusal();
+  }
+
   Map<NodeName, Long> lags() {
     return leading().map(RaftLeader::lags).orElse(Map.of());
   }

@@ -357,7 +357,12 @@ public final class RegistryState implements LogState {
     return nowNanos < grantsFromNanos || awaitsHolders;
   }
 
-  private RegistryDecision tooEarly() {
+  @Override
+  public Optional<String> refusal() {
+    return isTooEarly() ? Optional.of(tooEarly().cause()) : Optional.empty();
+  }
+
+  private TooEarly tooEarly() {
     long seconds = Math.ceilDiv(grantsFromNanos - nowNanos, 1_000_000_000L);
     return new TooEarly(
         "the voters have founded a new log, and grant nothing until "
