@@ -36,6 +36,7 @@ scan_options() {
       -XX:VMOptionsFile=* | -XX:Flags=*) file=${word#*=} ;;
       -XX:+AggressiveHeap) collector=Parallel ;;
       *TieredStopAtLevel=* | *[+-]TieredCompilation | *CompilationMode=* | *JVMCI*) chooses_compiler=yes ;;
+      *Tier4*=* | *Tier0Profiling*=* | *CompileThresholdScaling=* | *CICompilerCount=1) chooses_tiers=yes ;;
       *ReservedCodeCacheSize=*) chooses_code_cache=yes ;;
       *[+-]UseTransparentHugePages | *[+-]UseLargePages) chooses_pages=yes ;;
       *ActiveProcessorCount=[1-9]*) processors=${word#*=} ;;
@@ -57,7 +58,7 @@ scan_options() {
 #   quick       the options of short commands, which exit before the optimizing compiler or a parallel collector would help
 #   without_g1  the option that cancels the collector of node.args, or nothing
 read_user_options() {
-  collector='' without_g1='' processors='' chooses_compiler='' chooses_code_cache='' chooses_pages=''
+  collector='' without_g1='' processors='' chooses_compiler='' chooses_tiers='' chooses_code_cache='' chooses_pages=''
   scan_options "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $1 ${_JAVA_OPTIONS:-}" 0
   quick=(-XX:TieredStopAtLevel=1)
   if [ -z "$collector" ]; then
@@ -68,22 +69,48 @@ read_user_options() {
   fi
 }
 
-# may_load_modules CLASS_PATH ARGUMENT...: succeeds unless such a node certainly has no module.
-may_load_modules() {
+# may_set FLAG KEY ARGUMENT...: succeeds unless a node's arguments and its configuration file certainly lack an option.
+may_set() {
   local -x LC_ALL=C
-  local word previous='' jars
-  for word in "${@:2}"; do
+  local word previous=''
+  for word in "${@:3}"; do
     [ "$previous" != --config ] || word=--config=$word
     case $word in
-      --module* | @*) return 0 ;;
+      "$1"* | @*) return 0 ;;
       # Reading a pipe would empty it. The file may be UTF-16.
-      --config=*) [ -f "${word#*=}" ] && ! grep -aqiE '^[^#]*(".*)?(modules|include)' < <(tr -d '\0' <"${word#*=}") || return 0 ;;
+      --config=*) [ -f "${word#*=}" ] && ! grep -aqiE '^[^#]*(".*)?'"($2|include)" < <(tr -d '\0' <"${word#*=}") || return 0 ;;
     esac
     previous=$word
   done
+  return 1
+}
+
+# may_load_modules CLASS_PATH ARGUMENT...: succeeds unless such a node certainly has no module.
+may_load_modules() {
+  local jars
   IFS=: read -ra jars <<<"$1"
-  [ -n "${ROSTER_MODULES:-}" ] || grep -qF META-INF/services/io.roster.worker.RosterModule /dev/null ${jars[@]+"${jars[@]}"}
-} 2>/dev/null
+  [ -n "${ROSTER_MODULES:-}" ] || may_set --module modules "${@:2}" ||
+    LC_ALL=C grep -qF META-INF/services/io.roster.worker.RosterModule /dev/null ${jars[@]+"${jars[@]}"}
+}
+
+# Prints the options that use the optimizing compiler only for cryptography, which needs it for the processor's AES
+# instructions. Each method goes there first, after 8 calls. All others exceed their node limit at once, and the quick
+# compiler then takes them without profiling. A file of compiler directives would print a line on standard output.
+cryptography_options() {
+  local methods
+  printf -- '-XX:%s ' CompileThresholdScaling=0.5 Tier0ProfilingStartPercentage=0 Tier4InvocationThreshold=0 \
+    CompileCommand=quiet 'CompileCommand=MaxNodeLimit,*::*,1'
+  for methods in com.sun.crypto.provider.{'GaloisCounterMode::impl*','GHASH::*','CounterMode::*','AES*::*Block'} \
+    'sun.security.util.math.intpoly.*::*' 'java.math.BigInteger::montgomery*'; do
+    printf -- '-XX:CompileCommand=MaxNodeLimit,%s,80000 ' "$methods"
+  done
+}
+
+# Those options would override the user's, also in $node_args. GraalVM's compiler has no node limit.
+can_limit_compiler() {
+  [ -z "$chooses_tiers" ] && ! grep -qE '^[^#]*(Tiered|Tier4|CompilationMode|JVMCI|CICompilerCount|GRAALVM)' \
+    "$node_args" "$(dirname "$(readlink -f "$java")")/../release"
+}
 
 # Succeeds if Java will count at most four. nproc obeys OpenMP's variables, and ignores the CPU limit of a container.
 has_few_processors() {
@@ -96,17 +123,20 @@ has_few_processors() {
 
 # tune_node CLASS_PATH ARGUMENT...: after read_user_options, sets the options of a node that node.args cannot hold:
 #
-#   pages      huge pages, if Linux offers them. Elsewhere, the option is an error or prints a warning
-#   compiler   only the quick compiler, for a node without modules on few processors. Its code then counts no branches
-#              for the optimizing compiler, which would need minutes of full load to pay off
+#   pages         huge pages, if Linux offers them. Elsewhere, the option is an error or prints a warning
+#   compiler      only the quick compiler, for a node without modules on few processors. Its code then counts no branches
+#                 for the optimizing compiler, which would need minutes of full load to pay off
+#   tls_compiler  the value of "compiler" if this node has certificates
 tune_node() {
-  pages='' compiler=''
+  pages='' compiler='' tls_compiler=''
   if [[ -z $chooses_pages && ${collector:-G1} = G1 ]] && grep -qE '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled; then
     pages=-XX:+UseTransparentHugePages
   fi
   if [ -z "$chooses_compiler" ] && has_few_processors && ! may_load_modules "$@"; then
     compiler=-XX:TieredStopAtLevel=1
     [ -n "$chooses_code_cache" ] || compiler+=' -XX:ReservedCodeCacheSize=240m' # the usual size, which the first option would reduce
+    if can_limit_compiler; then tls_compiler=$(cryptography_options); else tls_compiler=$compiler; fi
+    if [ -n "${ROSTER_CLUSTER_CERTS:-}" ] || may_set --certs certs "${@:2}"; then compiler=$tls_compiler; fi
   fi
 } 2>/dev/null
 

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import javax.crypto.Cipher;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +40,7 @@ class LaunchersIT {
       { echo '#!/bin/bash'; echo 'echo "${OMP_NUM_THREADS:-${PROCESSORS:-2}}"'; } >bin/nproc
       chmod +x bin/*
       echo 'roster.name = a # no modules' >plain.conf
+      echo 'roster.cluster.certs = a' >tls.conf
       echo 'roster.modules = [a.jar]' | iconv -t UTF-16 >code.conf
       { echo -XX:+UseParallelGC; echo '# -XX:+UseZGC'; } >'my options'
       touch .mvn/commit.sh
@@ -49,6 +53,7 @@ class LaunchersIT {
 
   private static final String PRINT_OPTIONS = "echo \"$JDK_JAVA_OPTIONS $*\"";
   private static final String QUICK_NODE = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize";
+  private static final String TLS_NODE = "GHASH";
 
   private final Path folder;
 
@@ -138,6 +143,64 @@ class LaunchersIT {
     String options = run(launcher, command, Map.of(variable, value, "PROBE", PRINT_OPTIONS));
 
     assertThat(options.contains(QUICK_NODE)).as(options).isEqualTo(isQuick);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "checkout, node --certs a, PROCESSORS, 4, true",
+    "checkout, node --certs a, PROCESSORS, 5, false",
+    "checkout, node --certs a --module a.jar, PROCESSORS, 2, false",
+    "bin/archive, node --config tls.conf, PROCESSORS, 2, true",
+    "bin/archive, node --certs=a, ROSTER_JAVA_OPTS, -XX:TieredStopAtLevel=4, false",
+    "bin/archive, node --certs=a, ROSTER_JAVA_OPTS, -XX:CICompilerCount=1, false",
+    "bin/archive, node --certs=a, JAVA_TOOL_OPTIONS, -XX:CompileThresholdScaling=2, false",
+    "image, node, ROSTER_CLUSTER_CERTS, a, true"
+  })
+  void a_small_node_with_certificates_optimizes_its_cryptography(
+      String launcher, String command, String variable, String value, boolean isLimited)
+      throws Exception {
+    String options = run(launcher, command, Map.of(variable, value, "PROBE", PRINT_OPTIONS));
+
+    assertThat(options.contains(TLS_NODE)).as(options).isEqualTo(isLimited);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"conf/node.args, -XX:TieredStopAtLevel=4", "release, GRAALVM_VERSION=25"})
+  void a_compiler_that_the_installation_chooses_is_not_limited(String file, String line)
+      throws Exception {
+    Files.writeString(folder.resolve(file), line);
+
+    assertThat(run("bin/archive", "node --certs=a", Map.of("PROBE", PRINT_OPTIONS)))
+        .contains(QUICK_NODE)
+        .doesNotContain(TLS_NODE);
+  }
+
+  @Test
+  void java_optimizes_the_cipher_and_compiles_other_code_without_profiling() throws Exception {
+    // With -Xbatch, a thread waits for each compilation.
+    String probe =
+        "\"$JDK/bin/java\" \"${@:1:$#-3}\" -Xbatch -XX:+PrintCompilation -cp \"$TESTS\" \"$MAIN\"";
+    var tests = Path.of(Encrypts.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    var variables =
+        Map.of("PROBE", probe, "TESTS", tests.toString(), "MAIN", Encrypts.class.getName());
+
+    assertThat(run("bin/archive", "node --certs=a", variables))
+        .containsPattern(" 4 +\\S+GHASH::update ")
+        .doesNotContainPattern("GHASH::update .*SKIPPED")
+        .containsPattern(" 1 +javax.crypto.Cipher::update ")
+        .doesNotContainPattern(" 3 +javax.crypto.Cipher::update ");
+  }
+
+  static final class Encrypts {
+    static void main() throws GeneralSecurityException {
+      var cipher = Cipher.getInstance("AES/GCM/NoPadding");
+      cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(new byte[32], "AES"));
+      for (int i = 0; i < 1_000; i++) {
+        var _ = cipher.update(new byte[64]);
+      }
+    }
+
+    private Encrypts() {}
   }
 
   @ParameterizedTest
