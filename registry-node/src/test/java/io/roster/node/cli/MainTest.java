@@ -121,6 +121,7 @@ class MainTest {
         "workers",
         "moves",
         "conflicts",
+        "history",
         "dead-letters",
         "ps",
         "doctor",

@@ -1,6 +1,7 @@
 package io.roster.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessContext;
@@ -77,7 +78,11 @@ class ConflictGuideTest {
       cluster.heal();
 
       ServerRef<Message> winner = cluster.node().names().ref("visits");
-      assertThat(winner.<Long>call(Total::new, Duration.ofMinutes(1)).orElseThrow()).isEqualTo(42);
+      var timeout = Duration.ofMinutes(1);
+      await()
+          .atMost(timeout)
+          .untilAsserted(
+              () -> assertThat(winner.<Long>call(Total::new, timeout).orElseThrow()).isEqualTo(42));
     }
   }
 }

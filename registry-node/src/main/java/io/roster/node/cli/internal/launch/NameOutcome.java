@@ -107,7 +107,10 @@ record NameOutcome(
             key,
             of(end.name(), kind, List.of(end.node()), known == null ? List.of() : known.to)
                 .because(end));
-      } else if (known != null && known.reason.isEmpty() && known.from.contains(end.node())) {
+      } else if (known != null
+          && known.outcome != Kind.DUPLICATED
+          && known.reason.isEmpty()
+          && known.from.contains(end.node())) {
         byName.put(key, known.because(end));
       }
     }
