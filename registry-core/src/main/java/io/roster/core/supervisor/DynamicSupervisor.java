@@ -37,7 +37,7 @@ public final class DynamicSupervisor implements Startable<DynamicSupervisorRef> 
 
   @Override
   public PendingStart<DynamicSupervisorRef> begin(ProcessSystem system, StartOptions options) {
-    return new SupervisorServer(config, List.of())
+    return new SupervisorServer(config, List.of(), system)
         .begin(system, options)
         .map(DynamicSupervisorRef::new);
   }

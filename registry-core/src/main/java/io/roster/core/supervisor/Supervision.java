@@ -4,6 +4,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.StartPromise;
 import io.roster.core.internal.supervisor.DownChildren;
+import io.roster.core.internal.supervisor.DownSupervisors;
 import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.internal.supervisor.RestartScope;
 import io.roster.core.internal.supervisor.TakenNames;
@@ -18,6 +19,7 @@ import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -31,7 +33,7 @@ import java.util.function.Supplier;
  * a restart.
  */
 record Supervision(
-    SupervisorConfig config, ProcessContext self, Children children, Stopper stopper) {
+    SupervisorConfig config, ProcessContext self, Children children, Stopper stopper, int kind) {
 
   /*
    * A child that registers a global name waits for the network in init. So init does not run on the
@@ -42,9 +44,10 @@ record Supervision(
   /** A standby child polls its name, because the holder may release it without exiting. */
   private static final Duration STANDBY_POLL = Duration.ofSeconds(1);
 
-  static Supervision of(SupervisorConfig config, ProcessContext self) {
+  static Supervision of(SupervisorConfig config, ProcessContext self, List<ChildSpec> specs) {
+    int kind = Objects.hash(config, specs.stream().map(ChildSpec::id).toList());
     var children = new Children(!config.dynamic());
-    return new Supervision(config, self, children, new Stopper(self, children));
+    return new Supervision(config, self, children, new Stopper(self, children), kind);
   }
 
   /** A supervisor that was started outside any process treats {@link Pid#outside} as its parent. */
@@ -420,10 +423,15 @@ record Supervision(
     reportEnd(child, pid, reason, true);
     // One leave can end any number of children. Only a child that keeps exiting counts.
     return restart(
-        child, !child.addForeignRestart(self.system().ticker().nowNanos(), config.limit()));
+        child,
+        !child.addForeignRestart(self.system().ticker().nowNanos(), config.limit()),
+        Optional.of(reason));
   }
 
   private void reportEnd(Child child, Pid pid, ExitReason reason, boolean restarted) {
+    if (restarted) {
+      DownSupervisors.of(self.system()).onRestart(pid);
+    }
     self.system()
         .report(new SupervisorReport.ChildEnded(self.pid(), child.id(), pid, reason, restarted));
   }
@@ -442,7 +450,8 @@ record Supervision(
     }
     return switch (decision.verdict()) {
       // Many such restarts could exceed the limit before the first is cancelled.
-      case RESTART -> restart(child, !new TakenNames(self).seemsTaken(child.name()));
+      case RESTART ->
+          restart(child, !new TakenNames(self).seemsTaken(child.name()), Optional.of(actual));
       case STANDS_BY -> {
         standBy(child, winner(reason));
         yield endOf(decision);
@@ -469,10 +478,14 @@ record Supervision(
 
   // Restarts
 
-  /** Restarts a child and, depending on the strategy, its siblings. */
-  Optional<ExitReason> restart(Child child, boolean counts) {
+  /**
+   * Restarts a child and, depending on the strategy, its siblings. {@code exit} is empty after a
+   * failed start.
+   */
+  Optional<ExitReason> restart(Child child, boolean counts, Optional<ExitReason> exit) {
     if (counts && !children.mayRestart(child, self.system().ticker().nowNanos(), config.limit())) {
       self.system().report(new SupervisorReport.GaveUp(self.pid(), child.id(), config.limit()));
+      DownSupervisors.of(self.system()).add(keyOf(child), kind, exit);
       children.remove(child);
       return Optional.of(new ExitReason.Shutdown("reached the restart limit"));
     }
@@ -543,7 +556,7 @@ record Supervision(
   /** The next attempt does not count, or each split would end the supervisor. */
   Optional<ExitReason> checkQuorum(Child child) {
     if (NodeCondition.of(self.system()).obstacle().isEmpty()) {
-      return restart(child, false);
+      return restart(child, false, Optional.empty());
     }
     awaitQuorum(child);
     return Optional.empty();

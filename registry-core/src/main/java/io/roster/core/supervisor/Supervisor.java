@@ -79,7 +79,7 @@ public final class Supervisor implements Startable<SupervisorRef> {
         throw new IllegalArgumentException(problem);
       }
     }
-    return new SupervisorServer(config, children)
+    return new SupervisorServer(config, children, system)
         .begin(system, options)
         .map(server -> new SupervisorRef(system, server));
   }

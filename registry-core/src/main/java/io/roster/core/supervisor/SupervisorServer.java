@@ -3,8 +3,10 @@ package io.roster.core.supervisor;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.Ref;
 import io.roster.core.internal.process.ExitOrigin;
+import io.roster.core.internal.supervisor.DownSupervisors;
 import io.roster.core.internal.supervisor.RestartScope;
 import io.roster.core.process.ProcessContext;
+import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.GenServer;
 import io.roster.core.server.Init;
 import io.roster.core.server.Next;
@@ -28,9 +30,16 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
 
   private final SupervisorConfig config;
   private final List<ChildSpec> specs;
+
+  /**
+   * Looked up by the starter, which may hold the lock of the extensions while it waits for init.
+   */
+  private final DownSupervisors down;
+
   private final boolean isRestart = RestartScope.isActive();
 
-  SupervisorServer(SupervisorConfig config, List<ChildSpec> specs) {
+  SupervisorServer(SupervisorConfig config, List<ChildSpec> specs, ProcessSystem system) {
+    this.down = DownSupervisors.of(system);
     this.config = config;
     this.specs = specs;
   }
@@ -39,7 +48,7 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
   public Init<Supervision> init(ProcessContext self) {
     self.trapExits(true);
     ExitOrigin.reportTo(self);
-    Supervision state = Supervision.of(config, self);
+    Supervision state = Supervision.of(config, self, specs);
     for (ChildSpec spec : specs) {
       var child = new Child(spec);
       state.children().add(child);
@@ -49,6 +58,9 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
         return Init.stop(
             new ExitReason.Shutdown("failed to start child " + spec.id() + ": " + failure.get()));
       }
+    }
+    if (!isRestart) {
+      down.onStarted(state.kind());
     }
     return Init.ok(state);
   }
@@ -76,7 +88,7 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
           end = state.startCompleted(child, turn, result);
       case Op.TryAgain(Child child, long turn) -> {
         if (child.turn() == turn && state.children().holds(child)) {
-          end = state.restart(child, true);
+          end = state.restart(child, true, Optional.empty());
         }
       }
       case Op.CheckName(Child child, long turn) -> {
