@@ -28,6 +28,7 @@ import io.roster.net.transport.Transport;
 import io.roster.node.admin.Admin;
 import io.roster.node.admin.NodeView;
 import io.roster.node.admin.RouteTable;
+import io.roster.node.admin.internal.probe.ParentTerms;
 import io.roster.node.cluster.internal.Admission;
 import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.config.HostPort;
@@ -228,6 +229,7 @@ public final class RosterNode implements Workers, ClusterRegistry, AutoCloseable
       RosterNode node = null;
       try {
         NodeLibraries.check();
+        ParentTerms.enforce(options);
         Unloading.beforeStart();
         var routes = new RouteTable();
         nodeModules().forEach(module -> module.addRoutes(routes));

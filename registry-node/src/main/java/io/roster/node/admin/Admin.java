@@ -11,6 +11,7 @@ import io.roster.node.admin.internal.metrics.GossipMetrics;
 import io.roster.node.admin.internal.metrics.NodeMetrics;
 import io.roster.node.admin.internal.metrics.SickMetrics;
 import io.roster.node.admin.internal.metrics.VoterMetrics;
+import io.roster.node.admin.internal.probe.NodeProbe;
 import io.roster.node.admin.internal.registry.ClusterHistory;
 import io.roster.node.admin.internal.registry.LeaseAdminRoutes;
 import io.roster.node.admin.internal.registry.ProcessRoutes;
@@ -87,6 +88,7 @@ public final class Admin implements AutoCloseable {
         adapted, view, name -> failures.find(new ProcessName(name)), peers::commits, parts::log);
     routes.get("/quorum", _ -> parts.quorum());
     new ProcessRoutes(view).install(routes);
+    NodeProbe.install(routes, parts, view, scans);
     metrics.install(routes, view);
     metrics.install(parts.system()::stats);
     metrics.install(parts, scans);

@@ -14,6 +14,7 @@ import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -41,10 +42,11 @@ public record Detour(int tcpPort, int udpPort, int self, List<Integer> peerPorts
   static final int GRACE_MILLIS = 5_000;
 
   private static final String PROPERTY = "io.roster.internal.detour";
+  private static final String VARIABLE = "IO_ROSTER_INTERNAL_DETOUR";
 
   /** Fixed when the first node starts. A node without a detour has none of it in its pipelines. */
   public static final Optional<Detour> OF_THIS_JVM =
-      Optional.ofNullable(System.getProperty(PROPERTY)).map(Detour::parse);
+      Optional.ofNullable(System.getProperty(PROPERTY, System.getenv(VARIABLE))).map(Detour::parse);
 
   /** Reads the value of {@link #jvmOption}. */
   public static Detour parse(String text) {
@@ -55,8 +57,16 @@ public record Detour(int tcpPort, int udpPort, int self, List<Integer> peerPorts
   }
 
   public String jvmOption() {
-    return "-D%s=%s,%s"
-        .formatted(PROPERTY, tcpPort, Joiner.on(',').join(udpPort, self, peerPorts.toArray()));
+    return "-D" + PROPERTY + "=" + text();
+  }
+
+  /** Replaces {@link #jvmOption} for a JVM that a user's command starts. */
+  public Map<String, String> variables() {
+    return Map.of(VARIABLE, text());
+  }
+
+  private String text() {
+    return tcpPort + "," + Joiner.on(',').join(udpPort, self, peerPorts.toArray());
   }
 
   /** That port of 127.0.0.1, the only loopback address that all systems have. */

@@ -53,8 +53,12 @@ public record ModulePath(List<Path> entries) {
     checkArgument(!jars.isEmpty(), problem, value, "not a file");
     for (Path jar : jars) {
       checkArgument(Files.isRegularFile(jar), problem, jar, "not a file");
-      try {
-        new JarFile(jar.toFile()).close();
+      try (var file = new JarFile(jar.toFile())) {
+        checkArgument(
+            file.stream().noneMatch(it -> it.getName().startsWith("BOOT-INF/")),
+            "option --module: expected a jar with a module, got: the Spring Boot application %s. Use --node-command 'java -jar %s'",
+            jar,
+            jar);
       } catch (IOException e) {
         throw new IllegalArgumentException(problem.formatted(jar, e.getMessage()), e);
       }

@@ -11,6 +11,7 @@ import io.roster.net.internal.input.OptionNames;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.Main;
 import io.roster.node.cli.RosterCommand;
+import io.roster.node.cli.internal.registry.ChildGroup;
 import io.roster.node.config.OptionsReader;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -23,15 +24,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * {@code roster node} in a JVM of its own, which never outlives the JVM that started it.
+ * {@code roster node} or a user's application in a JVM of its own, which never outlives the JVM
+ * that started it.
  *
  * @param logStart the bytes that earlier runs of the node have logged
+ * @param group present for an application, whose {@code process} may only wrap the JVM
  */
-record ChildNode(Process process, Path log, long logStart) {
+public record ChildNode(Process process, Path log, long logStart, Optional<ChildGroup> group) {
 
   /** The launch scripts set it to a file with the JVM options of a node. */
   private static final String NODE_ARGS = "roster.node.args";
@@ -76,7 +80,7 @@ record ChildNode(Process process, Path log, long logStart) {
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
     withheldVariables().forEach(builder.environment()::remove);
     long logStart = log.toFile().length();
-    return new ChildNode(builder.start(), log, logStart);
+    return new ChildNode(builder.start(), log, logStart, Optional.empty());
   }
 
   /** The options in the environment. They could connect the node to a real cluster or database. */
@@ -127,9 +131,15 @@ record ChildNode(Process process, Path log, long logStart) {
    * Freezes the node until the result is closed, or this JVM ends in any way. A frozen node could
    * not notice that end by itself.
    */
-  Closeable pause() throws IOException {
-    String script = "trap '' HUP INT TERM PIPE; kill -STOP $0 || exit; echo; read x; kill -CONT $0";
-    Process shell = new ProcessBuilder("sh", "-c", script, Long.toString(process.pid())).start();
+  public Closeable pause() throws IOException {
+    String script =
+        "trap '' HUP INT TERM PIPE; kill -s STOP $0 || exit; kill -s STOP -- $0 $@; echo; read x; kill -s CONT -- $@ $0";
+    var words = new ArrayList<>(List.of("sh", "-c", script, Long.toString(process.pid())));
+    if (group.isPresent()) {
+      words.add("-" + process.pid());
+      process.descendants().forEach(it -> words.add(Long.toString(it.pid())));
+    }
+    Process shell = new ProcessBuilder(words).start();
     if (shell.getInputStream().read() < 0) {
       throw CommandFailure.failed("cannot pause process " + process.pid());
     }
@@ -139,9 +149,18 @@ record ChildNode(Process process, Path log, long logStart) {
     };
   }
 
+  /** Sends SIGKILL, also to what an application has left behind, and waits for the exit. */
+  public void kill() {
+    group.ifPresent(ChildGroup::kill);
+    process.destroyForcibly().onExit().join();
+  }
+
   /** Why the node has exited: the command's last error, or else the end of its log. */
-  String cause() {
-    String error = "";
+  public String cause() {
+    String error = "exit code " + process.exitValue();
+    if (group.isPresent() && process.exitValue() == 0) {
+      error += "; the command must stay in the foreground, and its main() must not return";
+    }
     Queue<String> last = EvictingQueue.create(LAST_LINES);
     try (var in = Files.newInputStream(log)) {
       in.skipNBytes(logStart);
@@ -160,6 +179,6 @@ record ChildNode(Process process, Path log, long logStart) {
     } catch (IOException _) {
       // The exit code is all that is known.
     }
-    return (error.isEmpty() ? "exit code " + process.exitValue() : error) + String.join("", last);
+    return error + String.join("", last);
   }
 }

@@ -29,6 +29,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -62,6 +63,9 @@ public final class ClusterCommand implements RosterCommand {
   @Option(names = "--module", paramLabel = "JAR", description = ModulePath.HELP)
   private List<Path> modules = new ArrayList<>();
 
+  @Option(names = "--node-command", paramLabel = "COMMAND", description = EmbeddedLaunch.HELP)
+  private @Nullable String nodeCommand;
+
   @Option(
       names = "--port",
       paramLabel = "N",
@@ -86,7 +90,7 @@ public final class ClusterCommand implements RosterCommand {
   public Integer call() throws IOException, InterruptedException {
     var layout = new ClusterLayout(nodes, port, !lacksQuorum);
     Duration delay = AdminConsole.option("--restart-after", this::restartDelay);
-    modules.forEach(ModulePath::requireJars);
+    EmbeddedLaunch.check(nodeCommand, modules);
     layout.nodes().forEach(ClusterCommand::requireFreePorts);
     var output =
         new ClusterOutput(spec.commandLine().getOut(), spec.commandLine().getErr(), json.isOn());
@@ -166,8 +170,10 @@ public final class ClusterCommand implements RosterCommand {
       flags.add("--data-dir=" + folder.resolve(node.name()));
     }
     modules.forEach(jar -> flags.add("--module=" + jar.toAbsolutePath()));
-    return ChildNode.start(
-        network.jvmOption(node.name()), flags, folder.resolve(node.name() + ".log"));
+    Path log = folder.resolve(node.name() + ".log");
+    return nodeCommand == null
+        ? ChildNode.start(network.jvmOption(node.name()), flags, log)
+        : EmbeddedLaunch.start(nodeCommand, flags, network.detourOf(node.name()), log);
   }
 
   private Duration restartDelay() {

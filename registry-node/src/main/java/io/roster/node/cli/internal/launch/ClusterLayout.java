@@ -3,6 +3,8 @@ package io.roster.node.cli.internal.launch;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.Lists;
+import io.roster.net.internal.detour.Detour;
+import io.roster.node.admin.TokenFile;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.internal.console.AdminAddress;
 import io.roster.node.cli.internal.console.AdminClient;
@@ -71,7 +73,10 @@ record ClusterLayout(int size, int firstPort, boolean hasQuorum) {
   }
 
   static AdminClient client(int port) {
-    return new AdminClient(new AdminAddress(false, new HostPort(HOST, port)), "", Optional.empty());
+    // An application may give its node a secret.
+    String token = TokenFile.find(Detour.local(port)).orElse("");
+    return new AdminClient(
+        new AdminAddress(false, new HostPort(HOST, port)), token, Optional.empty());
   }
 
   String addresses(Port port) {

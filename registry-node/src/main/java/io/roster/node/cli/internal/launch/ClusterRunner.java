@@ -25,6 +25,7 @@ import java.util.function.Predicate;
 final class ClusterRunner {
 
   private static final int PROGRESS_SECONDS = 10;
+  private static final Duration READY_POLL = Duration.ofMillis(200);
 
   /** A higher exit code means that a signal has ended the process. */
   private static final int SIGNALED = 128;
@@ -43,6 +44,8 @@ final class ClusterRunner {
   private record Ready(Node node, ChildNode child) implements Event {}
 
   private record Exited(Node node, ChildNode child) implements Event {}
+
+  private record Refused(String reason) implements Event {}
 
   private record Stop() implements Event {}
 
@@ -93,6 +96,7 @@ final class ClusterRunner {
           case Restart(Node node, ChildNode former) -> restart(node, former);
           case Ready(Node node, ChildNode child) -> onReady(node, child, onFormed);
           case Exited(Node node, ChildNode child) -> onExit(node, child);
+          case Refused(String reason) -> throw CommandFailure.failed(reason);
           case Stop() -> {
             return;
           }
@@ -106,8 +110,7 @@ final class ClusterRunner {
   /** No node would remain to take over from one that leaves gracefully. */
   private synchronized void killAll() {
     isStopped = true;
-    running.values().forEach(child -> child.process().destroyForcibly());
-    running.values().forEach(child -> child.process().onExit().join());
+    running.values().forEach(ChildNode::kill);
   }
 
   synchronized Shape shape() {
@@ -135,7 +138,7 @@ final class ClusterRunner {
       }
       case ClusterFault.Kill(String name) -> {
         ChildNode child = child(name);
-        child.process().destroyForcibly().onExit().join();
+        child.kill();
         onExit(layout.node(name), child);
       }
       case ClusterFault.Pause(String name) -> {
@@ -205,14 +208,7 @@ final class ClusterRunner {
     running.put(node, child);
     output.started(node, child.process().pid());
     Thread reader =
-        Thread.ofPlatform()
-            .daemon()
-            .name("output@" + node.name())
-            .start(
-                () ->
-                    child.follow(
-                        () -> events.add(new Ready(node, child)),
-                        line -> output.note(node.name() + ": " + line)));
+        Thread.ofPlatform().daemon().name("output@" + node.name()).start(() -> follow(node, child));
     var _ =
         child
             .process()
@@ -223,6 +219,25 @@ final class ClusterRunner {
                   Uninterruptibles.joinUninterruptibly(reader, Duration.ofSeconds(2));
                   events.add(new Exited(node, child));
                 });
+  }
+
+  private void follow(Node node, ChildNode child) {
+    Runnable onReady = () -> events.add(new Ready(node, child));
+    if (child.group().isEmpty()) {
+      child.follow(onReady, line -> output.note(node.name() + ": " + line));
+      return;
+    }
+    var probe = new ProbeReader(node.port(ClusterLayout.Port.ADMIN));
+    try {
+      while (!child.process().waitFor(READY_POLL)) {
+        if (probe.read().filter(it -> it.obstacle().isEmpty()).isPresent()) {
+          onReady.run();
+          return;
+        }
+      }
+    } catch (IllegalStateException | InterruptedException e) {
+      events.add(new Refused(String.valueOf(e.getMessage())));
+    }
   }
 
   private synchronized void onReady(Node node, ChildNode child, Runnable onFormed) {
@@ -242,10 +257,12 @@ final class ClusterRunner {
       return; // a kill has reported it
     }
     exited.put(node, child);
+    child.kill();
     endPause(node.name());
     int code = child.process().exitValue();
     boolean wasReady = ready.remove(node);
-    if (!wasReady && code != RosterCommand.OK && code <= SIGNALED) {
+    boolean hasLeft = code == RosterCommand.OK && child.group().isEmpty();
+    if (!wasReady && !hasLeft && code <= SIGNALED) {
       String failure =
           "node %s did not start: %s (log: %s)".formatted(node.name(), child.cause(), child.log());
       if (!hasFormed) {

@@ -1,5 +1,7 @@
 package io.roster.node.cli.internal.launch;
 
+import com.google.common.base.Joiner;
+import io.roster.net.internal.input.OptionNames;
 import io.roster.node.config.OptionsReader;
 import io.roster.node.config.internal.ModulePath;
 import java.util.LinkedHashMap;
@@ -7,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
@@ -143,6 +146,22 @@ public final class NodeFlags {
         .description(help)
         .type(String.class)
         .userObject("roster." + key);
+  }
+
+  /** The environment variables that have the effect of these flags. */
+  static Map<String, String> variables(List<String> flags) {
+    var port = OptionSpec.builder("--port").type(Integer.class).build();
+    CommandSpec command = addTo(CommandSpec.create()).addOption(port);
+    var _ = new CommandLine(command).parseArgs(flags.toArray(String[]::new));
+    var variables = new LinkedHashMap<String, String>();
+    values(command, port.getValue())
+        .forEach((key, value) -> variables.put(OptionNames.variable(key), text(value)));
+    return variables;
+  }
+
+  /** The value of an option as that of a variable. */
+  static String text(Object value) {
+    return value instanceof List<?> items ? Joiner.on(',').join(items) : value.toString();
   }
 
   /** The values of the given flags, by key. A flag for one port overrides {@code basePort}. */

@@ -79,11 +79,14 @@ public final class RelayNetwork implements AutoCloseable {
 
   /** The option that puts a node's JVM on this network. */
   public String jvmOption(String node) {
+    return detourOf(node).jvmOption();
+  }
+
+  public Detour detourOf(String node) {
     var peers = new TreeMap<>(nodesByPort);
     peers.values().removeIf(node::equals);
     var peerPorts = List.copyOf(peers.keySet());
-    return new Detour(listener.getLocalPort(), datagrams.getLocalPort(), portOf(node), peerPorts)
-        .jvmOption();
+    return new Detour(listener.getLocalPort(), datagrams.getLocalPort(), portOf(node), peerPorts);
   }
 
   /** Replaces the previous cut. A node on no side reaches all others. */

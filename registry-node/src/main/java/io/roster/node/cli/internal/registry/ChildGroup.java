@@ -54,6 +54,7 @@ public final class ChildGroup {
   private final Process guard;
   private final Process command;
   private boolean isTerminated;
+  private boolean wasKilled;
 
   /** As they were before SIGTERM. Some leave the group, as {@code timeout} does. */
   private List<ProcessHandle> descendants = List.of();
@@ -152,6 +153,24 @@ public final class ChildGroup {
     }
   }
 
+  public Process process() {
+    return command;
+  }
+
+  /** Whether some of the group outlasted the grace of {@link #end}. */
+  public boolean wasKilled() {
+    return wasKilled;
+  }
+
+  /** Like {@link #end}, but without SIGTERM. */
+  public void kill() {
+    List<ProcessHandle> all = command.isAlive() ? command.descendants().toList() : List.of();
+    var _ = signal("KILL");
+    command.destroyForcibly();
+    all.forEach(ProcessHandle::destroyForcibly);
+    guard.destroyForcibly();
+  }
+
   /** Empty while the command runs. */
   public OptionalInt exitCode() {
     return command.isAlive() ? OptionalInt.empty() : OptionalInt.of(command.exitValue());
@@ -161,7 +180,9 @@ public final class ChildGroup {
   public int end(Duration grace) {
     var spent = Stopwatch.createStarted();
     terminate();
-    var _ = Waits.pollUninterruptibly(() -> !signal("0"), POLL, grace.minus(spent.elapsed()));
+    wasKilled =
+        !Waits.pollUninterruptibly(() -> !signal("0"), POLL, grace.minus(spent.elapsed()))
+            && (command.isAlive() || !Zombies.areAllOf(command.pid()));
     command.destroyForcibly();
     var _ = signal("KILL");
     // Only now, so that no member of the group gets SIGTERM twice.

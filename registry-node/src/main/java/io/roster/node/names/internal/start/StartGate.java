@@ -28,6 +28,7 @@ public final class StartGate {
 
   private final ProcessSystem system;
   private volatile boolean isStarting;
+  private volatile boolean hasStarted;
   private volatile long deadlineNanos = System.nanoTime();
 
   // Guarded by this.
@@ -55,7 +56,15 @@ public final class StartGate {
     this.join = join;
     this.obstacle = obstacle;
     isStarting = true;
-    return () -> isStarting = false;
+    return () -> {
+      isStarting = false;
+      hasStarted = true;
+    };
+  }
+
+  /** Whether the start of the modules is over. */
+  public boolean hasStarted() {
+    return hasStarted;
   }
 
   /** Submits a registration now, or when the wait is over. */

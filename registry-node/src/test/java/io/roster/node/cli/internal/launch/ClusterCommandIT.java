@@ -90,6 +90,27 @@ class ClusterCommandIT {
   }
 
   @Test
+  @Tag("slow")
+  void a_node_command_gets_ready_and_its_children_end_with_the_cluster() throws Exception {
+    Process cluster =
+        cluster(
+            "--node-command=timeout 600 '%s/bin/java' -cp '%s' %s node; exit"
+                .formatted(
+                    System.getProperty("java.home"),
+                    System.getProperty("java.class.path"),
+                    Main.class.getName()));
+    ProcessHandle wrapper = nextNode(cluster);
+    next(cluster, "ready");
+    wrapper.descendants().forEach(started::add);
+
+    cluster.toHandle().destroyForcibly();
+
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> started.stream().allMatch(it -> it.info().command().isEmpty()));
+  }
+
+  @Test
   void the_nodes_end_when_the_command_is_killed() throws Exception {
     Process cluster = cluster("--restart-after=0");
     ProcessHandle node = nextNode(cluster);
