@@ -1,6 +1,6 @@
 package io.roster.demo.chat;
 
-import io.roster.testkit.drill.internal.app.AppAgent;
+import io.roster.node.admin.internal.probe.NodeProbe;
 import io.roster.worker.ModuleContext;
 import io.roster.worker.RosterModule;
 
@@ -9,7 +9,7 @@ public final class ChatModule implements RosterModule {
   @Override
   public void install(ModuleContext context) {
     // An application in a drill may have a type "room" of its own.
-    if (!Boolean.getBoolean(AppAgent.PROPERTY)) {
+    if (!Boolean.getBoolean(NodeProbe.PROPERTY)) {
       context.worker(ChatRoom.TYPE);
     }
   }

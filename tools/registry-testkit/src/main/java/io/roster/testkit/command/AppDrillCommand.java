@@ -2,11 +2,15 @@ package io.roster.testkit.command;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.base.Strings;
 import com.google.common.collect.Maps;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
+import io.roster.node.cli.internal.console.AdminConsole;
+import io.roster.node.cli.internal.launch.EmbeddedLaunch;
 import io.roster.node.cli.internal.registry.ChildCommand;
 import io.roster.node.config.internal.ModulePath;
+import io.roster.node.config.internal.StoreUrl;
 import io.roster.testkit.drill.internal.app.AppDrill;
 import io.roster.testkit.drill.internal.app.AppFault;
 import io.roster.testkit.drill.internal.app.AppPlan;
@@ -34,9 +38,9 @@ import picocli.CommandLine.Spec;
     name = "app",
     showEndOfOptionsDelimiterInUsageHelp = true,
     description = {
-      "Runs your modules on local nodes through splits, kills and pauses. Needs no root.",
+      "Runs your application on local nodes through splits, kills and pauses. Needs no root.",
       "Exit code 0 only if, after each fault, all nodes agree on one living owner for each name,"
-          + " and the names of --keep have returned. Other lost names are only listed."
+          + " and the names of --keep and all supervisors that gave up have returned. Other lost names are only listed."
     })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields before call
 final class AppDrillCommand implements RosterCommand {
@@ -47,8 +51,32 @@ final class AppDrillCommand implements RosterCommand {
   @Spec private CommandSpec spec;
   @Mixin private final DrillRunner runner = new DrillRunner();
 
-  @Option(names = "--module", paramLabel = "JAR", required = true, description = ModulePath.HELP)
-  private List<Path> modules;
+  @Option(names = "--module", paramLabel = "JAR", description = ModulePath.HELP)
+  private List<Path> modules = new ArrayList<>();
+
+  @Option(names = "--node-command", paramLabel = "COMMAND", description = EmbeddedLaunch.HELP)
+  private @Nullable String nodeCommand;
+
+  @Option(
+      names = "--store",
+      paramLabel = "URL",
+      description =
+          "A test database for the workers, as for 'roster node'. Its rows stay. Default: memory.")
+  private @Nullable String store;
+
+  @Option(
+      names = "--check",
+      paramLabel = "COMMAND",
+      description =
+          "A shell command that runs after the load has stopped, with the same variables, while the nodes still run."
+              + " The drill fails unless it exits with 0 within a minute, or within --recover-within if that is longer.")
+  private @Nullable String check;
+
+  @Option(
+      names = "--strict",
+      description =
+          "Fail on any warning, such as a kept or lost state, a child that stays down, a dead letter or a load that had to be killed.")
+  private boolean isStrict;
 
   @Option(
       names = "--keep",
@@ -140,7 +168,12 @@ final class AppDrillCommand implements RosterCommand {
     AppPlan plan = plan();
     return runner.run(
         (logs, out) -> {
-          AppVerdict verdict = AppDrill.run(plan, command, logs, runner::progress);
+          AppVerdict verdict =
+              AppDrill.run(
+                  plan,
+                  command,
+                  logs,
+                  line -> AdminConsole.println(spec.commandLine().getErr(), line));
           out.println(verdict.summary());
           if (report != null) {
             Files.writeString(report, verdict.html());
@@ -197,13 +230,22 @@ final class AppDrillCommand implements RosterCommand {
         recovery.toSeconds() > 0,
         "option --recover-within: expected at least 1s, got: %sms",
         recovery.toMillis());
-    modules.forEach(ModulePath::requireJars);
+    checkArgument(
+        nodeCommand != null || !modules.isEmpty(),
+        "expected --module or --node-command, got: neither");
+    EmbeddedLaunch.check(nodeCommand, modules);
+    checkArgument(
+        check == null || !check.isBlank(), "option --check: expected a command, got: none");
+    String url = Strings.nullToEmpty(store);
+    if (store != null) {
+      var _ = AdminConsole.option("--store", () -> StoreUrl.parse(url));
+    }
     var names = IntStream.range(0, nodes).mapToObj(i -> Character.toString('a' + i)).toList();
     return new AppPlan(
-        new AppPlan.Nodes(ports(names), modules, !noQuorum),
+        new AppPlan.Nodes(ports(names), modules, Strings.nullToEmpty(nodeCommand), url, !noQuorum),
         seed,
         AppFault.schedule(kinds, names, count, seed),
-        keep,
+        new AppPlan.Demands(keep, Strings.nullToEmpty(check), isStrict),
         new AppPlan.Times(warmUp, hold, recovery));
   }
 }

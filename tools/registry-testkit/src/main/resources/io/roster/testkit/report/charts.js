@@ -1,11 +1,38 @@
 // Draws each Chart of the page with ECharts, and fills the table below it with the same data.
 const theme = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : null;
 
-const colors = { "peer down": "firebrick", "peer up": "seagreen", granted: "gray", lost: "orange", released: "steelblue" };
+const colors = { "peer down": "firebrick", "peer up": "seagreen", granted: "gray", lost: "orange", released: "steelblue", "no owner": "firebrick" };
 
 function axis({ name, scale }, nameGap) {
   const axisLabel = { interval: 0 };
   return { name, type: scale.toLowerCase(), nameLocation: "middle", nameGap, axisLabel };
+}
+
+const charts = [...document.querySelectorAll("figure")].map((it) => [it, JSON.parse(it.querySelector("script").textContent)]);
+const hasClock = (chart) => chart.x.name === "time of day";
+const clock = (seconds) => new Date(Math.round(seconds * 1000)).toISOString().slice(11, 23);
+
+// All charts with the time of day share their range and margins, so that they line up.
+function useClock(option, lanes) {
+  const points = charts.flatMap(([, it]) => (hasClock(it) ? Object.values(it.series).flat() : []));
+  const times = points.flatMap(([from, , until]) => [from, until ?? from]);
+  const marks = option.series.at(-1).markLine;
+  times.push(...marks.data.map(({ xAxis }) => xAxis));
+  const [first, last] = [Math.min, Math.max].map((pick) => times.reduce((a, b) => pick(a, b)));
+  const axisLabel = { formatter: (it) => clock(it).slice(0, 8), showMinLabel: false, showMaxLabel: false };
+  Object.assign(option.xAxis, { min: Math.floor(first), max: Math.ceil(last), minInterval: 1, axisLabel, splitLine: { show: false } });
+  Object.assign(option.yAxis, { axisLabel: { interval: 0, width: 140, overflow: "truncate" }, splitLine: { show: true } });
+  marks.label = { formatter: "{b}", rotate: 90, align: "left", verticalAlign: "middle", color: "gray" };
+  marks.silent = true;
+  option.grid = { left: 150, right: 40, top: 100, bottom: 50 };
+  option.tooltip.formatter = ({ seriesName, value }) => `${seriesName} ${clock(value[0])}`;
+  option.yAxis = [option.yAxis, { show: false, min: 0, max: lanes.length }];
+}
+
+// A point with a third value is a span. Each series has its own height in a lane, so that rivals do not hide each other.
+function spans(series, height, lanes) {
+  const data = series.data.flatMap(([from, lane, until]) => [from, until, null].map((x) => [x, lanes.indexOf(lane) + height]));
+  return { ...series, type: "line", yAxisIndex: 1, data, symbol: "rect", symbolSize: [1, 7], lineStyle: { width: 7 } };
 }
 
 function draw(element, chart) {
@@ -28,8 +55,7 @@ function draw(element, chart) {
       data: marks.map(([name, value]) => ({ name, [isTimeline ? "xAxis" : "yAxis"]: value })),
     },
   });
-  const view = echarts.init(element, theme, { renderer: "svg" });
-  view.setOption({
+  const option = {
     animation: false,
     backgroundColor: "transparent",
     aria: { enabled: true },
@@ -38,7 +64,14 @@ function draw(element, chart) {
     xAxis: axis(chart.x, 35),
     yAxis: { ...axis(chart.y, 60), data: lanes },
     series,
-  });
+  };
+  if (hasClock(chart)) {
+    useClock(option, lanes);
+    option.series = series.map((it, i) => (it.name && it.data[0].length > 2 ? spans(it, 1 - (i + 1) / series.length, lanes) : it));
+    element.style.height = `${150 + lanes.length * Math.max(40, 8 * series.length)}px`;
+  }
+  const view = echarts.init(element, theme, { renderer: "svg" });
+  view.setOption(option);
   addEventListener("resize", () => view.resize());
 }
 
@@ -46,12 +79,11 @@ function fill(table, chart) {
   const rows = Object.entries(chart.series).flatMap(([name, data]) => data.map((point) => [name, ...point]));
   for (const cells of [["series", chart.x.name, chart.y.name], ...rows]) {
     const row = table.insertRow();
-    cells.forEach((cell) => (row.insertCell().textContent = cell));
+    cells.forEach((cell) => (row.insertCell().textContent = hasClock(chart) && typeof cell === "number" ? clock(cell) : cell));
   }
 }
 
-for (const figure of document.querySelectorAll("figure")) {
-  const chart = JSON.parse(figure.querySelector("script").textContent);
+for (const [figure, chart] of charts) {
   draw(figure.querySelector(".chart"), chart);
   fill(figure.querySelector("table"), chart);
 }

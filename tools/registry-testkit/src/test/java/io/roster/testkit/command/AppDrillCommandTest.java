@@ -21,6 +21,10 @@ class AppDrillCommandTest {
       delimiter = '|',
       value = {
         "--module=pom.xml|expected a readable jar, got: pom.xml",
+        "--node-command=java App|expected --module or --node-command, got: both",
+        "--node-command=|option --node-command: expected a command",
+        "--check=|option --check: expected a command",
+        "--store=mysql://ann:secret@db|got: mysql://...",
         "--nodes=1|expected 2 to 9, got: 1",
         "--nodes=10|expected 2 to 9, got: 10",
         "--rounds=0|expected 1 to 1000, got: 0",

@@ -1,6 +1,8 @@
 package io.roster.testkit.drill.internal.app;
 
 import com.google.common.collect.Sets;
+import io.roster.node.admin.internal.probe.NodeProbe.Owner;
+import io.roster.node.admin.internal.probe.NodeProbe.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,11 +15,17 @@ import java.util.stream.Collectors;
 /** What each running node knew at about the same time, by the name of the node. */
 record AppCensus(Duration at, Map<String, View> views) {
 
-  /** {@code obstacle} is why the node is not ready, or empty. */
-  record View(String obstacle, Set<String> members, Map<String, Owner> names) {}
+  record View(Status status, Map<String, Owner> names) {}
 
-  /** {@code runsHere} is whether the process is alive on the node that lists it. */
-  record Owner(String pid, String node, boolean runsHere) {}
+  List<String> downSupervisors() {
+    var all = new ArrayList<String>();
+    views.forEach(
+        (node, view) ->
+            view.status().downSupervisors().stream()
+                .limit(AppChecker.EXAMPLES_MAX)
+                .forEach(it -> all.add("node " + node + ": " + it)));
+    return all;
+  }
 
   Set<String> names() {
     return views.values().stream()
@@ -30,9 +38,9 @@ record AppCensus(Duration at, Map<String, View> views) {
     var obstacles = new ArrayList<String>();
     views.forEach(
         (node, view) -> {
-          var unseen = Sets.difference(views.keySet(), view.members());
-          if (!view.obstacle().isEmpty()) {
-            obstacles.add("node %s is not ready (%s)".formatted(node, view.obstacle()));
+          var unseen = Sets.difference(views.keySet(), view.status().members());
+          if (!view.status().obstacle().isEmpty()) {
+            obstacles.add("node %s is not ready (%s)".formatted(node, view.status().obstacle()));
           } else if (!unseen.isEmpty()) {
             obstacles.add("node %s does not see %s".formatted(node, String.join(",", unseen)));
           }
@@ -46,7 +54,7 @@ record AppCensus(Duration at, Map<String, View> views) {
     return views.entrySet().stream()
         .allMatch(
             it ->
-                it.getValue().members().stream()
+                it.getValue().status().members().stream()
                     .allMatch(member -> struck.contains(member) == struck.contains(it.getKey())));
   }
 

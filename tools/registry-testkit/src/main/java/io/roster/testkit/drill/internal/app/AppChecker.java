@@ -26,7 +26,7 @@ final class AppChecker {
   /** A node that has just resumed still lists the members and owners from before its pause. */
   static final Duration STEADY = Duration.ofSeconds(2);
 
-  private static final int EXAMPLES_MAX = 3;
+  static final int EXAMPLES_MAX = 3;
 
   /** A name that no node lists now. It was last on {@code node}, and went in {@code round}. */
   record Lost(String name, String node, int round, boolean isKept) {}
@@ -95,6 +95,7 @@ final class AppChecker {
   /** Why the cluster has not recovered. Empty if it has. */
   List<String> problems() {
     var problems = new ArrayList<>(last.obstacles());
+    problems.addAll(last.downSupervisors());
     if (!missing().isEmpty()) {
       problems.add(listed(missing(), "of --keep did not return", name -> name));
     }
@@ -129,12 +130,12 @@ final class AppChecker {
   }
 
   private static String listed(Collection<String> names, String what, UnaryOperator<String> text) {
-    return "%d name%s %s: %s%s"
-        .formatted(
-            names.size(),
-            names.size() == 1 ? "" : "s",
-            what,
-            names.stream().sorted().limit(EXAMPLES_MAX).map(text).collect(Collectors.joining(", ")),
-            names.size() > EXAMPLES_MAX ? ", …" : "");
+    return "%d name%s %s: %s"
+        .formatted(names.size(), names.size() == 1 ? "" : "s", what, examples(names, text));
+  }
+
+  static String examples(Collection<String> names, UnaryOperator<String> text) {
+    return names.stream().sorted().limit(EXAMPLES_MAX).map(text).collect(Collectors.joining(", "))
+        + (names.size() > EXAMPLES_MAX ? ", …" : "");
   }
 }

@@ -1,62 +1,62 @@
 package io.roster.testkit.drill.internal.app;
 
+import static com.google.common.base.Preconditions.checkState;
+
 import com.google.common.base.Splitter;
-import com.google.common.collect.Maps;
+import io.roster.node.admin.internal.probe.NodeProbe;
+import io.roster.node.cli.internal.console.AdminClient;
+import io.roster.node.cli.internal.launch.EmbeddedLaunch;
+import io.roster.node.cli.internal.launch.ProbeReader;
 import io.roster.node.cli.internal.network.RelayNetwork;
 import io.roster.node.http.internal.HttpToken.Verb;
 import io.roster.node.http.internal.HttpTokens;
-import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
-import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.cluster.ReadyLine;
-import io.roster.testkit.drill.NodeReplies;
 import io.roster.testkit.drill.Poll;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 
 /**
- * Nodes with a user's modules on loopback, set up like those of {@code roster cluster}, so that the
- * same clients work. Not thread-safe.
+ * Nodes with a user's application on loopback, set up like those of {@code roster cluster}, so that
+ * the same clients work. Not thread-safe.
  */
 final class AppCluster implements AutoCloseable {
-  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+  static final Duration START_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
   private static final int LINK = 100;
   private static final int ADMIN = 200;
   private static final int HTTP = 400;
 
-  /** The thread that reads the JVM's output updates {@code names}. */
-  private record Running(JvmNode jvm, Map<String, AppCensus.Owner> names) {}
+  private record Running(AppNode process, ProbeReader probe) {}
 
   private final AppPlan.Nodes nodes;
   private final Path tokens;
   private final String token;
   private final RelayNetwork network;
   private final JvmCluster jvms;
-  private final NodeReplies replies = new NodeReplies();
   private final Map<String, Running> running = new TreeMap<>();
   private List<String> silent = List.of();
+  private AppNode.Resumption resumption = () -> {};
+
+  /** Why each node has not been ready since its start. */
+  private final Map<String, String> starting = new TreeMap<>();
 
   AppCluster(AppPlan.Nodes nodes, Path logs) throws IOException {
     this.nodes = nodes;
-    tokens = Files.createDirectories(logs).resolve("http-tokens.jsonl");
+    tokens = Files.createDirectories(logs).toAbsolutePath().resolve("http-tokens.jsonl");
     Files.deleteIfExists(tokens);
     token = HttpTokens.issue(tokens, "drill", List.of(Verb.values()), List.of("*"), List.of("*"));
     network = RelayNetwork.open(nodes.ports());
-    jvms = JvmCluster.open(logs, ReadyLine::is);
+    jvms = JvmCluster.open(logs.toAbsolutePath(), ReadyLine::is);
   }
 
   /** How a command finds the nodes. */
@@ -68,101 +68,84 @@ final class AppCluster implements AutoCloseable {
         "ROSTER_HTTP_TOKEN", token);
   }
 
-  /** Starts these nodes and waits until they are ready. */
-  void start(List<String> names) throws InterruptedException {
-    var ready = new CountDownLatch(names.size());
+  /** Does not wait until they are ready. */
+  void start(List<String> names) {
     for (String name : names) {
-      var owners = new ConcurrentHashMap<String, AppCensus.Owner>();
-      JvmNode jvm =
-          jvms.start(
-              launch(name),
-              line -> {
-                AgentLine.parse(line).ifPresent(report -> on(report, owners));
-                // A module may have printed half a line before it.
-                if (line.contains(ReadyLine.PREFIX)) {
-                  ready.countDown();
-                }
-              });
-      running.put(name, new Running(jvm, owners));
-    }
-    // All at once, because the others would wait for a voter that has failed.
-    boolean isReady =
-        Poll.everyMillis(50)
-            .until(
-                START_TIMEOUT,
-                () -> {
-                  running.values().forEach(node -> node.jvm().requireAlive());
-                  return ready.getCount() == 0;
-                });
-    if (!isReady) {
-      throw new IllegalStateException(
-          "expected %s to be ready within %d s"
-              .formatted(String.join(",", names), START_TIMEOUT.toSeconds()));
+      running.put(name, new Running(launch(name), new ProbeReader(port(name) + ADMIN)));
+      starting.put(
+          name,
+          "no node listens on its admin port %d; see %s".formatted(port(name) + ADMIN, log(name)));
     }
   }
 
-  void apply(AppFault fault) throws InterruptedException {
+  /** Describes the nodes that no call of {@link #views} has found ready since their start. */
+  List<String> starting() {
+    return starting.entrySet().stream()
+        .map(it -> "node %s has not started (%s)".formatted(it.getKey(), it.getValue()))
+        .toList();
+  }
+
+  void apply(AppFault fault) throws IOException, InterruptedException {
     List<String> struck = fault.nodes();
     silent = fault.kind() == AppFault.Kind.SPLIT ? List.of() : struck;
     switch (fault.kind()) {
       case SPLIT -> network.cut((from, to) -> struck.contains(from) != struck.contains(to));
-      case KILL -> node(struck.getFirst()).jvm().kill();
-      case PAUSE -> node(struck.getFirst()).jvm().pause();
+      case KILL -> node(struck.getFirst()).process().kill();
+      case PAUSE -> resumption = node(struck.getFirst()).process().pause();
     }
   }
 
-  void undo(AppFault fault) throws InterruptedException {
+  void undo(AppFault fault) throws IOException, InterruptedException {
     silent = List.of();
     switch (fault.kind()) {
       case SPLIT -> network.heal();
       case KILL -> start(fault.nodes());
-      case PAUSE -> node(fault.nodes().getFirst()).jvm().resume();
+      case PAUSE -> resumption.run();
     }
   }
 
-  /** Asks the nodes that are neither killed nor paused, and throws if one has exited. */
+  /**
+   * Asks the nodes that are neither killed nor paused, and throws if one has exited. A node that
+   * starts may lack a view.
+   */
   Map<String, AppCensus.View> views() throws InterruptedException {
-    var asked = nodes.names().stream().filter(name -> !silent.contains(name)).toList();
     var views = new TreeMap<String, AppCensus.View>();
-    for (var question :
-        Maps.toMap(asked, name -> replies.ask(node(name).jvm(), "view")).entrySet()) {
-      Running node = node(question.getKey());
-      var answer = question.getValue().answer();
-      boolean hasReplied =
-          Poll.everyMillis(5).until(REPLY_TIMEOUT, () -> answer.isDone() || !node.jvm().isAlive());
-      node.jvm().requireAlive();
-      if (!hasReplied) {
-        throw new IllegalStateException(
-            "node %s: no reply within %d s"
-                .formatted(question.getKey(), REPLY_TIMEOUT.toSeconds()));
-      }
-      List<String> words = answer.join().words();
-      var members = Set.copyOf(words.subList(2, words.size()));
-      views.put(
-          question.getKey(),
-          new AppCensus.View(words.get(1), members, new HashMap<>(node.names())));
+    for (String name : awake()) {
+      Running node = node(name);
+      boolean isDone =
+          Poll.everyMillis(50)
+              .until(
+                  REPLY_TIMEOUT,
+                  () -> {
+                    node.process().requireAlive();
+                    node.probe()
+                        .read()
+                        .ifPresent(
+                            it -> views.put(name, new AppCensus.View(it, node.probe().names())));
+                    return views.containsKey(name) || starting.containsKey(name);
+                  });
+      checkState(isDone, "node %s: no reply within %s s", name, REPLY_TIMEOUT.toSeconds());
     }
+    views.forEach((name, view) -> starting.replace(name, view.status().obstacle()));
+    starting.values().removeIf(String::isEmpty);
     return views;
   }
 
-  private void on(AgentLine line, Map<String, AppCensus.Owner> owners) {
-    switch (line.verb()) {
-      case "name" ->
-          owners.put(
-              line.word(0),
-              new AppCensus.Owner(line.word(1), line.word(2), Boolean.parseBoolean(line.word(3))));
-      case "gone" -> owners.remove(line.word(0));
-      default -> replies.on(line);
-    }
+  /** The admin port of a node that is neither killed nor paused. */
+  AdminClient admin() {
+    return node(awake().getFirst()).probe().admin();
   }
 
-  private JvmLaunch launch(String name) {
+  private List<String> awake() {
+    return nodes.names().stream().filter(name -> !silent.contains(name)).toList();
+  }
+
+  private AppNode launch(String name) {
     var flags =
         new ArrayList<>(
             List.of(
                 "--port=" + port(name),
                 "--seeds=" + addresses(0),
-                "--ready-within=" + START_TIMEOUT.toSeconds(),
                 "--client-owns=*",
                 "--http-port=" + (port(name) + HTTP),
                 "--http-tokens-file=" + tokens));
@@ -170,14 +153,27 @@ final class AppCluster implements AutoCloseable {
       flags.add("--quorum=" + String.join(",", nodes.names()));
       flags.add("--data-dir=" + jvms.dataDirectory(name));
     }
+    if (!nodes.store().isEmpty()) {
+      flags.add("--store=" + nodes.store());
+    }
+    if (!nodes.command().isEmpty()) {
+      flags.add("--name=" + name);
+      return new AppNode.OfCommand(
+          name, EmbeddedLaunch.start(nodes.command(), flags, network.detourOf(name), log(name)));
+    }
+    flags.add("--ready-within=0");
     nodes.modules().forEach(module -> flags.add("--module=" + module));
+    return new AppNode.OfModules(jvms.start(jvm(name, flags)));
+  }
+
+  private JvmLaunch jvm(String name, List<String> flags) {
     String usersOptions = System.getenv().getOrDefault("ROSTER_JAVA_OPTS", "");
     return JvmLaunch.node(name, flags)
         .withJvmOptions(
             List.of(
                 "-Xmx512m",
                 "-XX:+ExitOnOutOfMemoryError",
-                "-D" + AppAgent.PROPERTY + "=true",
+                "-D" + NodeProbe.PROPERTY + "=true",
                 network.jvmOption(name)))
         // Not a second collector, with which a JVM does not start.
         .withJvmOptions(
@@ -189,6 +185,10 @@ final class AppCluster implements AutoCloseable {
 
   private Running node(String name) {
     return Objects.requireNonNull(running.get(name));
+  }
+
+  private Path log(String name) {
+    return jvms.folder().resolve(name + ".log");
   }
 
   private int port(String name) {
@@ -207,6 +207,11 @@ final class AppCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    for (Running node : running.values()) {
+      if (node.process() instanceof AppNode.OfCommand command) {
+        command.kill();
+      }
+    }
     jvms.close();
     network.close();
   }

@@ -1,42 +1,53 @@
 package io.roster.testkit.drill.internal.app;
 
 import com.google.common.base.Stopwatch;
+import com.google.common.collect.Comparators;
+import com.google.common.collect.Maps;
 import io.roster.testkit.drill.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs a user's modules and load through the faults of a plan. It stops at the first violation,
+ * Runs a user's application and load through the faults of a plan. It stops at the first violation,
  * because a later restart could hide it. Runs once.
  */
 public final class AppDrill {
   private static final Poll POLL = Poll.everyMillis(250);
   private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+  private static final Duration LOAD_GRACE = Duration.ofSeconds(10);
+  private static final Duration MERGE_WAIT = Duration.ofSeconds(15);
+  private static final Duration CHECK_TIMEOUT_MIN = Duration.ofMinutes(1);
 
   private final AppPlan plan;
   private final AppCluster cluster;
   private final Consumer<String> progress;
   private final AppChecker checker;
-  private final AppTimeline timeline = new AppTimeline();
-  private final Stopwatch clock = Stopwatch.createUnstarted();
+  private final AppTimeline timeline;
+  private final AppInquiry inquiry;
+  private final AppClock clock = new AppClock();
   private final List<AppVerdict.Round> rounds = new ArrayList<>();
-  private final List<String> complaints = new ArrayList<>();
+  private final AppFindings findings = new AppFindings();
+  private AppCensus last = new AppCensus(Duration.ZERO, Map.of());
   private Optional<AppLoad> load = Optional.empty();
   private boolean hasFaulted;
+  private boolean hasLoadEnded;
   private Duration lastProgress = Duration.ZERO;
 
   private AppDrill(AppPlan plan, AppCluster cluster, Consumer<String> progress) {
     this.plan = plan;
     this.cluster = cluster;
     this.progress = progress;
-    checker = new AppChecker(plan.keep());
+    checker = new AppChecker(plan.demands().keep());
+    timeline = new AppTimeline(plan.demands().keep());
+    inquiry = new AppInquiry(cluster, findings, clock.startMs());
   }
 
   /** An empty {@code command} means no load. */
@@ -44,20 +55,40 @@ public final class AppDrill {
       AppPlan plan, List<String> command, Path logs, Consumer<String> progress)
       throws IOException, InterruptedException {
     try (var cluster = new AppCluster(plan.nodes(), logs)) {
-      return new AppDrill(plan, cluster, progress).run(command, logs.resolve("command.log"));
+      return new AppDrill(plan, cluster, progress).run(command, logs);
     }
   }
 
-  private AppVerdict run(List<String> command, Path log) throws InterruptedException {
+  private AppVerdict run(List<String> command, Path logs) throws IOException, InterruptedException {
+    if (plan.nodes().store().isEmpty()
+        && !System.getenv().getOrDefault("ROSTER_STORE", "").isEmpty()) {
+      String warning =
+          "the drill ignores ROSTER_STORE; pass a test database with --store, or unset it";
+      say("warning: " + warning);
+      findings.warn(warning);
+    }
+    runFaults(command, logs.resolve("command.log"));
+    if (hasFaulted) {
+      inquiry.readStore(findings.complaints().isEmpty() ? MERGE_WAIT : Duration.ZERO);
+      inquiry.explain(checker.lost());
+    }
+    if (findings.complaints().isEmpty()) {
+      finish(logs.resolve("check.log"));
+    } else if (!plan.demands().check().isEmpty()) {
+      say("skipping --check, because the drill has failed");
+    }
+    last.views().forEach(findings::addChildren);
+    if (plan.demands().isStrict()) {
+      findings.failOnWarnings();
+    }
+    return new AppVerdict(plan, rounds, checker, timeline, findings);
+  }
+
+  private void runFaults(List<String> command, Path log) throws IOException, InterruptedException {
     try {
-      say(
-          "starting %d nodes %s a quorum; seed %d"
-              .formatted(
-                  plan.nodes().names().size(),
-                  plan.nodes().hasQuorum() ? "with" : "without",
-                  plan.seed()));
+      say("starting %s; seed %d".formatted(plan.nodes().describe(), plan.seed()));
       cluster.start(plan.nodes().names());
-      clock.start();
+      awaitStart("at the start");
       recover("at the start");
       if (!command.isEmpty()) {
         say(
@@ -74,13 +105,43 @@ public final class AppDrill {
           .unmatched()
           .forEach(
               prefix ->
-                  complaints.add("--keep " + prefix + " never matched a name during the faults"));
+                  findings.fail("--keep " + prefix + " never matched a name during the faults"));
     } catch (IllegalStateException e) {
-      complaints.add(String.valueOf(e.getMessage()));
+      findings.fail(String.valueOf(e.getMessage()));
     } finally {
-      load.flatMap(AppLoad::stop).filter(_ -> complaints.isEmpty()).ifPresent(complaints::add);
+      hasLoadEnded = true;
+      load.ifPresent(it -> it.stop(LOAD_GRACE, findings));
     }
-    return new AppVerdict(plan, rounds, checker, timeline.chart(), complaints);
+  }
+
+  private void finish(Path log) throws InterruptedException {
+    try {
+      if (!plan.demands().check().isEmpty()) {
+        check(log);
+      }
+      require("at the end", AppCensus::downSupervisors);
+    } catch (IllegalStateException e) {
+      findings.fail(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void check(Path log) throws InterruptedException {
+    say("running --check; output: " + log);
+    var spent = Stopwatch.createStarted();
+    var check =
+        new AppLoad(List.of("/bin/sh", "-c", plan.demands().check()), cluster.variables(), log);
+    try {
+      var _ =
+          await(
+              Comparators.max(CHECK_TIMEOUT_MIN, plan.times().recovery()),
+              _ -> check.isRunning() ? List.of("--check has not ended") : List.of());
+    } finally {
+      check.endCheck(spent.elapsed(), findings);
+    }
+  }
+
+  private void awaitStart(String when) throws InterruptedException {
+    failIfAny(when, await(AppCluster.START_TIMEOUT, _ -> cluster.starting()));
   }
 
   private void warmUp() throws InterruptedException {
@@ -89,14 +150,21 @@ public final class AppDrill {
             plan.times().recovery(),
             _ -> checker.unmatched().stream().map(it -> "no name starts with " + it).toList());
     watch(plan.times().warmUp());
+    require("before the first fault", AppCensus::downSupervisors);
     say("names before the first fault: " + checker.names());
   }
 
-  private void round(AppFault fault) throws InterruptedException {
-    say("fault %d of %d: %s".formatted(rounds.size() + 1, plan.faults().size(), fault));
+  private void round(AppFault fault) throws IOException, InterruptedException {
+    // A killed node forgets its history and its children.
+    inquiry.readHistory();
+    if (fault.kind() == AppFault.Kind.KILL) {
+      Maps.filterKeys(last.views(), fault.nodes()::contains).forEach(findings::addChildren);
+    }
+    int number = rounds.size() + 1;
+    say("fault %d of %d: %s".formatted(number, plan.faults().size(), fault));
     hasFaulted = true;
     checker.faultBegins();
-    timeline.mark(fault.toString(), clock.elapsed());
+    timeline.mark(number + ": " + fault, clock.now());
     var recoveryMs = OptionalLong.empty();
     try {
       cluster.apply(fault);
@@ -111,7 +179,9 @@ public final class AppDrill {
             case PAUSE -> "resuming " + fault.nodes().getFirst();
           });
       var recovery = Stopwatch.createStarted();
+      timeline.mark(number + ": " + fault.undoing(), clock.now());
       cluster.undo(fault);
+      awaitStart("after " + fault);
       recover("after " + fault);
       recoveryMs = OptionalLong.of(recovery.elapsed().toMillis());
       say("all nodes agree; names: %d, lost: %d".formatted(checker.names(), checker.lost().size()));
@@ -139,7 +209,10 @@ public final class AppDrill {
 
   private void require(String when, Function<AppCensus, List<String>> problems)
       throws InterruptedException {
-    List<String> left = await(plan.times().recovery().plus(AppChecker.STEADY), problems);
+    failIfAny(when, await(plan.times().recovery().plus(AppChecker.STEADY), problems));
+  }
+
+  private static void failIfAny(String when, List<String> left) {
     if (!left.isEmpty()) {
       throw new IllegalStateException(when + ": " + String.join("; ", left));
     }
@@ -155,8 +228,7 @@ public final class AppDrill {
             () -> {
               left.clear();
               left.addAll(problems.apply(census()));
-              if (!left.isEmpty()
-                  && clock.elapsed().minus(lastProgress).compareTo(SILENCE_MAX) > 0) {
+              if (!left.isEmpty() && clock.now().minus(lastProgress).compareTo(SILENCE_MAX) > 0) {
                 say("waiting: " + left.getFirst());
               }
               return left.isEmpty();
@@ -175,15 +247,18 @@ public final class AppDrill {
   }
 
   private AppCensus census() throws InterruptedException {
-    var census = new AppCensus(clock.elapsed(), cluster.views());
-    checker.add(census);
-    timeline.add(census);
-    load.ifPresent(it -> it.check(hasFaulted));
-    return census;
+    last = new AppCensus(clock.now(), cluster.views());
+    // The names that end with the load were not lost to a fault.
+    if (!hasLoadEnded) {
+      checker.add(last);
+      timeline.add(last);
+      load.ifPresent(it -> it.check(hasFaulted));
+    }
+    return last;
   }
 
   private void say(String line) {
-    lastProgress = clock.elapsed();
-    progress.accept(line);
+    lastProgress = clock.now();
+    progress.accept(AppClock.text(lastProgress) + "  " + AppFindings.withoutPasswords(line));
   }
 }

@@ -50,6 +50,15 @@ public record AppFault(Kind kind, List<String> nodes) {
     return copy;
   }
 
+  /** The verb for the end of this fault. */
+  String undoing() {
+    return switch (kind) {
+      case SPLIT -> "heal";
+      case KILL -> "restart";
+      case PAUSE -> "resume";
+    };
+  }
+
   @Override
   public String toString() {
     return kind + " " + String.join(",", nodes);

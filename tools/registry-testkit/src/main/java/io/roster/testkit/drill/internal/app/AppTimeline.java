@@ -1,39 +1,69 @@
 package io.roster.testkit.drill.internal.app;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Maps;
+import io.roster.node.admin.internal.probe.NodeProbe.Owner;
 import io.roster.testkit.report.Chart;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The chart of the report: at most one point for each census, node and kind of event. */
+/** What happened when, to each node and to each name. Not thread-safe. */
 final class AppTimeline {
-  private final Chart chart =
-      new Chart(Chart.Scale.VALUE.axis("seconds"), Chart.Scale.CATEGORY.axis(""));
-  private final Map<String, Set<String>> members = new HashMap<>();
-  private final Map<String, Set<Map.Entry<String, AppCensus.Owner>>> owned = new HashMap<>();
+  static final int LANES_MAX = 40;
 
+  record Gap(String name, NameLane.Span span) {}
+
+  /** At most one point for each census, node and kind of event. */
+  private final Chart chart =
+      new Chart(Chart.Scale.VALUE.axis("time of day"), Chart.Scale.CATEGORY.axis(""));
+
+  private final List<String> keep;
+  private final Map<String, NameLane> lanes = new HashMap<>();
+  private final Map<String, Set<String>> members = new HashMap<>();
+  private final Map<String, Set<Map.Entry<String, Owner>>> owned = new HashMap<>();
+
+  AppTimeline(List<String> keep) {
+    this.keep = keep;
+  }
+
+  /** Each fault and each heal needs a label of its own. */
   void mark(String label, Duration at) {
     chart.mark(label, at.toMillis() / 1e3);
   }
 
   void add(AppCensus census) {
+    ListMultimap<String, String> owners = ArrayListMultimap.create();
     census
         .views()
         .forEach(
             (node, view) -> {
               Consumer<String> point =
                   series -> chart.add(series, census.at().toMillis() / 1e3, node);
-              var own = Maps.filterValues(view.names(), AppCensus.Owner::runsHere).entrySet();
-              changes(members.put(node, view.members()), view.members(), "peer up", "peer down")
+              var own = Maps.filterValues(view.names(), Owner::runsHere).entrySet();
+              changes(
+                      members.put(node, view.status().members()),
+                      view.status().members(),
+                      "peer up",
+                      "peer down")
                   .forEach(point);
               changes(owned.put(node, own), own, "granted", "ended").forEach(point);
+              own.forEach(it -> owners.put(it.getKey(), node));
             });
+    if (chart.marks().isEmpty()) {
+      lanes.keySet().retainAll(owners.keySet()); // no fault has ended the others
+    }
+    owners.keySet().forEach(name -> lanes.computeIfAbsent(name, _ -> new NameLane(census.at())));
+    lanes.forEach((name, lane) -> lane.see(owners.get(name), census.at()));
   }
 
   private static <T> List<String> changes(
@@ -46,6 +76,54 @@ final class AppTimeline {
       changes.add(fewer);
     }
     return changes;
+  }
+
+  /** The longest time without an owner of each name of {@code --keep}, longest first. */
+  List<Gap> gaps() {
+    return lanes.entrySet().stream()
+        .filter(it -> isKept(it.getKey()))
+        .map(it -> new Gap(it.getKey(), it.getValue().longestGap()))
+        .sorted(
+            Comparator.comparing((Gap it) -> it.span().length())
+                .reversed()
+                .thenComparing(Gap::name))
+        .toList();
+  }
+
+  /**
+   * The names that have had no owner or several, and those in {@code contested}. Each point has the
+   * end of its span as a third value.
+   */
+  Chart lanes(Set<String> contested) {
+    var drawn = new Chart(chart.x(), chart.y(), new TreeMap<>(), chart.marks());
+    Predicate<Map.Entry<String, NameLane>> isContested =
+        it -> it.getValue().wasContested() || contested.contains(it.getKey());
+    lanes.entrySet().stream()
+        .filter(
+            isContested.or(
+                it ->
+                    !it.getValue().hasOwner() || it.getValue().longestGap().length().isPositive()))
+        .sorted(
+            Comparator.comparing((Map.Entry<String, NameLane> it) -> !isKept(it.getKey()))
+                .thenComparing(it -> it.getValue().hasOwner())
+                .thenComparing(it -> !isContested.test(it))
+                .thenComparing(Map.Entry::getKey))
+        .limit(LANES_MAX)
+        .forEach(it -> it.getValue().spans().forEach(span -> draw(drawn, it.getKey(), span)));
+    return drawn;
+  }
+
+  private static void draw(Chart chart, String name, NameLane.Span span) {
+    for (String owner : span.nodes().isEmpty() ? List.of("no owner") : span.nodes()) {
+      chart
+          .series()
+          .computeIfAbsent(owner, _ -> new ArrayList<>())
+          .add(List.of(span.from().toMillis() / 1e3, name, span.until().toMillis() / 1e3));
+    }
+  }
+
+  private boolean isKept(String name) {
+    return keep.stream().anyMatch(name::startsWith);
   }
 
   Chart chart() {

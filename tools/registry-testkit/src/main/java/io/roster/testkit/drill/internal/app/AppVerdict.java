@@ -1,16 +1,25 @@
 package io.roster.testkit.drill.internal.app;
 
 import com.google.common.base.Joiner;
-import io.roster.testkit.report.Chart;
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
+import io.roster.node.names.internal.history.HistoryReport.Owner;
+import io.roster.node.names.internal.history.OwnerEnd;
 import io.roster.testkit.report.JsonLine;
 import io.roster.testkit.report.Numbers;
 import io.roster.testkit.report.Page;
 import io.roster.testkit.report.ReportTable;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.StringJoiner;
+import java.util.stream.Collectors;
 
 /** The result of a drill of an application, as text, JSON and HTML. */
 public final class AppVerdict {
@@ -24,17 +33,29 @@ public final class AppVerdict {
   private final List<Round> rounds;
   private final int names;
   private final List<AppChecker.Lost> lost;
-  private final Chart timeline;
+  private final AppTimeline timeline;
+  private final List<AppTimeline.Gap> gaps;
+  private final Map<String, String> reasons;
+  private final List<Owner> contests;
   private final List<String> complaints;
+  private final List<String> warnings;
 
   AppVerdict(
-      AppPlan plan, List<Round> rounds, AppChecker end, Chart timeline, List<String> complaints) {
+      AppPlan plan,
+      List<Round> rounds,
+      AppChecker end,
+      AppTimeline timeline,
+      AppFindings findings) {
     this.plan = plan;
     this.rounds = List.copyOf(rounds);
     this.names = end.names();
     this.lost = end.lost().stream().sorted(Comparator.comparing(it -> !it.isKept())).toList();
     this.timeline = timeline;
-    this.complaints = List.copyOf(complaints);
+    this.gaps = timeline.gaps();
+    this.reasons = findings.reasons.last();
+    this.contests = findings.reasons.contests();
+    this.complaints = findings.complaints();
+    this.warnings = findings.warnings();
   }
 
   public boolean isPass() {
@@ -46,9 +67,8 @@ public final class AppVerdict {
     if (!rounds.isEmpty()) {
       text.add(faults().text());
     }
-    if (!lost.isEmpty()) {
-      text.add(lostNames(TEXT_ROWS_MAX).text());
-    }
+    nameTables(TEXT_ROWS_MAX).values().forEach(table -> text.add(table.text()));
+    warnings.forEach(it -> text.add("warning: " + it));
     complaints.forEach(text::add);
     return text.add((isPass() ? "pass: " : "FAIL: ") + counts()).toString();
   }
@@ -62,7 +82,10 @@ public final class AppVerdict {
         .put("quorum", plan.nodes().hasQuorum())
         .put("names", names)
         .put("faults", rounds.stream().map(AppVerdict::json).toList())
-        .put("lost", lost.stream().map(AppVerdict::json).toList())
+        .put("lost", lost.stream().map(this::lostJson).toList())
+        .put("keep", gaps.stream().map(AppVerdict::json).toList())
+        .put("contested", contests.stream().map(AppVerdict::json).toList())
+        .put("warnings", warnings)
         .put("complaints", complaints)
         .toString();
   }
@@ -76,38 +99,76 @@ public final class AppVerdict {
         .put("lost", round.lost());
   }
 
-  private static JsonLine json(AppChecker.Lost name) {
+  private static JsonLine json(AppTimeline.Gap gap) {
+    return new JsonLine()
+        .put("name", gap.name())
+        .put("longestWithoutOwnerMs", gap.span().length().toMillis());
+  }
+
+  private static JsonLine json(Owner loser) {
+    return new JsonLine()
+        .put("name", loser.name())
+        .put("node", loser.node())
+        .put("outcome", outcome(loser))
+        .put("reason", AppReasons.explain(loser));
+  }
+
+  private static String outcome(Owner loser) {
+    return loser.cause().name().toLowerCase(Locale.ROOT);
+  }
+
+  private JsonLine lostJson(AppChecker.Lost name) {
     return new JsonLine()
         .put("name", name.name())
         .put("node", name.node())
         .put("round", name.round())
-        .put("keep", name.isKept());
+        .put("keep", name.isKept())
+        .put("reason", reasons.getOrDefault(name.name(), ""));
   }
 
   public String html() {
     var page = new Page();
-    if (!isPass()) {
-      page.section("Violations").preformatted(String.join("\n", complaints));
-    }
+    addFindings(page, "Violations", complaints);
+    addFindings(page, "Warnings", warnings);
     page.section("Counts").paragraph(counts()).table(faults());
-    page.section("Timeline").chart("Events by node", "", timeline);
-    if (!lost.isEmpty()) {
-      page.section("Lost names").table(lostNames(HTML_ROWS_MAX));
-    }
+    page.section("Timeline")
+        .chart(
+            "Owners of lost and contested names",
+            "At most %d names, those of --keep first. A killed or paused node counts as no owner."
+                .formatted(AppTimeline.LANES_MAX),
+            timeline.lanes(contests.stream().map(Owner::name).collect(Collectors.toSet())));
+    page.chart("Events by node", "", timeline.chart());
+    nameTables(HTML_ROWS_MAX).forEach((heading, table) -> page.section(heading).table(table));
     page.section("JSON").preformatted(toJson());
     AppPlan.Nodes nodes = plan.nodes();
     return page.html(
         "Application drill: " + (isPass() ? "pass" : "fail"),
-        "%d nodes %s a quorum ran %s."
+        "%s ran %s."
             .formatted(
-                nodes.names().size(),
-                nodes.hasQuorum() ? "with" : "without",
-                Joiner.on(", ").join(nodes.modules())));
+                nodes.describe(),
+                nodes.command().isEmpty()
+                    ? Joiner.on(", ").join(nodes.modules())
+                    : "the --node-command"));
+  }
+
+  /** The lines after the first are the output of a program. */
+  private static void addFindings(Page page, String heading, List<String> findings) {
+    if (!findings.isEmpty()) {
+      page.section(heading);
+    }
+    for (String finding : findings) {
+      String[] parts = finding.split("\n", 2);
+      page.paragraph(parts[0]);
+      if (parts.length > 1) {
+        page.preformatted(parts[1]);
+      }
+    }
   }
 
   private String counts() {
     return "%d of %d faults with --seed %d; names: %d, lost: %d"
-        .formatted(rounds.size(), plan.faults().size(), plan.seed(), names, lost.size());
+            .formatted(rounds.size(), plan.faults().size(), plan.seed(), names, lost.size())
+        + (warnings.isEmpty() ? "" : ", warnings: " + warnings.size());
   }
 
   private ReportTable faults() {
@@ -125,17 +186,60 @@ public final class AppVerdict {
     return new ReportTable(List.of("round", "fault", "recovered in", "names", "lost"), rows);
   }
 
-  private ReportTable lostNames(int max) {
-    var rows = new ArrayList<List<String>>();
-    lost.stream()
-        .limit(max)
-        .forEach(
-            it ->
-                rows.add(
-                    List.of(it.name(), it.node(), "" + it.round(), it.isKept() ? "yes" : "no")));
-    if (lost.size() > max) {
-      rows.add(List.of("… and %d more in the JSON".formatted(lost.size() - max), "", "", ""));
+  /** Those with rows, by their headings. */
+  private Map<String, ReportTable> nameTables(int max) {
+    var tables = new LinkedHashMap<String, ReportTable>();
+    tables.put(
+        "Lost names",
+        table(
+            List.of("lost name", "last on", "since round", "--keep", "why"),
+            Lists.transform(lost, this::cells),
+            max));
+    tables.put(
+        "Contested names",
+        table(
+            List.of("contested name", "lost on", "at", "outcome", "why"),
+            Lists.transform(contests, this::cells),
+            max));
+    tables.put(
+        "Names of --keep",
+        table(
+            List.of("name of --keep", "longest without an owner", "from"),
+            Lists.transform(gaps, this::cells),
+            max));
+    return Maps.filterValues(tables, it -> !it.rows().isEmpty());
+  }
+
+  private List<String> cells(AppChecker.Lost name) {
+    return List.of(
+        name.name(),
+        name.node(),
+        "" + name.round(),
+        name.isKept() ? "yes" : "no",
+        reasons.getOrDefault(name.name(), "not recorded; a worker may only be idle"));
+  }
+
+  private List<String> cells(Owner loser) {
+    return List.of(
+        loser.name(),
+        loser.node(),
+        loser.cause() == OwnerEnd.KEPT ? "-" : AppClock.text(Instant.ofEpochMilli(loser.untilMs())),
+        outcome(loser),
+        AppReasons.explain(loser));
+  }
+
+  private List<String> cells(AppTimeline.Gap gap) {
+    long millis = gap.span().length().toMillis();
+    return List.of(
+        gap.name(), millis + " ms", millis == 0 ? "-" : AppClock.text(gap.span().from()));
+  }
+
+  private static ReportTable table(List<String> header, List<List<String>> all, int max) {
+    var rows = new ArrayList<>(all.subList(0, Math.min(max, all.size())));
+    if (all.size() > max) {
+      rows.add(new ArrayList<>(Collections.nCopies(header.size(), "")));
+      rows.getLast().set(0, "… and %d more in the JSON".formatted(all.size() - max));
     }
-    return new ReportTable(List.of("lost name", "last on", "since round", "--keep"), rows);
+    return new ReportTable(header, rows);
   }
 }

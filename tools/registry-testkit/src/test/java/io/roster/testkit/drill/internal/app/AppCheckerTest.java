@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Maps;
 import com.google.gson.JsonParser;
+import io.roster.node.admin.internal.probe.NodeProbe.Owner;
+import io.roster.node.admin.internal.probe.NodeProbe.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,14 +28,18 @@ class AppCheckerTest {
   /** {@code names} is like {@code x=a1 y=b0}, where the process with the number 0 is dead. */
   private static AppCensus.View view(String node, String names) {
     var pids = Splitter.on(' ').omitEmptyStrings().withKeyValueSeparator('=').split(names);
-    return new AppCensus.View(
+    return view(
         "",
         BOTH,
         Maps.transformValues(
             pids,
             pid ->
-                new AppCensus.Owner(
-                    pid, pid.substring(0, 1), pid.startsWith(node) && !pid.endsWith("0"))));
+                new Owner(pid, pid.substring(0, 1), pid.startsWith(node) && !pid.endsWith("0"))));
+  }
+
+  private static AppCensus.View view(
+      String obstacle, Set<String> members, Map<String, Owner> names) {
+    return new AppCensus.View(new Status(obstacle, members, List.of(), List.of()), names);
   }
 
   /** The nodes report this for long enough to be judged. */
@@ -93,9 +99,7 @@ class AppCheckerTest {
 
   @Test
   void nodes_that_are_apart_or_unready_have_not_recovered() {
-    see(
-        new AppCensus.View("", Set.of("a"), Map.of()),
-        new AppCensus.View("no quorum", BOTH, Map.of()));
+    see(view("", Set.of("a"), Map.of()), view("no quorum", BOTH, Map.of()));
 
     assertThat(checker.problems())
         .containsExactly("node a does not see b", "node b is not ready (no quorum)");
@@ -139,10 +143,21 @@ class AppCheckerTest {
   @Test
   void a_fault_shows_once_no_node_sees_across_it() {
     var split = new AppFault(AppFault.Kind.SPLIT, List.of("b"));
-    var alone = new AppCensus.View("", Set.of("a"), Map.of());
+    var alone = view("", Set.of("a"), Map.of());
 
     assertThat(new AppCensus(now, Map.of("a", alone)).shows(split)).isTrue();
     assertThat(new AppCensus(now, Map.of("a", alone, "b", view("b", ""))).shows(split)).isFalse();
+  }
+
+  @Test
+  void a_supervisor_that_gave_up_is_a_problem_until_it_returns() {
+    see(
+        view("a", ""),
+        new AppCensus.View(new Status("", BOTH, List.of("it gave up"), List.of()), Map.of()));
+    assertThat(checker.problems()).containsExactly("node b: it gave up");
+
+    see("");
+    assertThat(checker.problems()).isEmpty();
   }
 
   @Test
@@ -159,26 +174,27 @@ class AppCheckerTest {
     see("");
     var plan =
         new AppPlan(
-            new AppPlan.Nodes(Map.of(), List.of(), true),
+            new AppPlan.Nodes(
+                Map.of(), List.of(), "", "jdbc:postgresql://db/x?password=hunter2", true),
             7,
             List.of(),
-            List.of(),
+            new AppPlan.Demands(List.of(), "", false),
             new AppPlan.Times(now, now, now));
 
-    var verdict =
-        new AppVerdict(plan, List.of(), checker, new AppTimeline().chart(), checker.problems());
+    var findings = new AppFindings();
+    checker.problems().forEach(findings::fail);
+    var verdict = new AppVerdict(plan, List.of(), checker, new AppTimeline(List.of()), findings);
 
     assertThat(verdict.summary()).contains("| room/<blink>", "and 981 more", "FAIL", "--seed 7");
     assertThat(verdict.html())
         .contains("<td>room/&lt;blink&gt;", "and 1 more")
-        .doesNotContain("<blink>");
+        .doesNotContain("<blink>", "hunter2");
     assertThat(JsonParser.parseString(verdict.toJson()).getAsJsonObject().getAsJsonArray("lost"))
         .hasSize(1_001);
   }
 
   private static AppCensus.View named(int count) {
     var names = IntStream.range(0, count).mapToObj(Integer::toString).collect(Collectors.toSet());
-    return new AppCensus.View(
-        "", BOTH, Maps.asMap(names, _ -> new AppCensus.Owner("a1", "a", true)));
+    return view("", BOTH, Maps.asMap(names, _ -> new Owner("a1", "a", true)));
   }
 }

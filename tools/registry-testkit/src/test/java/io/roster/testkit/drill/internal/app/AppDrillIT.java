@@ -3,7 +3,14 @@ package io.roster.testkit.drill.internal.app;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.base.Splitter;
+import io.roster.core.supervisor.ChildSpec;
+import io.roster.core.supervisor.Restart;
+import io.roster.core.supervisor.Supervisor;
+import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
+import io.roster.node.config.NodeOptions;
+import io.roster.node.config.OptionsReader;
+import io.roster.testkit.cluster.JvmLaunch;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -13,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -102,10 +110,15 @@ class AppDrillIT {
 
     assertThat(code).as("%s", out).isOne();
     assertThat(out.toString())
-        .contains("after split", "of --keep did not return: rooms/café", "FAIL");
+        .contains(
+            "after split",
+            "of --keep did not return: rooms/café",
+            "QuorumLost",
+            "standingBy()",
+            "FAIL");
     assertThat(report)
         .content(StandardCharsets.UTF_8)
-        .contains("Application drill: fail", "<td>rooms/café", "peer down");
+        .contains("Application drill: fail", "<td>rooms/café", "peer down", "\"no owner\":[[");
   }
 
   @Test
@@ -130,6 +143,61 @@ class AppDrillIT {
     assertThat(out.toString()).contains("cannot start: expected a name");
   }
 
+  /** An application with a node. With an argument, it ignores the environment. */
+  static final class Embedded {
+    public static void main(String[] args) throws Exception {
+      // @start region=options
+      var options = OptionsReader.layered(Path.of(""), System.getenv(), Map.of()).node();
+      // @end
+      var node =
+          RosterNode.builder(args.length == 0 ? options : NodeOptions.loopback("own")).start();
+      var one = ChildSpec.task("one", self -> self.receive()).withRestart(Restart.PERMANENT);
+      node.system().start(Supervisor.oneForOne(one.named(node.names().via("one")).standingBy()));
+      Thread.currentThread().join();
+    }
+
+    private Embedded() {}
+  }
+
+  @Test
+  void a_wrapped_main_survives_every_kind_of_fault_and_then_its_check_decides() {
+    int code =
+        drill(
+            List.of(
+                nodeCommand(""),
+                "--rounds=3",
+                "--hold=1s",
+                "--keep=one",
+                "--strict",
+                "--recover-within=3m",
+                "--check=echo 'lost  54' at $ROSTER_ADMIN; exit 3"));
+
+    assertThat(out.toString())
+        .contains(
+            "3 of 3 faults",
+            "--check failed with exit code 3",
+            "lost  54 at 127.0.0.1:",
+            "\"warnings\":[]",
+            "longestWithoutOwnerMs");
+    assertThat(code).isOne();
+  }
+
+  @Test
+  void a_main_that_ignores_its_options_is_told_what_to_change() {
+    assertThat(drill(List.of(nodeCommand("own"), "--nodes=2"))).isOne();
+    assertThat(out.toString()).contains("ignores its options", "ROSTER_NAME", "OptionsReader");
+  }
+
+  private static String nodeCommand(String argument) {
+    return "--node-command='%s/bin/java' -Xmx256m -XX:TieredStopAtLevel=1 %s -cp '%s' '%s' %s; exit $?"
+        .formatted(
+            System.getProperty("java.home"),
+            JvmLaunch.NODE_LOGGING,
+            System.getProperty("java.class.path"),
+            Embedded.class.getName(),
+            argument);
+  }
+
   /** {@code more} is appended to the specification of the room. */
   private int drill(String more, String flags, String... words) throws IOException {
     String name = more.isEmpty() ? "node.id().name()" : "1";
@@ -137,16 +205,16 @@ class AppDrillIT {
         jar("Room", LIBRARY)
             + File.pathSeparator
             + jar("Rooms", MODULE.replace("NAME", name).replace("MORE", more));
-    var args =
-        new ArrayList<>(
-            List.of(
-                "drill",
-                "app",
-                "--seed=1",
-                "--module=" + module,
-                "--logs=" + folder.resolve("logs")));
+    var args = new ArrayList<>(List.of("--module=" + module));
     args.addAll(Splitter.on(' ').splitToList(flags));
     args.addAll(List.of(words));
+    return drill(args);
+  }
+
+  private int drill(List<String> flags) {
+    var args =
+        new ArrayList<>(List.of("drill", "app", "--seed=1", "--logs=" + folder.resolve("logs")));
+    args.addAll(flags);
     return Main.run(
         new PrintWriter(out),
         new PrintWriter(System.err, true, StandardCharsets.UTF_8),

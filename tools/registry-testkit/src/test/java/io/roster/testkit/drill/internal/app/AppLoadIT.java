@@ -17,6 +17,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AppLoadIT {
+  private static final Duration GRACE = Duration.ofSeconds(10);
+  private static final String LOOP = "echo up; while :; do sleep 0.1; done";
+
+  private final AppFindings findings = new AppFindings();
   private final Path log;
 
   AppLoadIT(@TempDir Path folder) {
@@ -44,7 +48,8 @@ class AppLoadIT {
     assertThatThrownBy(() -> load.check(false))
         .hasMessageContaining("ended before the first fault");
     load.check(true);
-    assertThat(load.stop()).isEmpty();
+    load.stop(GRACE, findings);
+    assertThat(findings.complaints()).isEmpty();
   }
 
   @Test
@@ -54,15 +59,51 @@ class AppLoadIT {
     assertThatThrownBy(() -> load.check(true))
         .hasMessageContainingAll("failed with exit code 143", "here:1")
         .hasMessageNotContaining("first");
-    assertThat(load.stop()).isPresent();
+    load.stop(GRACE, findings);
+    assertThat(findings.complaints()).hasSize(1);
   }
 
   @ParameterizedTest
   @CsvSource({"-,false", "exit 0,false", "exit 3,true"})
   void a_stopped_command_fails_only_if_it_says_so(String trap, boolean fails) throws Exception {
-    AppLoad load = start("trap '" + trap + "' TERM; echo up; while :; do sleep 0.1; done");
+    AppLoad load = start("trap '" + trap + "' TERM; " + LOOP);
     await(() -> Files.size(log) > 0);
 
-    assertThat(load.stop().isPresent()).isEqualTo(fails);
+    load.stop(GRACE, findings);
+    assertThat(findings.complaints()).hasSize(fails ? 1 : 0);
+    assertThat(findings.warnings()).isEmpty();
+  }
+
+  @Test
+  void a_load_whose_child_had_to_be_killed_is_a_warning_with_its_last_lines() throws Exception {
+    AppLoad load = start("(trap '' TERM; " + LOOP + ") & wait");
+    await(() -> Files.size(log) > 0);
+
+    load.stop(Duration.ZERO, findings);
+    assertThat(findings.complaints()).isEmpty();
+    assertThat(findings.warnings()).singleElement().asString().contains("had to be killed", "  up");
+  }
+
+  @Test
+  void an_exception_in_a_shutdown_hook_is_a_warning() throws Exception {
+    AppLoad load = start("trap 'echo Exception in thread hook; exit 143' TERM; " + LOOP);
+    await(() -> Files.size(log) > 0);
+
+    load.stop(GRACE, findings);
+    assertThat(findings.warnings()).singleElement().asString().contains("thread hook");
+  }
+
+  @Test
+  void a_check_fails_unless_it_has_exited_with_zero() throws Exception {
+    ended("true").endCheck(GRACE, findings);
+    ended("/no/such/check").endCheck(GRACE, findings);
+    AppLoad hanging = start(LOOP);
+    hanging.endCheck(GRACE, findings);
+
+    assertThat(findings.complaints())
+        .satisfiesExactly(
+            it -> assertThat(it).contains("exit code 127", "/no/such/check"),
+            it -> assertThat(it).contains("had not ended after 10 s"));
+    await(() -> !hanging.isRunning());
   }
 }
