@@ -58,8 +58,7 @@ class DownSupervisorsTest {
 
   @Test
   void the_list_has_a_limit() {
-    var child =
-        new DownChildren.Key(system.spawn(self -> {}), true, "c", new StartName.Anonymous());
+    var child = new DownChildren.Key(system.spawn(_ -> {}), true, "c", new StartName.Anonymous());
     for (int i = 0; i <= DownSupervisors.SUPERVISORS_MAX; i++) {
       down.add(child, i, Optional.empty());
     }

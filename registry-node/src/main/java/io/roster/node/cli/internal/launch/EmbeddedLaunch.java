@@ -64,7 +64,7 @@ public final class EmbeddedLaunch {
     return new ChildNode(group.process(), log, logStart, Optional.of(group));
   }
 
-  static Map<String, String> variables(List<String> flags) {
+  private static Map<String, String> variables(List<String> flags) {
     var variables = new HashMap<String, String>();
     Maps.filterKeys(OptionsReader.defaults(), key -> key.matches(RESET))
         .forEach((key, value) -> variables.put(OptionNames.variable(key), NodeFlags.text(value)));
