@@ -643,8 +643,8 @@ final class NamesPart {
     public void send(NamesInput input) {
       part.execute(
           () -> {
-            if (input instanceof NamesInput.Unreserve(Claim reservation)) {
-              history.unreserved(reservation);
+            if (input instanceof NamesInput.Unreserve(Claim claim, var cause, var detail)) {
+              history.ended(claim, cause, detail);
             }
             engine.handle(input);
           });

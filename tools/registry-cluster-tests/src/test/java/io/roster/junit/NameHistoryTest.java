@@ -159,6 +159,18 @@ class NameHistoryTest {
   }
 
   @Test
+  void a_lease_that_loses_a_name_has_not_released_it() {
+    try (var cluster = start(false)) {
+      RosterNode a = cluster.node("a");
+      assertThat(a.lease(TTL, "web").register("web", Map.of())).isTrue();
+      cluster.settle();
+      assertThat(a.names().unregister("web", a.names().whereis("web").orElseThrow())).isTrue();
+
+      expect(cluster.nodes(), "web", "a its lease ended: it lost web");
+    }
+  }
+
+  @Test
   void a_conflict_names_its_winner_which_was_only_unreachable() {
     try (var cluster = start(false)) {
       Pid winner = own(cluster.node("a"), "one");

@@ -110,9 +110,7 @@ public final class LeaseDirectory implements LeaseSummary.Observer {
   public void ended(End end) {
     LeaseSummary lease = byKey.remove(end.key().shown());
     if (lease != null) {
-      lease
-          .processes()
-          .forEach(it -> owners.ended(it, lease.label(), end.cause().ofNames(), end.reason()));
+      lease.processes().forEach(it -> owners.ended(it, lease.label()));
       lease.processes().forEach(byProcess::remove);
       hosted.addAndGet(-oneIfHosted(lease));
       ends.incrementAndGet(end.cause());

@@ -247,7 +247,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         follow(reservation);
         state.index.reservationChanged(reservation);
       }
-      case NamesInput.Unreserve(Claim reservation) -> {
+      case NamesInput.Unreserve(Claim reservation, _, _) -> {
         reservations.remove(reservation);
         state.index.reservationChanged(reservation);
       }

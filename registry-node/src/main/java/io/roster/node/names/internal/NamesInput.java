@@ -4,6 +4,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.claim.Claim;
+import io.roster.node.names.internal.history.OwnerEnd;
 import io.roster.node.names.internal.table.Reservations;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,8 @@ public sealed interface NamesInput {
   /** A local claim of the same process gets the metadata of the reservation. */
   record Reserve(Claim reservation) implements FromLeases {}
 
-  record Unreserve(Claim reservation) implements FromLeases {}
+  /** {@code cause} and {@code detail} are for the history. */
+  record Unreserve(Claim reservation, OwnerEnd cause, String detail) implements FromLeases {}
 
   /** What a remote process is to its lease. A retirement precedes the lease's reservations. */
   record Stands(Pid process, Reservations.Standing standing) implements FromLeases {}

@@ -2,8 +2,9 @@ import { ask, byId, cell, cluster, duration, element, fill, fillTable, link, num
 import { openLease } from './details.js';
 
 const WAITERS_SHOWN = 3;
+const NAMES_SUCCESSOR = ['taken-over', 'transferred', 'conflict'];
 const LEVELS = { registered: 'good', locked: 'good', opened: 'good', expired: 'bad', ended: 'bad',
-  'taken-over': 'warn', unreachable: 'warn', conflict: 'bad', crashed: 'bad', 'quorum-lost': 'bad', 'lease-ended': 'bad' };
+  'taken-over': 'warn', kept: 'warn', unreachable: 'warn', conflict: 'bad', crashed: 'bad', 'quorum-lost': 'bad', 'lease-ended': 'bad' };
 
 /** The last reply, with the `prefix` of its names. */
 let overview;
@@ -52,7 +53,8 @@ function drawCard(id, columns, rows, total) {
 
 const level = (key, text) => element('bdi', { className: LEVELS[key] ?? 'soft' }, text);
 const happened = ({ verb, detail, cause, node, reason, remedy }) => (cause
-  ? [soft(`on ${node}: `), level(cause, reason), soft(remedy && `; ${remedy}`)]
+  ? [soft(`on ${node}: `), level(cause, reason), soft(remedy && `; ${remedy}`),
+    soft(detail && !NAMES_SUCCESSOR.includes(cause) ? `; ${verb} ${detail}` : '')]
   : [level(verb, verb), ' ', soft(detail)]);
 const change = it => element('li', {},
   element('time', {}, time(it.atMs)), tag(it.kind, it.kind),

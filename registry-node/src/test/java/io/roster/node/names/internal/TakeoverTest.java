@@ -10,6 +10,7 @@ import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.Resolver;
 import io.roster.node.names.claim.SampleClaims;
 import io.roster.node.names.internal.NamesInput.Mode;
+import io.roster.node.names.internal.history.OwnerEnd;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +59,7 @@ class TakeoverTest {
     table.handle(new NamesInput.Reserve(reserved), 0);
     table.handle(new NamesInput.Register(2, NAME, lease, Map.of(), mode, 3, Long.MAX_VALUE), 0);
 
-    table.handle(new NamesInput.Unreserve(reserved), 0);
+    table.handle(new NamesInput.Unreserve(reserved, OwnerEnd.RELEASED, ""), 0);
     table.tick(TimeUnit.SECONDS.toNanos(1));
 
     assertThat(table.table().claim(NAME.value())).contains(next);

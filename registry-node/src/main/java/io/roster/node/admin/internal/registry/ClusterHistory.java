@@ -20,6 +20,7 @@ import io.roster.node.names.internal.history.OwnerEnd;
 import io.roster.node.names.internal.history.OwnerNote;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Collects what the nodes remember of the owners of names. Thread-safe. */
 public record ClusterHistory(NodeParts parts, PeerChannel peers) {
@@ -45,7 +47,21 @@ public record ClusterHistory(NodeParts parts, PeerChannel peers) {
   }
 
   public Recalled recall(AdminRoutes.Request request) {
-    return NameHistory.of(parts.system()).recall(request.segment("names").lines().toList());
+    return recall(request.segments());
+  }
+
+  private Recalled recall(Map<String, String> question) {
+    var history = NameHistory.of(parts.system());
+    String names = question.get("names");
+    return names == null ? history.recallStates() : history.recall(names.lines().toList());
+  }
+
+  /** The latest states that workers have merged or kept. It does not read the store. */
+  Collection<OwnerNote> states(Duration timeout) {
+    return ask(Map.of(), _ -> true, timeout).recalled().stream()
+        .flatMap(it -> it.notes().stream())
+        .collect(Collectors.toMap(OwnerNote::key, it -> it, OwnerNote::orBetter))
+        .values();
   }
 
   private HistoryReport ofName(String text) {
@@ -94,7 +110,10 @@ public record ClusterHistory(NodeParts parts, PeerChannel peers) {
 
   /** Asks this node, and at once all other members that match. */
   Replies ask(List<String> names, Predicate<NodeId> nodes, Duration timeout) {
-    Map<String, String> question = Map.of("names", String.join("\n", names));
+    return ask(Map.of("names", String.join("\n", names)), nodes, timeout);
+  }
+
+  private Replies ask(Map<String, String> question, Predicate<NodeId> nodes, Duration timeout) {
     var pending = new TreeMap<String, CompletableFuture<Optional<Reply>>>();
     for (Member member : parts.membership().members()) {
       NodeId node = member.id();
@@ -112,7 +131,7 @@ public record ClusterHistory(NodeParts parts, PeerChannel peers) {
       }
     }
     var replies = new Replies(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-    replies.recalled.add(NameHistory.of(parts.system()).recall(names));
+    replies.recalled.add(recall(question));
     pending.forEach(
         (node, reply) -> {
           switch (reply.join().orElse(null)) {

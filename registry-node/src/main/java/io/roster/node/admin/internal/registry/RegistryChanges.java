@@ -1,5 +1,6 @@
 package io.roster.node.admin.internal.registry;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.EvictingQueue;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
@@ -14,12 +15,16 @@ import io.roster.node.names.internal.UpdateListener;
 import io.roster.node.names.internal.history.OwnerEnd;
 import io.roster.node.names.internal.history.OwnerNote;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The latest changes of names, locks and leases that this node has seen. Thread-safe. */
@@ -30,6 +35,8 @@ final class RegistryChanges
   /** The page asks again each second. */
   private static final Duration ASK_TIMEOUT = Duration.ofMillis(500);
 
+  private static final Duration STATES_AGE = Duration.ofSeconds(2);
+
   /** A conflict or a supervisor can add to a reason for so long. */
   private static final long SETTLE_MILLIS = 15_000;
 
@@ -37,6 +44,7 @@ final class RegistryChanges
   private final LeaseDirectory leases;
   private final Predicate<ProcessName> isWorker;
   private final ClusterHistory history;
+  private final Supplier<Collection<OwnerNote>> states;
   private final Queue<Entry> latest = EvictingQueue.create(CHANGES_MAX);
 
   /**
@@ -55,7 +63,17 @@ final class RegistryChanges
       @Nullable OwnerEnd cause,
       String node,
       String reason,
-      String remedy) {}
+      String remedy) {
+    Change(long atMs, String kind, String subject, String verb, String detail) {
+      this(atMs, kind, subject, verb, detail, null, "", "", "");
+    }
+
+    Change because(OwnerNote end) {
+      String host = end.grant().pid().nodeName().value();
+      return new Change(
+          atMs, kind, subject, verb, detail, end.cause(), host, end.reason(), end.remedy());
+    }
+  }
 
   /** A change, and the best reason that is known for it. */
   private static final class Entry {
@@ -66,23 +84,12 @@ final class RegistryChanges
     volatile List<NodeId> witnesses = List.of();
 
     Entry(String kind, String subject, String verb, String detail) {
-      plain = new Change(System.currentTimeMillis(), kind, subject, verb, detail, null, "", "", "");
+      plain = new Change(System.currentTimeMillis(), kind, subject, verb, detail);
     }
 
     Change explained() {
       OwnerNote note = end;
-      return note == null
-          ? plain
-          : new Change(
-              plain.atMs,
-              plain.kind,
-              plain.subject,
-              plain.verb,
-              plain.detail,
-              note.cause(),
-              note.grant().pid().nodeName().value(),
-              note.reason(),
-              note.remedy());
+      return note == null ? plain : plain.because(note);
     }
   }
 
@@ -90,6 +97,7 @@ final class RegistryChanges
     this.leases = leases;
     this.isWorker = isWorker;
     this.history = history;
+    states = Suppliers.memoizeWithExpiration(() -> history.states(ASK_TIMEOUT), STATES_AGE);
   }
 
   /** May wait for other nodes, because only an owner's node knows why it has exited. */
@@ -102,7 +110,17 @@ final class RegistryChanges
     if (!open.isEmpty()) {
       explain(open);
     }
-    return entries.stream().map(Entry::explained).toList();
+    return Stream.concat(
+            entries.stream().map(Entry::explained),
+            states.get().stream().map(RegistryChanges::ofState))
+        .sorted(Comparator.comparingLong(Change::atMs).reversed())
+        .limit(CHANGES_MAX)
+        .toList();
+  }
+
+  private static Change ofState(OwnerNote note) {
+    String verb = note.cause() == OwnerEnd.KEPT ? "kept" : "merged";
+    return new Change(note.atMs(), "name", note.name(), verb, "").because(note);
   }
 
   private void explain(List<Entry> open) {

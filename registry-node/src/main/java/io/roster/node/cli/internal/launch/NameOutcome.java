@@ -103,22 +103,22 @@ record NameOutcome(
       NameOutcome known = byName.get(key);
       if (end.cause() == OwnerEnd.MERGED || end.cause() == OwnerEnd.KEPT) {
         Kind kind = end.cause() == OwnerEnd.KEPT ? Kind.KEPT : Kind.MERGED;
-        byName.put(
-            key,
-            of(end.name(), kind, List.of(end.node()), known == null ? List.of() : known.to)
-                .because(end));
+        NameOutcome worker =
+            known == null ? of(end.name(), kind, List.of(end.node()), List.of()) : known;
+        boolean isReplaced = worker.hadRivals() || worker.outcome == Kind.MERGED;
+        byName.put(key, worker.because(isReplaced ? kind : worker.outcome, end));
       } else if (known != null
           && known.outcome != Kind.DUPLICATED
           && known.reason.isEmpty()
           && known.from.contains(end.node())) {
-        byName.put(key, known.because(end));
+        byName.put(key, known.because(known.outcome, end));
       }
     }
     return byName.values().stream().sorted(ORDER.thenComparing(NameOutcome::lock)).toList();
   }
 
-  private NameOutcome because(HistoryReport.Owner end) {
-    return new NameOutcome(name, lock, outcome, from, to, end.reason(), end.remedy());
+  private NameOutcome because(Kind kind, HistoryReport.Owner end) {
+    return new NameOutcome(name, lock, kind, from, to, end.reason(), end.remedy());
   }
 
   /** Whether a takeover or a merge may still follow. */
@@ -211,8 +211,7 @@ record NameOutcome(
       case DUPLICATED -> "has owners on " + present;
       case PAUSED -> "is out of reach on " + former;
       case LEASED -> "was on " + former + ", and returns if its lease is renewed";
-      case KEPT -> "ran on both sides: its state from " + former + " was kept";
-      case MERGED -> "ran on both sides: its state from " + former + " was merged";
+      case KEPT, MERGED -> reason;
       case MOVED ->
           hadRivals()
               ? "ran on " + former + ", and continues on " + present

@@ -139,7 +139,7 @@ public record ActivationPorts(
     default void onFailedStart(
         Activation worker, ExitReason reason, String why, boolean hasNeverRun) {}
 
-    default void onMerged(Kept state) {}
+    default void onMergeTried(Kept state, boolean isMerged) {}
 
     /** A write has failed for good, and the worker exits. */
     default void onRejected(Activation worker, Change.Result result) {}

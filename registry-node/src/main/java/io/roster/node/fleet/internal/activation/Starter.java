@@ -307,12 +307,12 @@ final class Starter<S> {
       try {
         if (other.state().equals(Row.NO_STATE) || merge(other, merged.isEmpty(), wake)) {
           merged.add(other.id());
-          ports.listener().onMerged(other);
         }
       } catch (CodecException | RuntimeException e) {
         LOG.warn(
             "worker {}: cannot merge the unsaved state of node {}", other.name(), other.node(), e);
       }
+      ports.listener().onMergeTried(other, merged.contains(other.id()));
     }
     mergedIds = Set.copyOf(Sets.union(mergedIds, Set.copyOf(merged)));
     return hasFailed() ? Optional.empty() : Optional.of(merged);

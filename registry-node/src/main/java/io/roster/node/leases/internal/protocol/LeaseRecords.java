@@ -16,7 +16,9 @@ import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.NameVersions;
+import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.NamesInput;
+import io.roster.node.names.internal.history.OwnerEnd;
 import io.roster.node.names.internal.table.Reservations.Standing;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -25,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * This node's records of all leases. It sends the changes that it makes, and keeps the reservations
@@ -128,7 +129,7 @@ final class LeaseRecords {
     retireFormer(record, later.stream().filter(it -> !earlier.contains(it)).toList());
     reserveAll(record);
     for (LeasedName name : before) {
-      unreserveUnlessKept(name, record.names.get(name.name()), process);
+      unreserveUnlessKept(record, name, process);
     }
     earlier.stream().filter(it -> !later.contains(it)).forEach(it -> tell(it, Standing.FORGOTTEN));
     listener.changed(record);
@@ -141,9 +142,14 @@ final class LeaseRecords {
     }
   }
 
-  private void unreserveUnlessKept(LeasedName name, @Nullable LeasedName now, Pid process) {
+  private void unreserveUnlessKept(LeaseRecord record, LeasedName name, Pid process) {
+    LeasedName now = record.names.get(name.name());
     if (now == null || now.token() != name.token() || now.since() != name.since()) {
-      toNames(new NamesInput.Unreserve(name.reservation(process)));
+      Claim claim = name.reservation(process);
+      toNames(
+          record.lost.equals(name.name().value())
+              ? new NamesInput.Unreserve(claim, OwnerEnd.LEASE_ENDED, "it lost " + record.lost)
+              : new NamesInput.Unreserve(claim, OwnerEnd.RELEASED, ""));
     }
   }
 
@@ -183,7 +189,7 @@ final class LeaseRecords {
     record.changed(grant.name().version(), grant.generation());
     toNames(new NamesInput.Reserve(grant.name().reservation(process)));
     if (before != null) {
-      unreserveUnlessKept(before, grant.name(), process);
+      unreserveUnlessKept(record, before, process);
     }
   }
 
@@ -194,7 +200,7 @@ final class LeaseRecords {
         .put(new Released(record.key, drop.name()), drop.version().number());
     record.lost = drop.isLost() ? drop.name().value() : record.lost;
     if (before != null) {
-      unreserveUnlessKept(before, null, record.term().process());
+      unreserveUnlessKept(record, before, record.term().process());
     }
     listener.released(record.key, drop.name());
   }
@@ -214,7 +220,10 @@ final class LeaseRecords {
     retired.forEach(it -> tell(it, Standing.RETIRED));
     if (record != null) {
       Pid process = record.term().process();
-      record.names.values().forEach(name -> unreserveUnlessKept(name, null, process));
+      OwnerEnd cause = end.cause().ofNames();
+      for (LeasedName name : record.names.values()) {
+        toNames(new NamesInput.Unreserve(name.reservation(process), cause, end.reason()));
+      }
     }
     ends.add(end, List.copyOf(retired), record == null ? ends.losses() : record.lossesBefore);
     listener.ended(end);

@@ -1,5 +1,6 @@
 package io.roster.node.names.internal.history;
 
+import io.roster.core.identity.Pid;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.history.NameHistory.Recalled;
 import io.roster.node.names.internal.history.OwnerNote.Grant;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,10 +57,21 @@ public record HistoryReport(
 
   /** Merges the notes of at least one node. */
   public static HistoryReport of(List<Recalled> nodes, List<String> silent, List<String> old) {
+    // A node that has never known a lease takes its process for another owner.
+    Set<Pid> leases =
+        nodes.stream()
+            .flatMap(it -> it.notes().stream())
+            .map(OwnerNote::grant)
+            .filter(Grant::isLease)
+            .map(Grant::pid)
+            .collect(Collectors.toSet());
     var byOwner = new LinkedHashMap<List<?>, Evidence>();
     for (Recalled node : nodes) {
       node.notes().stream()
-          .sorted(Comparator.comparingLong(OwnerNote::atMs))
+          .filter(it -> it.grant().isLease() || !leases.contains(it.grant().pid()))
+          .sorted(
+              Comparator.comparingLong(OwnerNote::atMs)
+                  .thenComparing(it -> it.cause() != OwnerEnd.UNKNOWN))
           .forEach(
               it -> byOwner.computeIfAbsent(it.key(), _ -> new Evidence()).add(node.node(), it));
     }
@@ -81,13 +94,9 @@ public record HistoryReport(
         old);
   }
 
-  /** The names of these notes, the most important and recent loss first. */
+  /** The names of these notes, beginning with the first of each node. */
   public static List<String> namesIn(List<Recalled> nodes) {
-    return nodes.stream()
-        .flatMap(it -> it.notes().stream())
-        .sorted(
-            Comparator.comparing((OwnerNote it) -> it.cause().shelf)
-                .thenComparingLong(it -> -it.atMs()))
+    return NoteShelves.inTurns(nodes.stream().map(Recalled::notes).toList()).stream()
         .map(OwnerNote::name)
         .distinct()
         .toList();
@@ -134,14 +143,15 @@ public record HistoryReport(
           isPresent && !missedBy.isEmpty()
               ? "; it was unreachable from " + String.join(", ", missedBy)
               : "";
+      long fromMs = previous != null && hasReplaced(previous) ? previous.atMs() : grant.sinceMs();
       return new Owner(
           note.name().substring(isLock ? Claim.LOCK_PREFIX.length() : 0),
           isLock,
           grant.pid().nodeName().value(),
           grant.owner(),
           token(),
-          previous != null && hasReplaced(previous) ? previous.atMs() : grant.sinceMs(),
-          isPresent ? 0 : note.atMs(),
+          fromMs,
+          isPresent ? 0 : Math.max(fromMs, note.atMs()), // two clocks
           note.cause(),
           note.reason() + gap,
           note.remedy());

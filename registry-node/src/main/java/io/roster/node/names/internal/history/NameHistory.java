@@ -21,6 +21,7 @@ import io.roster.node.common.internal.RecentMap;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.history.OwnerNote.Grant;
 import io.roster.node.names.internal.table.Replica;
+import io.roster.node.names.internal.table.WorkerNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -40,6 +41,7 @@ import org.slf4j.Logger;
 public final class NameHistory {
   private static final Logger LOG = Loggers.of(NameHistory.class);
   private static final int LOSSES_LOGGED = 20;
+  private static final int STATES_MAX = 20;
   private static final int RECALLED_BYTES_MAX = 1 << 20;
 
   public final LeaseOwners leases = new LeaseOwners();
@@ -54,6 +56,9 @@ public final class NameHistory {
   /** Guarded by this. */
   private final RecentMap<Pid, Boolean> downChildren =
       new RecentMap<>(EndedShare.HISTORY_OWNERS.bytes() / 4, (_, _) -> 96);
+
+  /** Guarded by this. */
+  private final RecentMap<List<?>, OwnerNote> states = new RecentMap<>(STATES_MAX, (_, _) -> 1);
 
   private volatile BiConsumer<OwnerNote, Optional<Pid>> listener = (_, _) -> {};
 
@@ -178,31 +183,22 @@ public final class NameHistory {
       shelves.of(name.value()).reversed().stream()
           .filter(it -> it.cause() == OwnerEnd.TAKEN_OVER && it.grant().pid().equals(from))
           .findFirst()
-          .ifPresent(
-              it ->
-                  add(
-                      new OwnerNote(
-                          it.name(),
-                          it.grant(),
-                          it.atMs(),
-                          OwnerEnd.TRANSFERRED,
-                          it.detail(),
-                          false)));
+          .ifPresent(it -> add(it.withCause(OwnerEnd.TRANSFERRED)));
     }
   }
 
-  /** A lease has released this name, or has ended. */
-  public void unreserved(Claim reservation) {
-    LeaseOwners.Known lease = leases.find(reservation.owner());
-    if (lease != null) {
-      ended(reservation, lease.cause(), lease.detail());
+  /** A worker has merged or kept a state. It tries a kept one again whenever it starts. */
+  public synchronized void triedMerge(ProcessName worker, Grant state, OwnerEnd result) {
+    var note = new OwnerNote(worker.value(), state, System.currentTimeMillis(), result, "", false);
+    states.put(note.key(), note.orBetter(states.view().getOrDefault(note.key(), note)));
+    if (result == OwnerEnd.MERGED) {
+      add(note); // the store lists the kept ones
     }
   }
 
-  public void merged(ProcessName worker, Grant state) {
-    add(
-        new OwnerNote(
-            worker.value(), state, System.currentTimeMillis(), OwnerEnd.MERGED, "", false));
+  /** The latest states that workers have merged or kept on this node. */
+  public synchronized Recalled recallStates() {
+    return new Recalled(self.name().value(), List.copyOf(states.view().values()), 0, false);
   }
 
   private synchronized void staysDown(Pid child) {
@@ -236,13 +232,14 @@ public final class NameHistory {
 
   private Grant grant(Claim claim) {
     long sinceMs = HybridClock.millis(claim.since());
-    LeaseOwners.Known lease = leases.find(claim.owner());
-    if (lease != null) {
+    String lease = leases.find(claim.owner());
+    boolean isReservation = claim.id().number() == 0 && !WorkerNames.isWorker(claim);
+    if (lease != null || isReservation) {
       return new Grant(
           claim.owner(),
           claim.since(),
           true,
-          lease.holder(),
+          Strings.nullToEmpty(lease),
           replica.table.tokenOf(claim),
           sinceMs);
     }

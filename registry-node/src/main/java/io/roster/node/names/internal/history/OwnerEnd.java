@@ -8,9 +8,9 @@ import com.google.gson.annotations.SerializedName;
  */
 public enum OwnerEnd {
   @SerializedName("merged")
-  MERGED(Shelf.SPLITS, "its state from this node was merged"),
+  MERGED(Shelf.SPLITS, "ran on both sides: its state from NODE was merged"),
   @SerializedName("kept")
-  KEPT(Shelf.SPLITS, "its state from this node was kept"),
+  KEPT(Shelf.SPLITS, "ran on both sides: its state from NODE was kept"),
   @SerializedName("conflict")
   CONFLICT(Shelf.SPLITS, "NameConflict: lost "),
   @SerializedName("transferred")
@@ -41,9 +41,11 @@ public enum OwnerEnd {
   @SerializedName("none")
   NONE(Shelf.ROUTINE, "still the owner");
 
-  /** Ends displace only those of the same shelf. The most important shelf comes first. */
+  /** Ends displace only those of the same shelf. */
   enum Shelf {
     SPLITS,
+    /** Displaced losses of names that resemble few others, such as a singleton among sessions. */
+    RARE,
     NODES,
     FAILURES,
     ROUTINE
@@ -51,7 +53,7 @@ public enum OwnerEnd {
 
   final Shelf shelf;
 
-  /** The detail of a note continues it. */
+  /** {@code NODE} stands for the owner's node. The detail of a note follows. */
   final String text;
 
   OwnerEnd(Shelf shelf, String text) {

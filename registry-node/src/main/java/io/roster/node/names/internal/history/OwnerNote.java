@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /**
  * What one node has seen of one owner of a name. Nodes exchange it as JSON.
  *
- * @param name has {@link Claim#LOCK_PREFIX} for a lock
+ * @param name begins with {@code Claim.LOCK_PREFIX} for a lock
  * @param staysDown whether the owner's supervisor does not restart it
  */
 public record OwnerNote(
@@ -55,7 +55,7 @@ public record OwnerNote(
   }
 
   public String reason() {
-    return printable(cause.text + detail);
+    return printable(cause.text.replace("NODE", grant.pid.nodeName().value()) + detail);
   }
 
   /** Empty if there is none. */
@@ -75,6 +75,10 @@ public record OwnerNote(
             .compare(atMs, other.atMs)
             .result();
     return order <= 0 ? this : other;
+  }
+
+  OwnerNote withCause(OwnerEnd other) {
+    return new OwnerNote(name, grant, atMs, other, detail, staysDown);
   }
 
   OwnerNote forReaders(boolean isDown) {

@@ -23,24 +23,26 @@ class ClusterReportTest {
     var before =
         Map.of(
             "a",
-            owning(Map.of("one", "1", "cart", "2", "same", "3")),
+            owning(Map.of("one", "1", "cart", "2", "same", "3", "away", "6")),
             "b",
             owning(Map.of("cart", "4", "same", "5")));
-    var after = Map.of("b", owning(Map.of("cart", "4", "same", "5")));
+    var after = Map.of("b", owning(Map.of("cart", "4", "same", "5", "away", "7")));
     var ends =
         List.of(
             end("one", OwnerEnd.UNREACHABLE, ""),
             end("one", OwnerEnd.QUORUM_LOST, "stand by"),
             end("cart", OwnerEnd.MERGED, ""),
+            end("away", OwnerEnd.MERGED, ""),
             end("idle", OwnerEnd.KEPT, "merge it"));
 
     assertThat(NameOutcome.explained(NameOutcome.between(before, after, Set.of()), ends))
-        .map(it -> it.name() + " " + it.describe())
+        .map(it -> it.name() + it.from() + " " + it.describe())
         .containsExactly(
-            "idle ran on both sides: its state from a was kept; merge it",
-            "cart ran on both sides: its state from a was merged",
-            "one ended on a (QUORUM_LOST); stand by",
-            "same ran on a and b, and continues on b");
+            "idle[a] KEPT; merge it",
+            "cart[a, b] MERGED",
+            "one[a] ended on a (QUORUM_LOST); stand by",
+            "away[a] moved from a to b (MERGED)",
+            "same[a, b] ran on a and b, and continues on b");
   }
 
   private static HistoryReport.Owner end(String name, OwnerEnd cause, String remedy) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.core.identity.Pid;
+import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.RosterNode;
@@ -13,6 +14,9 @@ import io.roster.node.cli.internal.console.AdminAddress;
 import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
+import io.roster.node.names.internal.history.NameHistory;
+import io.roster.node.names.internal.history.OwnerEnd;
+import io.roster.node.names.internal.history.OwnerNote;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -32,6 +36,7 @@ class HistoryCommandIT {
   void the_command_and_the_page_have_the_reason_that_only_another_node_knows() throws Exception {
     try (var a = RosterNode.start(NodeOptions.loopback("a"));
         var b = RosterNode.start(NodeOptions.loopback("b", HostPort.of(a.gossipAddress())))) {
+      await().atMost(TIMEOUT).until(() -> a.membership().member(b.id().name()).isPresent());
       Pid owner = b.system().spawn(self -> self.receive(Void.class));
       await()
           .atMost(TIMEOUT)
@@ -50,6 +55,12 @@ class HistoryCommandIT {
       eventually(() -> admin.get("/history").toString(), NAME, "disk full");
       eventually(
           () -> admin.get("/picture/registry").toString(), "\"verb\":\"released\"", "disk full");
+      for (int i = 0; i <= 20; i++) {
+        var state = OwnerNote.ofState("s", a.id().name(), 1);
+        NameHistory.of(b.system()).triedMerge(new ProcessName("cart/" + i), state, OwnerEnd.KEPT);
+      }
+      eventually(() -> admin.get("/picture/registry").toString(), "cart/20", "from a was kept");
+      assertThat(admin.get("/picture/registry").toString()).doesNotContain("cart/0");
       assertThat(run(a, "x".repeat(255))).contains("remembers an owner", "exit 1");
       assertThat(run(a, "")).contains("expected a name", "exit 2");
 

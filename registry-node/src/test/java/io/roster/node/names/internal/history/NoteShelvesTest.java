@@ -33,6 +33,18 @@ class NoteShelvesTest {
   }
 
   @Test
+  void the_loss_of_many_sessions_hides_neither_a_singleton_nor_a_later_crash() {
+    for (int i = 0; i < 100_000; i++) {
+      add(i == 5_000 ? "leader" : "session/" + i, i, OwnerEnd.UNREACHABLE, "");
+    }
+    add("mailer", 100_000, OwnerEnd.CRASHED, "");
+
+    assertThat(shelves.losses().subList(0, 3))
+        .map(OwnerNote::name)
+        .containsExactly("leader", "session/99999", "mailer");
+  }
+
+  @Test
   void a_busy_name_displaces_only_its_own_notes() {
     add("quiet", 0, OwnerEnd.CRASHED, "");
     IntStream.rangeClosed(1, 10_000).forEach(i -> add("busy", i, OwnerEnd.CRASHED, ""));
@@ -46,7 +58,7 @@ class NoteShelvesTest {
   void many_names_displace_neither_a_loss_nor_its_correction() {
     add("lost", 0, OwnerEnd.CONFLICT, "");
     add("returned", 0, OwnerEnd.UNREACHABLE, "");
-    add("returned", 1, OwnerEnd.RELEASED, "");
+    add("returned", 1, OwnerEnd.CRASHED, "");
     IntStream.range(0, 10_000)
         .forEach(i -> add("n" + i, i, i % 2 == 0 ? OwnerEnd.RELEASED : OwnerEnd.CRASHED, ""));
 

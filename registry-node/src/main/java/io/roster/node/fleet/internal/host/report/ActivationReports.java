@@ -11,6 +11,7 @@ import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.store.Change;
 import io.roster.node.fleet.internal.store.Kept;
 import io.roster.node.names.internal.history.NameHistory;
+import io.roster.node.names.internal.history.OwnerEnd;
 import io.roster.node.names.internal.history.OwnerNote;
 import io.roster.node.names.internal.table.WorkerNames;
 import java.util.Optional;
@@ -77,8 +78,11 @@ public record ActivationReports(
   }
 
   @Override
-  public void onMerged(Kept state) {
-    history.merged(state.name(), OwnerNote.ofState(state.id(), state.node(), state.sinceMillis()));
+  public void onMergeTried(Kept state, boolean isMerged) {
+    history.triedMerge(
+        state.name(),
+        OwnerNote.ofState(state.id(), state.node(), state.sinceMillis()),
+        isMerged ? OwnerEnd.MERGED : OwnerEnd.KEPT);
   }
 
   @Override
