@@ -111,22 +111,32 @@ public final class NodeProbe {
     if (parts.fleet().types().isEmpty()) {
       return new Stored(List.of(), List.of(), List.of());
     }
-    var inspector = parts.fleet().admin().inspector();
-    var letters = new ArrayList<String>();
-    for (var name : inspector.withDeadLetters("", DeadLetterCount.WORKERS_MAX)) {
-      inspector.find(name).stream()
-          .flatMap(it -> it.mail().dead().stream())
-          .filter(it -> it.millis() >= sinceMs)
-          .findFirst()
-          .ifPresent(it -> letters.add(name + " (" + it.reason() + ")"));
-    }
     return new Stored(
         view.keptStates().stream()
             .filter(it -> it.sinceMs() >= sinceMs)
             .map(NodeView.KeptStateRow::worker)
             .distinct()
             .toList(),
-        letters,
+        deadLetters(sinceMs),
         Stream.concat(states.lostProblem().stream(), states.lostAtStopProblem().stream()).toList());
+  }
+
+  /** Reads on past the letters of earlier runs, which could fill any one page. */
+  private List<String> deadLetters(long sinceMs) {
+    var inspector = parts.fleet().admin().inspector();
+    int max = DeadLetterCount.WORKERS_MAX;
+    var letters = new ArrayList<String>();
+    var page = inspector.withDeadLetters("", max);
+    while (!page.isEmpty() && letters.size() < max) {
+      for (var name : page) {
+        inspector.find(name).stream()
+            .flatMap(it -> it.mail().dead().stream())
+            .filter(it -> it.millis() >= sinceMs)
+            .findFirst()
+            .ifPresent(it -> letters.add(name + " (" + it.reason() + ")"));
+      }
+      page = inspector.withDeadLetters(page.getLast().value(), max);
+    }
+    return letters;
   }
 }
