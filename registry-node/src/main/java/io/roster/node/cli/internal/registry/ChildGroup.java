@@ -157,7 +157,7 @@ public final class ChildGroup {
     return command;
   }
 
-  /** Whether some of the group outlasted the grace of {@link #end}. */
+  /** Whether some of the group or the descendants outlasted the grace of {@link #end}. */
   public boolean wasKilled() {
     return wasKilled;
   }
@@ -189,6 +189,8 @@ public final class ChildGroup {
     descendants.forEach(ProcessHandle::destroy);
     BooleanSupplier areGone = () -> descendants.stream().noneMatch(ProcessHandle::isAlive);
     var _ = Waits.pollUninterruptibly(areGone, POLL, grace.minus(spent.elapsed()));
+    // A zombie counts as alive, but has no command.
+    wasKilled |= descendants.stream().anyMatch(it -> it.info().command().isPresent());
     descendants.forEach(ProcessHandle::destroyForcibly);
     guard.destroyForcibly();
     return command.onExit().join().exitValue();

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,6 +84,16 @@ class AppLoadIT {
     load.stop(Duration.ZERO, findings);
     assertThat(findings.complaints()).isEmpty();
     assertThat(findings.warnings()).singleElement().asString().contains("had to be killed", "  up");
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void a_killed_child_outside_the_process_group_is_a_warning_too() throws Exception {
+    AppLoad load = start("setsid sh -c \"trap '' TERM; " + LOOP + "\" & wait");
+    await(() -> Files.size(log) > 0);
+
+    load.stop(Duration.ofMillis(300), findings);
+    assertThat(findings.warnings()).singleElement().asString().contains("had to be killed");
   }
 
   @Test
