@@ -26,6 +26,10 @@ import java.util.Optional;
  * @param options by their environment variables
  */
 public record ParentTerms(long pid, String log, Map<String, String> options) {
+  public static final String REMEDY =
+      "In a main(), take them from OptionsReader.layered(Path.of(\"\"), System.getenv(), Map.of()).node(), and do not replace them."
+          + " With Spring Boot, remove the --roster.* arguments, -Droster.* properties or NodeOptions bean that override them";
+
   static final String VARIABLE = "IO_ROSTER_INTERNAL_PARENT";
   private static final Duration POLL = Duration.ofMillis(200);
 
@@ -86,11 +90,11 @@ public record ParentTerms(long pid, String log, Map<String, String> options) {
         : Optional.of(
             "the application ignores its options in the environment: "
                 + String.join(", ", ignored)
-                + ". In a main(), take them from OptionsReader.layered(Path.of(\"\"), System.getenv(), Map.of()).node()."
-                + " With Spring Boot, remove the --roster.* arguments, -Droster.* properties or NodeOptions bean that override them");
+                + ". "
+                + REMEDY);
   }
 
-  /** With other values, the nodes would not find each other, or would bypass the faults. */
+  /** With other values, the nodes would miss each other, bypass the faults or reach real data. */
   private static Map<String, String> essentials(NodeOptions node) {
     var values = new LinkedHashMap<String, String>();
     values.put("ROSTER_NAME", node.name().value());
@@ -102,7 +106,9 @@ public record ParentTerms(long pid, String log, Map<String, String> options) {
     values.put("ROSTER_LISTEN_LINK_PORT", "" + node.linkPort());
     values.put("ROSTER_LISTEN_ARBITER_PORT", "" + node.arbiterPort());
     values.put("ROSTER_ADMIN_PORT", "" + node.admin().getPort());
-    node.storeUrl().ifPresent(url -> values.put("ROSTER_STORE", StoreUrl.parse(url).location()));
+    values.put("ROSTER_DATA_DIR", node.dataDirectory().map(Path::toString).orElse(""));
+    String store = node.storeUrl().map(url -> StoreUrl.parse(url).location()).orElse("");
+    values.put("ROSTER_STORE", node.storeDataSource().isPresent() ? "a DataSource" : store);
     return values;
   }
 }

@@ -2,6 +2,7 @@ package io.roster.node.cli.internal.launch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.base.Ascii;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
@@ -46,6 +47,7 @@ public record ChildNode(Process process, Path log, long logStart, Optional<Child
   private static final Splitter WORDS = Splitter.on(CharMatcher.whitespace()).omitEmptyStrings();
   private static final String ERROR = "roster: ";
   private static final int LAST_LINES = 10;
+  private static final int LINE_CHARS_MAX = 2_000;
 
   /** Runs in the child. Its standard input is a pipe, which closes however the parent ends. */
   static void main(String[] args) {
@@ -161,6 +163,12 @@ public record ChildNode(Process process, Path log, long logStart, Optional<Child
     if (group.isPresent() && process.exitValue() == 0) {
       error += "; the command must stay in the foreground, and its main() must not return";
     }
+    return withLog(error);
+  }
+
+  /** Appends the end of the log. An error in the log replaces {@code problem}. */
+  String withLog(String problem) {
+    String error = problem;
     Queue<String> last = EvictingQueue.create(LAST_LINES);
     try (var in = Files.newInputStream(log)) {
       in.skipNBytes(logStart);
@@ -173,11 +181,11 @@ public record ChildNode(Process process, Path log, long logStart, Optional<Child
           error = line.substring(ERROR.length());
           last.clear();
         } else if (!line.startsWith("\t")) {
-          last.add("\n  " + line);
+          last.add("\n  " + Ascii.truncate(line, LINE_CHARS_MAX, "..."));
         }
       }
     } catch (IOException _) {
-      // The exit code is all that is known.
+      // The problem is all that is known.
     }
     return error + String.join("", last);
   }

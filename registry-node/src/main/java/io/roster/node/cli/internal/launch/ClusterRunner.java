@@ -65,7 +65,7 @@ final class ClusterRunner {
   private final Map<Node, ChildNode> exited = new HashMap<>();
   private final Map<String, Closeable> pauses = new HashMap<>();
   private List<List<String>> sides;
-  private boolean hasFormed;
+  private volatile boolean hasFormed;
   private boolean isStopped;
 
   /** With a {@code restartAfter} of zero, a node that has exited stays down. */
@@ -228,11 +228,15 @@ final class ClusterRunner {
       return;
     }
     var probe = new ProbeReader(node.port(ClusterLayout.Port.ADMIN));
+    var watch = new StartWatch();
     try {
       while (!child.process().waitFor(READY_POLL)) {
         if (probe.read().filter(it -> it.obstacle().isEmpty()).isPresent()) {
           onReady.run();
           return;
+        }
+        if (!hasFormed && !probe.hasReplied()) {
+          watch.check(node.name(), child);
         }
       }
     } catch (IllegalStateException | InterruptedException e) {

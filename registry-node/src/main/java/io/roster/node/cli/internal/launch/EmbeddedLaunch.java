@@ -31,7 +31,11 @@ public final class EmbeddedLaunch {
 
   /** These get their defaults, because the application's own files may describe a real cluster. */
   private static final String RESET =
-      "roster\\.(cluster\\.(name|certs|.*secret.*|gossip-key-file)|quorum\\.voters|(discovery|listen|admin|http)\\..*|data-dir|store)";
+      "roster\\.(cluster\\.(name|certs|unencrypted|.*secret.*|gossip-key-file)|quorum\\.voters|(discovery|listen|admin|http)\\..*|data-dir|store(-user|-password.*)?)";
+
+  /** The same for the starter's keys. As variables, they would make any other node warn. */
+  private static final String SPRING_RESET =
+      "{\"roster.use-data-source\":false,\"roster.client.addresses\":\"\"}";
 
   private EmbeddedLaunch() {}
 
@@ -55,10 +59,12 @@ public final class EmbeddedLaunch {
         new ProcessBuilder()
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    ChildNode.withheldVariables().stream()
-        .filter(it -> options.storeUrl().isEmpty() || !it.startsWith("ROSTER_STORE_"))
-        .forEach(builder.environment()::remove);
+    ChildNode.withheldVariables().forEach(builder.environment()::remove);
+    if (options.storeUrl().isPresent()) {
+      variables.putAll(Maps.filterKeys(System.getenv(), it -> it.startsWith("ROSTER_STORE_")));
+    }
     builder.environment().remove("ROSTER_CLIENT_ADDRESSES");
+    builder.environment().putIfAbsent("SPRING_APPLICATION_JSON", SPRING_RESET);
     long logStart = log.toFile().length();
     var group = new ChildGroup(builder, List.of("/bin/sh", "-c", command), variables);
     return new ChildNode(group.process(), log, logStart, Optional.of(group));

@@ -49,6 +49,10 @@ public final class ProbeReader {
     return Optional.of(sample.status());
   }
 
+  public boolean hasReplied() {
+    return serial > 0;
+  }
+
   public Map<String, NodeProbe.Owner> names() {
     return new HashMap<>(names);
   }

@@ -29,16 +29,31 @@ class EmbeddedLaunchIT {
     return EmbeddedLaunch.start(command, FLAGS, new Detour(1, 2, 7002, List.of()), log);
   }
 
-  @Test
-  void a_command_gets_its_options_and_must_not_exit() throws Exception {
-    ChildNode node =
-        start(
-            "echo 'two  words' $ROSTER_NAME $ROSTER_QUORUM_VOTERS $ROSTER_ADMIN_PORT $SERVER_PORT \"[${ROSTER_STORE-unset}]\"");
+  private String causeOf(String command) throws InterruptedException {
+    ChildNode node = start(command);
     node.process().waitFor();
     node.kill();
+    return node.cause();
+  }
 
-    assertThat(node.cause())
-        .contains("must stay in the foreground", "two  words b a,b 7202 7502 []");
+  @Test
+  void a_command_gets_its_options_and_must_not_exit() throws Exception {
+    String cause =
+        causeOf(
+            "echo 'two  words' $ROSTER_NAME $ROSTER_QUORUM_VOTERS $ROSTER_ADMIN_PORT $SERVER_PORT \"[${ROSTER_STORE-unset}]\"");
+
+    assertThat(cause).contains("must stay in the foreground", "two  words b a,b 7202 7502 []");
+  }
+
+  @Test
+  void the_login_and_the_data_source_in_the_files_of_an_application_are_reset() throws Exception {
+    assertThat(causeOf("env | grep -e STORE_PASSWORD -e SPRING_APPLICATION_JSON"))
+        .contains("ROSTER_STORE_PASSWORD_FILE=", "\"roster.use-data-source\":false");
+  }
+
+  @Test
+  void a_long_line_of_output_is_cut() throws Exception {
+    assertThat(causeOf("printf '%09000d' 0")).endsWith("0...").hasSizeLessThan(3_000);
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.roster.node.admin.internal.probe.NodeProbe;
 import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.cli.internal.launch.EmbeddedLaunch;
 import io.roster.node.cli.internal.launch.ProbeReader;
+import io.roster.node.cli.internal.launch.StartWatch;
 import io.roster.node.cli.internal.network.RelayNetwork;
 import io.roster.node.http.internal.HttpToken.Verb;
 import io.roster.node.http.internal.HttpTokens;
@@ -30,13 +31,12 @@ import java.util.stream.Collectors;
  * the same clients work. Not thread-safe.
  */
 final class AppCluster implements AutoCloseable {
-  static final Duration START_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
   private static final int LINK = 100;
   private static final int ADMIN = 200;
   private static final int HTTP = 400;
 
-  private record Running(AppNode process, ProbeReader probe) {}
+  private record Running(AppNode process, ProbeReader probe, StartWatch watch) {}
 
   private final AppPlan.Nodes nodes;
   private final Path tokens;
@@ -46,6 +46,7 @@ final class AppCluster implements AutoCloseable {
   private final Map<String, Running> running = new TreeMap<>();
   private List<String> silent = List.of();
   private AppNode.Resumption resumption = () -> {};
+  private boolean hasFormed;
 
   /** Why each node has not been ready since its start. */
   private final Map<String, String> starting = new TreeMap<>();
@@ -71,7 +72,8 @@ final class AppCluster implements AutoCloseable {
   /** Does not wait until they are ready. */
   void start(List<String> names) {
     for (String name : names) {
-      running.put(name, new Running(launch(name), new ProbeReader(port(name) + ADMIN)));
+      running.put(
+          name, new Running(launch(name), new ProbeReader(port(name) + ADMIN), new StartWatch()));
       starting.put(
           name,
           "no node listens on its admin port %d; see %s".formatted(port(name) + ADMIN, log(name)));
@@ -125,9 +127,15 @@ final class AppCluster implements AutoCloseable {
                     return views.containsKey(name) || starting.containsKey(name);
                   });
       checkState(isDone, "node %s: no reply within %s s", name, REPLY_TIMEOUT.toSeconds());
+      if (!hasFormed
+          && !node.probe().hasReplied()
+          && node.process() instanceof AppNode.OfCommand command) {
+        node.watch().check(name, command.child());
+      }
     }
     views.forEach((name, view) -> starting.replace(name, view.status().obstacle()));
     starting.values().removeIf(String::isEmpty);
+    hasFormed |= starting.isEmpty();
     return views;
   }
 

@@ -3,6 +3,7 @@ package io.roster.testkit.drill.internal.app;
 import com.google.common.base.Stopwatch;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
+import io.roster.node.cli.internal.launch.StartWatch;
 import io.roster.testkit.drill.Poll;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -141,7 +142,7 @@ public final class AppDrill {
   }
 
   private void awaitStart(String when) throws InterruptedException {
-    failIfAny(when, await(AppCluster.START_TIMEOUT, _ -> cluster.starting()));
+    failIfAny(when, await(StartWatch.START_MAX, _ -> cluster.starting()));
   }
 
   private void warmUp() throws InterruptedException {

@@ -188,6 +188,13 @@ class AppDrillIT {
     assertThat(out.toString()).contains("ignores its options", "ROSTER_NAME", "OptionsReader");
   }
 
+  @Test
+  void a_command_that_starts_no_node_is_told_what_to_change() {
+    assertThat(drill(List.of("--node-command=echo Password:; read line"))).isOne();
+    assertThat(out.toString())
+        .contains("has not opened its admin port", "OptionsReader", "Password:");
+  }
+
   private static String nodeCommand(String argument) {
     return "--node-command='%s/bin/java' -Xmx256m -XX:TieredStopAtLevel=1 %s -cp '%s' '%s' %s; exit $?"
         .formatted(
