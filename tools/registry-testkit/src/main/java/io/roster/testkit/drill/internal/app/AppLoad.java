@@ -15,6 +15,7 @@ import java.util.Set;
 /** The user's load or check. Neither it nor its children outlive this JVM. Not thread-safe. */
 final class AppLoad {
   private static final int TAIL_BYTES = 2_000;
+  private static final int TAIL_LINES = 30;
   private static final int LAST_OUTPUT_BYTES = 1 << 20;
 
   /** Success, and the usual results of an interrupt, SIGKILL and SIGTERM. */
@@ -93,10 +94,9 @@ final class AppLoad {
   }
 
   private String withTail(String text) {
-    return (text
-            + "\n"
-            + read(Math.max(0, log.toFile().length() - TAIL_BYTES), TAIL_BYTES).indent(2))
-        .strip();
+    var lines = read(Math.max(0, log.toFile().length() - TAIL_BYTES), TAIL_BYTES).lines().toList();
+    var last = lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size());
+    return (text + "\n" + String.join("\n", last).indent(2)).strip();
   }
 
   private String read(long from, int bytes) {

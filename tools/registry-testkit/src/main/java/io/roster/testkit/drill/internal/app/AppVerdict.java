@@ -123,7 +123,16 @@ public final class AppVerdict {
         .put("node", name.node())
         .put("round", name.round())
         .put("keep", name.isKept())
-        .put("reason", reasons.getOrDefault(name.name(), ""));
+        .put("reason", reason(name, ""));
+  }
+
+  /** A kill erases the node's history, and the others may recall only an earlier owner. */
+  private String reason(AppChecker.Lost name, String unknown) {
+    var kill = new AppFault(AppFault.Kind.KILL, List.of(name.node()));
+    int index = name.round() - 1;
+    return index >= 0 && index < rounds.size() && rounds.get(index).fault().equals(kill)
+        ? "its node was killed"
+        : reasons.getOrDefault(name.name(), unknown);
   }
 
   public String html() {
@@ -216,7 +225,7 @@ public final class AppVerdict {
         name.node(),
         "" + name.round(),
         name.isKept() ? "yes" : "no",
-        reasons.getOrDefault(name.name(), "not recorded; a worker may only be idle"));
+        reason(name, "not recorded; a worker may only be idle"));
   }
 
   private List<String> cells(Owner loser) {

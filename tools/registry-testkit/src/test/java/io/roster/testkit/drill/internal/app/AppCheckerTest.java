@@ -11,6 +11,7 @@ import io.roster.node.admin.internal.probe.NodeProbe.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -183,8 +184,11 @@ class AppCheckerTest {
 
     var findings = new AppFindings();
     checker.problems().forEach(findings::fail);
-    var verdict = new AppVerdict(plan, List.of(), checker, new AppTimeline(List.of()), findings);
+    var kill = new AppFault(AppFault.Kind.KILL, List.of("a"));
+    var rounds = List.of(new AppVerdict.Round(kill, OptionalLong.empty(), 0, 0));
+    var verdict = new AppVerdict(plan, rounds, checker, new AppTimeline(List.of()), findings);
 
+    assertThat(verdict.toJson()).contains("\"reason\":\"its node was killed\"");
     assertThat(verdict.summary()).contains("| room/<blink>", "and 981 more", "FAIL", "--seed 7");
     assertThat(verdict.html())
         .contains("<td>room/&lt;blink&gt;", "and 1 more")

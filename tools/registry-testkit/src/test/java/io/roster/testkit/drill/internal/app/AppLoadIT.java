@@ -108,13 +108,13 @@ class AppLoadIT {
   @Test
   void a_check_fails_unless_it_has_exited_with_zero() throws Exception {
     ended("true").endCheck(GRACE, findings);
-    ended("/no/such/check").endCheck(GRACE, findings);
+    ended("seq 99; /no/such/check").endCheck(GRACE, findings);
     AppLoad hanging = start(LOOP);
     hanging.endCheck(GRACE, findings);
 
     assertThat(findings.complaints())
         .satisfiesExactly(
-            it -> assertThat(it).contains("exit code 127", "/no/such/check"),
+            it -> assertThat(it).contains("exit code 127", "/no/such/check").hasLineCount(31),
             it -> assertThat(it).contains("had not ended after 10 s"));
     await(() -> !hanging.isRunning());
   }
