@@ -68,6 +68,25 @@ class OneWayFailureIT {
     }
   }
 
+  @Test
+  void a_client_that_has_connected_abandons_its_handshake_with_a_silent_node() throws Exception {
+    var minute = Duration.ofMinutes(1);
+    var patient = ClientNode.OPTIONS.withTimes(new LinkTimes(minute, 3, minute, minute, minute));
+    try (var node = new ClientNode("a", 1, new SharedNames());
+        var dialer = new NettyClientDialer("client", patient);
+        var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      dialer.dial((InetSocketAddress) silent.getLocalSocketAddress(), new RecordingListener());
+      try (var accepted = silent.accept()) {
+        assertThat(accepted.getInputStream().read()).as("the hello").isNotNegative();
+
+        dialer.dial(node.address(), new RecordingListener());
+
+        assertThat(events.take()).isEqualTo("open");
+        assertThat(events.poll(20, TimeUnit.SECONDS)).contains("closed during the handshake");
+      }
+    }
+  }
+
   private final class RecordingListener implements ClientDialer.Listener {
 
     @Override

@@ -18,6 +18,7 @@ import io.roster.net.wire.LinkMessage.Refused;
 import io.roster.net.wire.LinkWire;
 import io.roster.net.wire.RefusalCode;
 import io.roster.net.wire.WireException;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLException;
@@ -158,6 +159,9 @@ final class AcceptHandshake extends Handshake {
               RefusalCode.CERTIFICATE,
               "expected a valid certificate of the cluster's authority, got: "
                   + TlsFailure.text(failure));
+      case IOException reset -> {
+        var unused = context.close(); // No refusal: a client may have found another node.
+      }
       case Throwable other -> fail(context, RefusalCode.MALFORMED, Causes.text(cause));
     }
   }

@@ -39,9 +39,7 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
@@ -73,11 +71,7 @@ final class Connector {
   private final Dialler self;
   private final String name;
   private final LinkOptions options;
-
-  /** Computes TLS handshakes, so that unauthenticated peers cannot occupy the event loops. */
-  private final ThreadPoolExecutor tlsTasks =
-      new ThreadPoolExecutor(
-          1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads("tls", "links"));
+  private final TlsTasks tlsTasks = new TlsTasks();
 
   /** The oldest protocol that a node at the other end may have. */
   volatile int protocolMin = Handshake.PROTOCOL_MIN;
@@ -88,7 +82,6 @@ final class Connector {
     this.options = options;
     IoHandlerFactory guarded = loop -> new CloseGuard(ioHandlers().newHandler(loop));
     loops = new MultiThreadIoEventLoopGroup(threads, threads("link-io", name), guarded);
-    tlsTasks.allowCoreThreadTimeOut(true);
   }
 
   static IoHandlerFactory ioHandlers() {
@@ -135,9 +128,9 @@ final class Connector {
   }
 
   /** Opens a client's connection. */
-  void dial(InetSocketAddress address, Callbacks callbacks) {
+  Channel dial(InetSocketAddress address, Callbacks callbacks) {
     var handshake = handshake(NO_LINK, new Route.Direct(), null, callbacks);
-    connect(loops, address, options.times().handshake(), handshake, callbacks.onFailed());
+    return connect(loops, address, options.times().handshake(), handshake, callbacks.onFailed());
   }
 
   /** Opens one lane of a link. */
@@ -184,28 +177,28 @@ final class Connector {
     return new DialHandshake(options, hello, expected, callbacks);
   }
 
-  private void connect(
+  private Channel connect(
       EventLoopGroup group,
       InetSocketAddress address,
       Duration timeout,
       ChannelHandler handler,
       BiConsumer<RefusalCode, String> onFailed) {
-    var unused =
-        new Bootstrap()
-            .group(group)
-            .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
-            .option(ChannelOption.TCP_NODELAY, true)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
-            .handler(initializer(false, channel -> channel.pipeline().addLast(handler)))
-            .connect(address)
-            .addListener(
-                (ChannelFuture connected) -> {
-                  if (connected.isSuccess()) {
-                    limitBackoff(connected.channel());
-                  } else {
-                    onFailed.accept(RefusalCode.OTHER, Causes.text(connected.cause()));
-                  }
-                });
+    return new Bootstrap()
+        .group(group)
+        .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
+        .handler(initializer(false, channel -> channel.pipeline().addLast(handler)))
+        .connect(address)
+        .addListener(
+            (ChannelFuture connected) -> {
+              if (connected.isSuccess()) {
+                limitBackoff(connected.channel());
+              } else {
+                onFailed.accept(RefusalCode.OTHER, Causes.text(connected.cause()));
+              }
+            })
+        .channel();
   }
 
   /** Sets up TLS, if there are certificates, and framing. */
@@ -217,9 +210,10 @@ final class Connector {
         var certificates = options.certificates();
         if (isServer) {
           limitBackoff(channel);
-          pipeline.addLast(new TlsDetector(certificates.map(own -> () -> tls(own.serverEngine()))));
+          pipeline.addLast(
+              new TlsDetector(certificates.map(own -> () -> tls(channel, own.serverEngine()))));
         } else {
-          certificates.ifPresent(own -> pipeline.addLast(tls(own.clientEngine())));
+          certificates.ifPresent(own -> pipeline.addLast(tls(channel, own.clientEngine())));
           // A client in a node's JVM reaches all nodes too.
           if (self instanceof Dialler.Node) {
             Detour.OF_THIS_JVM.ifPresent(detour -> detour.divertConnection(channel));
@@ -247,8 +241,8 @@ final class Connector {
     }
   }
 
-  private SslHandler tls(SSLEngine engine) {
-    var handler = new SslHandler(engine, tlsTasks);
+  private SslHandler tls(Channel channel, SSLEngine engine) {
+    var handler = new SslHandler(engine, tlsTasks.of(channel));
     handler.setHandshakeTimeoutMillis(options.times().handshake().toMillis());
     return handler;
   }

@@ -7,6 +7,7 @@ import io.netty.handler.codec.DecoderException;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.net.transport.RefusalLog;
+import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,16 @@ class AcceptHandshakeTest {
         .singleElement()
         .asString()
         .endsWith("of the cluster's authority, got: the alert certificate_unknown");
+  }
+
+  @Test
+  void a_reset_is_no_refusal() {
+    var channel = accept();
+
+    channel.pipeline().fireExceptionCaught(new IOException("Connection reset"));
+
+    assertThat(channel.outboundMessages()).isEmpty();
+    assertThat(channel.isOpen()).isFalse();
   }
 
   @Test
