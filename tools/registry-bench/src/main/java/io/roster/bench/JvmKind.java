@@ -23,7 +23,9 @@ public enum JvmKind {
   /** A node with modules. */
   NODE,
   /** A node that only serves clients. */
-  REGISTRY;
+  REGISTRY,
+  /** The same with certificates. */
+  TLS_REGISTRY;
 
   /** The caller adds the size of the heap after these. */
   public List<String> options() {
@@ -41,6 +43,8 @@ public enum JvmKind {
     }
     if (this == REGISTRY) {
       options.addAll(split(properties.apply("roster.registry.options")));
+    } else if (this == TLS_REGISTRY) {
+      options.addAll(split(properties.apply("roster.registry.tls.options")));
     }
     return options;
   }

@@ -23,9 +23,16 @@ class JvmKindTest {
     Path node = Files.writeString(folder.resolve("node"), "-Da # not -Dc\n\n   -Db\n");
 
     var properties =
-        Map.of("roster.node.args", node.toString(), "roster.registry.options", "-Dextra");
+        Map.of(
+            "roster.node.args",
+            node.toString(),
+            "roster.registry.options",
+            "-Dextra",
+            "roster.registry.tls.options",
+            "-Dtls");
 
     assertThat(JvmKind.REGISTRY.options(properties::get)).endsWith("-Da", "-Db", "-Dextra");
+    assertThat(JvmKind.TLS_REGISTRY.options(properties::get)).endsWith("-Da", "-Db", "-Dtls");
     assertThat(JvmKind.NODE.options(properties::get)).endsWith("-Da", "-Db");
     assertThat(JvmKind.PLAIN.options(properties::get))
         .isEqualTo(JvmKind.REGISTRY.options(_ -> null));

@@ -20,10 +20,14 @@ import io.etcd.jetcd.support.CloseableClient;
 import io.etcd.jetcd.support.Observers;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
+import io.roster.bench.load.BenchTls;
+import io.roster.net.tls.Certificates;
+import java.io.File;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 
 /** Uses jetcd. A name is a key with a lease, which a transaction creates if it is absent. */
 final class EtcdServices implements ServiceClient {
@@ -31,9 +35,19 @@ final class EtcdServices implements ServiceClient {
   private final KV keys;
 
   /** It uses the first of the servers that replies. */
-  EtcdServices(List<String> servers) {
-    String[] urls = servers.stream().map(server -> "http://" + server).toArray(String[]::new);
-    client = Client.builder().loadBalancerPolicy("pick_first").endpoints(urls).build();
+  EtcdServices(List<String> servers) throws SSLException {
+    BenchTls tls = BenchTls.ofThisJvm().orElse(null);
+    String scheme = tls == null ? "http://" : "https://";
+    String[] urls = servers.stream().map(scheme::concat).toArray(String[]::new);
+    var builder = Client.builder().loadBalancerPolicy("pick_first").endpoints(urls);
+    if (tls != null) {
+      File certificate = tls.client().resolve(Certificates.CERTIFICATE).toFile();
+      File key = tls.client().resolve(Certificates.KEY).toFile();
+      builder
+          .authority(BenchTls.HOST)
+          .sslContext(it -> it.trustManager(tls.authority().toFile()).keyManager(certificate, key));
+    }
+    client = builder.build();
     keys = client.getKVClient();
   }
 

@@ -1,6 +1,7 @@
 package io.roster.bench.discovery;
 
 import io.roster.bench.Harness;
+import io.roster.bench.load.BenchTls;
 import io.roster.net.client.Lease;
 import io.roster.net.client.NameEntry;
 import io.roster.net.client.NameWatch;
@@ -13,6 +14,13 @@ import java.util.function.Consumer;
 
 /** Uses Roster's Java client. */
 record RosterServices(RosterClient client) implements ServiceClient {
+
+  static RosterServices connect(String server) {
+    return new RosterServices(
+        BenchTls.ofThisJvm()
+            .map(tls -> RosterClient.builder("roster", tls.client()).addresses(server).connect())
+            .orElseGet(() -> RosterClient.connect(server)));
+  }
 
   @Override
   public Owner lease(Duration timeToLive) {

@@ -10,7 +10,6 @@ import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.NameRounds;
 import io.roster.bench.load.Polling;
 import io.roster.bench.load.Requests;
-import io.roster.net.client.RosterClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +60,7 @@ public final class ServiceWork {
       clients.add(
           arguments[0].equals("etcd")
               ? new EtcdServices(servers)
-              : new RosterServices(RosterClient.connect(servers.getFirst())));
+              : RosterServices.connect(servers.getFirst()));
       Collections.rotate(servers, -1);
     }
     new ServiceWork(clients).serve();
@@ -71,6 +70,16 @@ public final class ServiceWork {
     var requests = new Requests();
     requests.on("fill", names -> fill(Integer.parseInt(names)));
     requests.on("single", time -> median(time, this::registerAndUnregister));
+    requests.on("pairs", time -> NameRounds.single(Duration.parse(time), this::pair));
+    requests.on(
+        "many",
+        time -> {
+          double rate = many(Duration.parse(time));
+          // These registrations queue behind the releases, which would delay the next round.
+          var _ = many(Duration.ZERO);
+          client(0).compact();
+          return rate;
+        });
     requests.on("list", time -> median(time, this::list));
     requests.on("open", _ -> open(WATCHES, i -> client(i).watch(service(i % services), _ -> {})));
     requests.on("gather", _ -> open(WATCHES, i -> client(i).watch(WATCHED, audience.listener())));
@@ -139,9 +148,25 @@ public final class ServiceWork {
     return count / LoadCluster.secondsSince(begun);
   }
 
+  private double many(Duration time) throws InterruptedException {
+    List<Owner> owners = clients.stream().map(ServiceClient::lease).toList();
+    try {
+      return NameRounds.many(
+          time, (caller, name) -> owners.get(caller % CLIENTS).register(name).join());
+    } finally {
+      owners.forEach(Owner::end);
+    }
+  }
+
   private void registerAndUnregister() {
-    register("single");
-    owner.unregister("single");
+    var _ = pair("single");
+  }
+
+  /** Returns true, or throws. */
+  private boolean pair(String name) {
+    register(name);
+    owner.unregister(name);
+    return true;
   }
 
   private void register(String name) {

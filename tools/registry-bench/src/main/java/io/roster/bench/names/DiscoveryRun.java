@@ -30,6 +30,7 @@ final class DiscoveryRun {
 
   private final NamesPlan plan;
   private final boolean hasPeer;
+  private final boolean hasQuorum;
   private final String title;
   private final Once<Map<String, Rounds>> roster;
   private final Once<Map<String, Rounds>> youngRoster;
@@ -40,6 +41,7 @@ final class DiscoveryRun {
     this.plan = plan;
     this.title = title;
     this.hasPeer = hasPeer;
+    this.hasQuorum = hasQuorum;
     List<String> timed = NamesCluster.timed(JvmKind.REGISTRY);
     List<String> weighed = NamesCluster.weighed(JvmKind.REGISTRY);
     String young = title + "-young";
@@ -55,10 +57,8 @@ final class DiscoveryRun {
 
   static List<Group> groups(NamesPlan plan, Peers peers) {
     var plain = new DiscoveryRun(plan, "discovery", peers == Peers.ALL, false);
-    return List.of(
-        plain.resident(peers),
-        plain.group(),
-        new DiscoveryRun(plan, "quorum", false, true).group());
+    var voters = new DiscoveryRun(plan, "quorum", peers == Peers.ALL, true);
+    return List.of(voters.resident(peers), plain.group(), voters.group());
   }
 
   private Group resident(Peers peers) {
@@ -99,8 +99,10 @@ final class DiscoveryRun {
         row("lost", "names lost in the crash", Unit.TIMES).atMost(0));
   }
 
+  /** Nodes without a quorum sync nothing to disk, so only their reads compare with etcd. */
   private Workload compared(String key, String work, Unit unit, double goal) {
-    return hasPeer ? row(key, work, unit).versus(etcd, key, goal) : row(key, work, unit);
+    boolean isAlike = hasQuorum || key.equals("list") || key.equals("open");
+    return hasPeer && isAlike ? row(key, work, unit).versus(etcd, key, goal) : row(key, work, unit);
   }
 
   private Workload row(String key, String work, Unit unit) {

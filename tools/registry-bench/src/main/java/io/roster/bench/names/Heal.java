@@ -4,6 +4,7 @@ import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.LoadNode;
 import io.roster.testkit.cluster.SecretFile;
 import io.roster.testkit.network.NetnsNetwork;
+import java.io.IOException;
 import java.util.List;
 
 /** Splits three nodes in network namespaces, registers the same names on both sides, and heals. */
@@ -14,11 +15,14 @@ final class Heal {
   /** In seconds. The first heal runs code that the JVMs have not compiled yet. */
   record Times(double first, double second) {}
 
-  static Times twice(NamesPlan plan) throws InterruptedException {
+  static Times twice(NamesPlan plan) throws IOException, InterruptedException {
     String secret = SecretFile.create(plan.logs(), "secret").path().toString();
     try (var network = NetnsNetwork.open(NamesCluster.NODES);
         var cluster = new NamesCluster(plan, "split")) {
-      cluster.start(host -> cluster.addNode(network.place(host), network.address(host), secret));
+      cluster.start(
+          host ->
+              cluster.addNode(
+                  network.place(host), "secret=" + secret, "address=" + network.address(host)));
       double first = seconds(network, cluster, NameRange.of("first-", plan.tenth()));
       cluster.awaitMembers();
       var _ = cluster.node(0).ask("stop");

@@ -6,6 +6,7 @@ import io.roster.bench.Workload;
 import io.roster.bench.load.LoadNode;
 import io.roster.bench.store.Once;
 import io.roster.testkit.cluster.Place;
+import java.io.IOException;
 import java.util.List;
 
 /** The live heap of leased names with all their copies, on the average node of three. */
@@ -29,7 +30,7 @@ final class LeasedHeap {
   }
 
   private static List<Double> measure(NamesPlan plan, String title, boolean hasQuorum)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     try (var cluster = new NamesCluster(plan, title)) {
       cluster.start(_ -> hasQuorum ? cluster.addVoter() : cluster.addNode(Place.HERE));
       LoadNode clients = cluster.addClients(LeaseClients.class).driver();

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
@@ -92,6 +93,12 @@ public final class NamesBench {
     flags.addAll(jvmOptions);
     Path folder = logs == null ? Files.createTempDirectory("roster-bench") : logs.toAbsolutePath();
     return new NamesPlan(
-        count, Duration.ofSeconds(seconds), isQuick ? ROUND_QUICK : ROUND, flags, folder, progress);
+        count,
+        Duration.ofSeconds(seconds),
+        isQuick ? ROUND_QUICK : ROUND,
+        flags,
+        folder,
+        progress,
+        Optional.empty());
   }
 }

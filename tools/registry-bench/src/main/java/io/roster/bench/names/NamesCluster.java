@@ -1,8 +1,11 @@
 package io.roster.bench.names;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import com.google.common.primitives.Doubles;
 import io.roster.bench.JvmKind;
 import io.roster.bench.hazelcast.NameMember;
+import io.roster.bench.load.BenchTls;
 import io.roster.bench.load.LiveHeap;
 import io.roster.bench.load.LoadNode;
 import io.roster.bench.load.ServerProcesses;
@@ -11,8 +14,10 @@ import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.Place;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The JVMs of Roster's nodes or of a peer, and those of their clients. */
 final class NamesCluster implements AutoCloseable {
@@ -36,6 +42,7 @@ final class NamesCluster implements AutoCloseable {
   private final List<String> serverOptions;
   private final List<LoadNode> nodes = new ArrayList<>();
   private final List<LoadNode> clients = new ArrayList<>();
+  private @Nullable Path data;
 
   /** Creates a cluster without nodes. {@code title} begins their names. */
   NamesCluster(NamesPlan plan, String title) {
@@ -60,7 +67,7 @@ final class NamesCluster implements AutoCloseable {
   }
 
   /** Starts three nodes. {@code add} starts the one with a number from 1 to 3. */
-  void start(Starter add) throws InterruptedException {
+  void start(Starter add) throws IOException, InterruptedException {
     report("starting three nodes");
     for (int number = 1; number <= NODES; number++) {
       var _ = add.start(number);
@@ -73,7 +80,7 @@ final class NamesCluster implements AutoCloseable {
 
   interface Starter {
 
-    LoadNode start(int number) throws InterruptedException;
+    LoadNode start(int number) throws IOException, InterruptedException;
   }
 
   void startHazelcast() throws IOException, InterruptedException {
@@ -83,15 +90,23 @@ final class NamesCluster implements AutoCloseable {
   }
 
   /** The leader becomes the first node, which registers, because its writes take one hop less. */
-  void startZooKeeper(Path data) throws IOException, InterruptedException {
+  void startZooKeeper() throws IOException, InterruptedException {
     String ports = String.join(",", freePorts(NODES * ZooKeeperMember.PORTS));
     start(
         number ->
             add(
                 ZooKeeperMember.class,
-                List.of(String.valueOf(number), ports, data.resolve(nextName()).toString()),
+                List.of(String.valueOf(number), ports, data().resolve(nextName()).toString()),
                 Place.HERE));
     Collections.swap(nodes, 0, Doubles.indexOf(askAll("leads"), 1));
+  }
+
+  /** A temporary folder for the servers' data, so that every system syncs to the same disk. */
+  Path data() throws IOException {
+    if (data == null) {
+      data = Files.createTempDirectory("roster-bench-data");
+    }
+    return data;
   }
 
   /** Different free ports on loopback. */
@@ -121,9 +136,11 @@ final class NamesCluster implements AutoCloseable {
   /**
    * Starts one of the three nodes of a quorum, with further arguments for {@link NamesNode#main}.
    */
-  LoadNode addVoter(String... more) throws InterruptedException {
-    var voters = Stream.of(title + "-1", title + "-2", title + "-3");
-    return addNode(Place.HERE, Stream.concat(voters, Stream.of(more)).toArray(String[]::new));
+  LoadNode addVoter(String... more) throws IOException, InterruptedException {
+    var voter =
+        Stream.of(
+            "voters=%1$s-1,%1$s-2,%1$s-3".formatted(title), "data=" + data().resolve(nextName()));
+    return addNode(Place.HERE, Stream.concat(voter, Stream.of(more)).toArray(String[]::new));
   }
 
   private LoadNode add(Class<?> main, List<String> arguments, Place place) {
@@ -138,6 +155,7 @@ final class NamesCluster implements AutoCloseable {
         JvmLaunch.of(name, main.getName(), arguments)
             .withPlace(place)
             .withJvmOptions(options)
+            .withJvmOptions(plan.tls().map(BenchTls::jvmOption).stream().toList())
             .withJvmOptions(main == NamesNode.class ? JvmLaunch.classCache() : List.of())
             .withJvmOptions(LiveHeap.jvmOptions(plan.logs().resolve(name + ".liveness")))
             .withJvmOptions(
@@ -248,5 +266,13 @@ final class NamesCluster implements AutoCloseable {
       LoadNode.exitAll(nodes);
     }
     nodes.clear();
+    if (data != null) {
+      try {
+        MoreFiles.deleteRecursively(data, RecursiveDeleteOption.ALLOW_INSECURE);
+      } catch (IOException e) {
+        throw new UncheckedIOException("cannot delete " + data, e);
+      }
+      data = null;
+    }
   }
 }

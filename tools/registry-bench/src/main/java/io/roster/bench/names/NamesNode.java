@@ -3,6 +3,7 @@ package io.roster.bench.names;
 import io.roster.bench.BenchServer;
 import io.roster.bench.Harness;
 import io.roster.bench.hazelcast.DuplicateNames;
+import io.roster.bench.load.BenchTls;
 import io.roster.bench.load.LiveHeap;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.NameRounds;
@@ -11,12 +12,14 @@ import io.roster.bench.load.Requests;
 import io.roster.core.identity.Pid;
 import io.roster.core.naming.Registration;
 import io.roster.net.membership.Member;
+import io.roster.net.tls.Certificates;
 import io.roster.node.RosterNode;
 import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
 import io.roster.worker.RosterModule;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,33 +61,40 @@ final class NamesNode {
     owners = registrar.idle(NameRounds.PROCESSES);
   }
 
-  /**
-   * Arguments: the name, a seed or nothing, and optionally either a tokens file for the HTTP port,
-   * or an address outside loopback and a secret file, or three voters and optionally a tokens file.
-   */
+  /** Arguments: the name, a seed or nothing, and settings of the form {@code key=value}. */
   public static void main(String[] arguments) throws Exception {
     var options = NodeOptions.loopback(arguments[0]).withClientOwns("*");
     if (!arguments[1].isEmpty()) {
       options = options.seeds(arguments[1]);
     }
-    if (arguments.length == 3 || arguments.length == 6) {
-      var tokens = Path.of(arguments[arguments.length - 1]);
-      options = options.withHttp(InetAddress.getLoopbackAddress(), 0, tokens);
+    for (int i = 2; i < arguments.length; i++) {
+      String[] setting = arguments[i].split("=", 2);
+      options = with(options, setting[0], setting[1]);
     }
-    if (arguments.length == 4) {
-      var address = InetAddress.ofLiteral(arguments[2]);
-      var secret = new Secret(Files.readString(Path.of(arguments[3])).strip());
-      options =
-          options
-              .withSecurity(ClusterSecurity.of(secret).withoutEncryption())
-              .withAddress(address, address);
-    } else if (arguments.length >= 5) {
-      options = options.withQuorum(arguments[2], arguments[3], arguments[4]);
+    var certificates = BenchTls.ofThisJvm().map(tls -> Certificates.in(tls.server()));
+    if (certificates.isPresent()) {
+      options = options.withSecurity(options.security().withCertificates(certificates.get()));
     }
     RosterModule module = context -> context.message(GET, BenchServer.Get.class);
     long started = System.nanoTime();
     var node = RosterNode.builder(options).module(module).withoutShutdownHook().start();
     new NamesNode(node, started).serve();
+  }
+
+  private static NodeOptions with(NodeOptions options, String key, String value)
+      throws IOException {
+    return switch (key) {
+      case "tokens" -> options.withHttp(InetAddress.getLoopbackAddress(), 0, Path.of(value));
+      case "voters" -> options.withQuorum(value.split(",", -1));
+      case "data" -> options.withDataDirectory(Path.of(value));
+      case "address" ->
+          options.withAddress(InetAddress.ofLiteral(value), InetAddress.ofLiteral(value));
+      case "secret" -> {
+        var secret = new Secret(Files.readString(Path.of(value)).strip());
+        yield options.withSecurity(ClusterSecurity.of(secret).withoutEncryption());
+      }
+      default -> throw new IllegalArgumentException("expected a setting, got: " + key);
+    };
   }
 
   private void serve() throws Exception {

@@ -1,8 +1,10 @@
 package io.roster.bench.names;
 
+import io.roster.bench.load.BenchTls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -17,7 +19,13 @@ record NamesPlan(
     Duration round,
     List<String> jvmOptions,
     Path logs,
-    Consumer<String> progress) {
+    Consumer<String> progress,
+    Optional<BenchTls> tls) {
+
+  NamesPlan with(BenchTls certificates) {
+    return new NamesPlan(
+        names, warmUp, round, jvmOptions, logs, progress, Optional.of(certificates));
+  }
 
   /** The longest warm-up that is mainly for a JVM with clients. */
   Duration clientWarmUp() {

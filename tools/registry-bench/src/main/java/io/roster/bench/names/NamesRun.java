@@ -36,6 +36,7 @@ final class NamesRun implements AutoCloseable {
   private final NamesPlan plan;
   private final NamesCluster cluster;
   private final NameRange all;
+  private final boolean hasQuorum;
 
   private final Once<String> token = new Once<>(this::issueToken);
   private final Once<NamesCluster> started = new Once<>(this::start);
@@ -76,9 +77,10 @@ final class NamesRun implements AutoCloseable {
   /** In seconds. */
   record Joined(double inSync, double ready) {}
 
-  NamesRun(NamesPlan plan) {
+  NamesRun(NamesPlan plan, boolean hasQuorum) {
+    this.hasQuorum = hasQuorum;
     this.plan = plan;
-    cluster = new NamesCluster(plan, "roster");
+    cluster = new NamesCluster(plan, hasQuorum ? "voters" : "roster");
     all = NameRange.of(PREFIX, plan.names());
   }
 
@@ -131,11 +133,15 @@ final class NamesRun implements AutoCloseable {
   }
 
   private NamesCluster start() throws Exception {
+    if (hasQuorum) {
+      cluster.start(_ -> cluster.addVoter());
+      return cluster;
+    }
     var _ = token.get();
     cluster.start(
         number ->
             number == 1
-                ? cluster.addNode(Place.HERE, tokensFile().toString())
+                ? cluster.addNode(Place.HERE, "tokens=" + tokensFile())
                 : cluster.addNode(Place.HERE));
     return cluster;
   }

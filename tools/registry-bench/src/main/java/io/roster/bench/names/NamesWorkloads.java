@@ -23,9 +23,13 @@ import java.util.concurrent.Callable;
 /** The rows of {@code roster bench names} and their goals. */
 final class NamesWorkloads implements AutoCloseable {
 
+  private static final String SINGLE = "register and unregister, one by one";
+  private static final String MANY = "register from 1,000 processes";
+
   private final NamesPlan plan;
   private final Peers peers;
   private final NamesRun run;
+  private final NamesRun voters;
   private final Peer hazelcast = late(ClusterPeer.of("Hazelcast", _ -> onHazelcast()));
   private final Peer beam = late(BeamPeer.ERLANG_NODES);
   private final Peer cachedZooKeeper;
@@ -34,7 +38,8 @@ final class NamesWorkloads implements AutoCloseable {
   NamesWorkloads(NamesPlan plan, Peers peers) {
     this.plan = plan;
     this.peers = peers;
-    run = new NamesRun(plan);
+    run = new NamesRun(plan, false);
+    voters = new NamesRun(plan, true);
     cachedZooKeeper = late(new ZooKeeperRun(plan).cached());
     zooKeeper = late(new ZooKeeperRun(plan).uncached());
   }
@@ -59,11 +64,20 @@ final class NamesWorkloads implements AutoCloseable {
         groups,
         LeasedHeap.group(plan, false),
         LeasedHeap.group(plan, true),
-        leases(),
-        single(),
-        many(),
-        race(),
-        http());
+        LeaseRates.plain(plan, peers, zooKeeper),
+        LeaseRates.encrypted(plan, peers),
+        onVoters("single", SINGLE, 4),
+        onVoters("many", MANY, 25),
+        race());
+    groups.addAll(withoutQuorum().stream().map(group -> group.after(voters::close)).toList());
+    if (canSplit) {
+      groups.add(heal().after(this::close));
+    }
+    return new Suite("names", groups);
+  }
+
+  private List<Group> withoutQuorum() {
+    var groups = new ArrayList<>(List.of(single(), many(), http()));
     for (Group group :
         List.of(
             visible(),
@@ -76,36 +90,35 @@ final class NamesWorkloads implements AutoCloseable {
             join())) {
       groups.add(group.after(run::stopClients));
     }
-    if (canSplit) {
-      groups.add(heal().after(this::close));
-    }
-    return new Suite("names", groups);
+    return groups;
   }
 
   private Group single() {
-    var work = Workload.rate("register and unregister, one by one", _ -> run.rate("single"));
+    var work = Workload.rate(SINGLE, _ -> run.rate("single"));
     if (peers == Peers.ALL) {
       work = work.versus(hazelcast, "single", 1 / 1.3).versus(beam, "remote_names_single", 4);
     }
-    return Group.of("single", versusZooKeeper(work, "single", new Threshold.Ratio(4)));
+    return Group.of("single", work);
   }
 
   private Group many() {
-    var work = Workload.rate("register from 1,000 processes", _ -> run.rate("many"));
+    var work = Workload.rate(MANY, _ -> run.rate("many"));
     if (peers == Peers.ALL) {
       work = work.versus(hazelcast, "many", 0.5).versus(beam, "remote_names_many", 50);
     }
-    return Group.of("many", versusZooKeeper(work, "many", new Threshold.Ratio(25)));
+    return Group.of("many", work);
   }
 
-  private Workload versusZooKeeper(Workload work, String key, Threshold goal) {
-    return peers == Peers.NONE
-        ? work
-        : work.versus(cachedZooKeeper, key, goal).versus(zooKeeper, key);
+  private Group onVoters(String key, String title, double goal) {
+    var work = Workload.rate("voters: " + title, _ -> voters.rate(key));
+    if (peers != Peers.NONE) {
+      work = work.versus(cachedZooKeeper, key, goal).versus(zooKeeper, key);
+    }
+    return Group.of(key, work);
   }
 
   private Group race() {
-    var race = new Once<>(run::race);
+    var race = new Once<>(voters::race);
     var owners =
         Workload.single(
             "race of three nodes: most owners of a name", Unit.TIMES, _ -> race.get().owners());
@@ -118,29 +131,6 @@ final class NamesWorkloads implements AutoCloseable {
             : List.of(
                 owners.versus(cachedZooKeeper, "owners", one),
                 rate.versus(cachedZooKeeper, "race")));
-  }
-
-  /** Neither system's clients have a copy of the names. */
-  private Group leases() {
-    List<String> options = NamesCluster.timed(JvmKind.REGISTRY);
-    var rates =
-        new Once<>(
-            () -> RegistryServers.onRoster(plan, "leases", false, options, this::leaseRates));
-    var single =
-        Workload.rate("leases: a client registers and unregisters", _ -> rates.get().get(0));
-    var many =
-        Workload.rate("leases: 1,000 threads of 12 clients register", _ -> rates.get().get(1));
-    if (peers != Peers.NONE) {
-      single = single.versus(zooKeeper, "clients-single");
-      many = many.versus(zooKeeper, "many", 5);
-    }
-    return Group.of("leases", single, many);
-  }
-
-  private List<Rounds> leaseRates(RegistryServers servers) throws Exception {
-    Rates clients =
-        servers.cluster().addClients(LeaseClients.class).warmUp("single", "many", plan.warmUp());
-    return List.of(clients.rate("single"), clients.rate("many"));
   }
 
   /** Has no first minute, because the nodes may have run other groups. */
@@ -240,6 +230,7 @@ final class NamesWorkloads implements AutoCloseable {
 
   @Override
   public void close() {
+    voters.close();
     run.close();
   }
 }

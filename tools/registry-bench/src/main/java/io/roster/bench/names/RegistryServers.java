@@ -44,7 +44,7 @@ record RegistryServers(
           HttpTokens.issue(
               tokens, "bench", List.of(Verb.REGISTER), List.of(HttpRegistry.PREFIX), List.of());
       cluster.start(
-          _ -> hasQuorum ? cluster.addVoter(tokens.toString()) : cluster.addNode(Place.HERE));
+          _ -> hasQuorum ? cluster.addVoter("tokens=" + tokens) : cluster.addNode(Place.HERE));
       Callable<Http> http =
           () -> {
             var ports =
@@ -58,10 +58,11 @@ record RegistryServers(
   }
 
   static <T> T onEtcd(NamesPlan plan, String title, Job<T> job) throws Exception {
-    try (var servers = new EtcdCluster();
-        var clients = new NamesCluster(plan, title + "-etcd")) {
+    try (var clients = new NamesCluster(plan, title + "-etcd");
+        var servers = new EtcdCluster(clients.data(), plan.tls())) {
       List<String> addresses =
-          servers.start(NamesCluster.freePorts(2 * NamesCluster.NODES), plan.logs());
+          servers.start(
+              NamesCluster.freePorts(EtcdCluster.PORTS * NamesCluster.NODES), plan.logs());
       var ports = addresses.stream().map(it -> HostAndPort.fromString(it).getPort()).toList();
       Callable<Http> http = () -> new Http(HttpRegistry.etcd(ports.getFirst()), ports);
       return job.run(new RegistryServers("etcd", clients, addresses, servers.processes(), http));

@@ -1,15 +1,11 @@
 package io.roster.bench.names;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
 import io.roster.bench.ClusterPeer;
 import io.roster.bench.JvmKind;
 import io.roster.bench.Peer;
 import io.roster.bench.Rounds;
 import io.roster.bench.store.Once;
 import io.roster.bench.zookeeper.ZooKeeperClients;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +30,17 @@ record ZooKeeperRun(NamesPlan plan) {
   /** A lookup would have to ask a server. */
   Peer uncached() {
     return timed("ZooKeeper, no caches", "-uncached");
+  }
+
+  /** Without caches. The plan with the certificates is created only if the peer runs. */
+  static Peer encrypted(Once<NamesPlan> plan) {
+    return ClusterPeer.of(
+        "ZooKeeper, no caches",
+        keys -> {
+          var peer = new ZooKeeperRun(plan.get());
+          return peer.run(
+              "-tls", NamesCluster.timed(JvmKind.PLAIN), it -> peer.time(it, "-uncached", keys));
+        });
   }
 
   Peer weighed() {
@@ -72,7 +79,7 @@ record ZooKeeperRun(NamesPlan plan) {
           key,
           switch (key) {
             case "single" -> leader.rate(single);
-            case "clients-single" -> clients.rate(single);
+            case "pairs" -> clients.rate(single);
             case "many" -> clients.rate(many);
             case "owners" -> Rounds.of(race.get().owners());
             case "race" -> race.get().rate();
@@ -90,12 +97,9 @@ record ZooKeeperRun(NamesPlan plan) {
 
   private Map<String, Rounds> run(String suffix, List<String> jvmOptions, Job job)
       throws Exception {
-    Path data = Files.createTempDirectory("roster-bench-zookeeper");
     try (var servers = new NamesCluster(plan, "zookeeper" + suffix, jvmOptions)) {
-      servers.startZooKeeper(data);
+      servers.startZooKeeper();
       return job.run(servers);
-    } finally {
-      MoreFiles.deleteRecursively(data, RecursiveDeleteOption.ALLOW_INSECURE);
     }
   }
 }

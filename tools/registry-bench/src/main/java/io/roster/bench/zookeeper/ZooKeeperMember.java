@@ -2,6 +2,7 @@ package io.roster.bench.zookeeper;
 
 import com.google.common.net.HostAndPort;
 import io.roster.bench.Harness;
+import io.roster.bench.load.BenchTls;
 import io.roster.bench.load.NameRounds;
 import io.roster.bench.load.Polling;
 import java.lang.management.ManagementFactory;
@@ -53,14 +54,14 @@ public final class ZooKeeperMember {
   }
 
   private static String startServer(int number, List<String> ports, Path folder) throws Exception {
-    // Roster does not write names to disk at all.
-    System.setProperty("zookeeper.forceSync", "no");
+    BenchTls.ofThisJvm().ifPresent(ZooKeeperClients::useTls);
     System.setProperty("zookeeper.admin.enableServer", "false");
     Files.writeString(Files.createDirectories(folder).resolve("myid"), String.valueOf(number));
     var config = new Properties();
     config.setProperty("dataDir", folder.toString());
     config.setProperty("initLimit", "20");
     config.setProperty("syncLimit", "10");
+    config.setProperty("sslQuorum", String.valueOf(BenchTls.ofThisJvm().isPresent()));
     for (int i = 0; i < ports.size(); i += PORTS) {
       config.setProperty(
           "server." + (i / PORTS + 1),
