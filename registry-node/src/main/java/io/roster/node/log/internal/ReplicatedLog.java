@@ -31,6 +31,12 @@ public interface ReplicatedLog {
    */
   void barrier(Duration timeout, Consumer<LogOutcome> then);
 
+  /**
+   * Runs the invitation when the waiting commands have been sent, if there are any. It should make
+   * another node propose a command, for which the leader waits briefly.
+   */
+  default void shareCommit(Runnable invitation) {}
+
   /** What this node has last heard from the voters. Thread-safe. */
   LogStatus status();
 }

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.log.internal.LogStatus;
+import io.roster.node.log.internal.message.RaftPacket;
+import io.roster.node.log.internal.protocol.NextEntry;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -175,6 +178,33 @@ class LogLeaderTest {
     Stream.generate(cluster.outsider()::write).limit(800).toList().forEach(cluster::confirm);
 
     assertThat(leader.disk.syncs()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void followers_learn_of_a_commit_with_the_next_entry_or_soon_after() {
+    var appends = new ArrayList<RaftSim.Packet>();
+    cluster.runMillis(30);
+    var _ = cluster.stall(it -> it.is(RaftPacket.Append.class) && !appends.add(it));
+    for (int i = 0; i < 10; i++) {
+      cluster.commit(1);
+      cluster.runMillis(3);
+    }
+    assertThat(appends.size()).isEqualTo(20);
+
+    cluster.runMillis(20);
+    assertThat(appends.size()).isEqualTo(22);
+  }
+
+  @Test
+  void a_batch_waits_only_briefly_for_another_that_never_comes() {
+    var write = new CompletableFuture<LogOutcome>();
+    leader.viewThread.execute(
+        () -> {
+          leader.part.log().barrier(TWO_SECONDS, write::complete);
+          leader.part.log().shareCommit(() -> {});
+        });
+
+    assertThat(cluster.confirm(write)).isBetween(NextEntry.LINGER, NextEntry.LINGER.plusMillis(2));
   }
 
   @Test

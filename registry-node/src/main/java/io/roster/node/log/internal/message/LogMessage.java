@@ -107,8 +107,17 @@ public sealed interface LogMessage {
    */
   record Piece(Fetch fetch, int total, LogSnapshot part, int term) implements LogMessage {}
 
-  /** Commands, which are applied unless the proposer's last applied number is as high. */
-  record Batch(NodeId proposer, long number, List<ByteString> commands) implements LogMessage {
+  /**
+   * Commands, which are applied unless the proposer's last applied number is as high.
+   *
+   * @param isFollowed whether another node is about to send a batch that should share its entry
+   */
+  record Batch(NodeId proposer, long number, List<ByteString> commands, boolean isFollowed)
+      implements LogMessage {
+    public Batch(NodeId proposer, long number, List<ByteString> commands) {
+      this(proposer, number, commands, false);
+    }
+
     public long bytes() {
       return weight(ByteString.EMPTY) + commands.stream().mapToLong(LogMessage::weight).sum();
     }

@@ -95,6 +95,11 @@ public final class LogClient implements ReplicatedLog {
   }
 
   @Override
+  public void shareCommit(Runnable invitation) {
+    proposals.shareCommit(() -> scheduler.execute(invitation));
+  }
+
+  @Override
   public LogStatus status() {
     return status;
   }

@@ -3,6 +3,7 @@ package io.roster.node.log.internal.protocol;
 import io.roster.core.identity.NodeId;
 import io.roster.node.log.internal.message.LogMessage.Batch;
 import io.roster.node.log.internal.message.LogStep;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,6 +11,9 @@ import java.util.SequencedMap;
 
 /** Collects a leader's batches while its previous entry commits, and measures the log's time. */
 public final class NextEntry {
+  /** How long a single batch waits for the one that is to follow it. */
+  public static final Duration LINGER = Duration.ofMillis(3);
+
   /** Further batches are dropped, and their proposers repeat them. */
   static final int WAITING_BYTES_MAX = 16 << 20;
 
@@ -25,6 +29,7 @@ public final class NextEntry {
   private List<Batch> committing = List.of();
   private long waitingBytes;
   private long previousNanos;
+  private long readyNanos;
   private boolean isDue;
   private boolean holdsTime;
 
@@ -33,7 +38,8 @@ public final class NextEntry {
   }
 
   /** Keeps only the latest batch of each proposer. A slow commit causes no second entry. */
-  public void add(Batch batch) {
+  public void add(Batch batch, long nowNanos) {
+    readyNanos = nowNanos + (batch.isFollowed() && waiting.isEmpty() ? LINGER.toNanos() : 0);
     if (committing.contains(batch)) {
       return;
     }
@@ -59,8 +65,8 @@ public final class NextEntry {
             && nowNanos - previousNanos >= Math.min(untilDueNanos, PERIOD_NANOS);
   }
 
-  public boolean isReady() {
-    return isDue || !waiting.isEmpty();
+  public boolean isReady(long nowNanos) {
+    return isDue || (!waiting.isEmpty() && nowNanos >= readyNanos);
   }
 
   public LogStep take(long nowNanos) {

@@ -28,6 +28,7 @@ final class Proposals {
   private final NodeId self;
   private final Queue<Request> waiting = new ArrayDeque<>();
   private final List<Slot> sent = new ArrayList<>();
+  private final List<Runnable> invitations = new ArrayList<>();
   private Batch batch;
   private long waitingBytes;
 
@@ -57,6 +58,13 @@ final class Proposals {
     }
   }
 
+  /** The invitation runs when the next batch starts. There is at most one for each request. */
+  void shareCommit(Runnable invitation) {
+    if (invitations.size() < waiting.size()) {
+      invitations.add(invitation);
+    }
+  }
+
   /** The batch that somebody still waits for. */
   Optional<Batch> current() {
     return sent.isEmpty() ? Optional.empty() : Optional.of(batch);
@@ -79,7 +87,9 @@ final class Proposals {
         commands.add(request.command);
       }
     }
-    batch = new Batch(self, batch.number() + 1, commands);
+    batch = new Batch(self, batch.number() + 1, commands, !invitations.isEmpty());
+    invitations.forEach(Runnable::run);
+    invitations.clear();
     return true;
   }
 

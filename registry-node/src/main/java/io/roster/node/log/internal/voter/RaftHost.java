@@ -42,6 +42,7 @@ final class RaftHost {
   private final VoterId id;
   private final long log;
   private final int adoptions;
+  private final Executor later;
   private final RaftTiming timing;
   private final RaftNodeImpl node;
   private final RaftRepairs repairs;
@@ -64,7 +65,8 @@ final class RaftHost {
     log = store.snapshot().lineage().log();
     ledNanos = context.scheduler().nowNanos();
     adoptions = store.adoptions();
-    timing = new RaftTiming(context.scheduler(), task -> turn.execute(() -> run(task)));
+    later = task -> turn.execute(() -> run(task));
+    timing = new RaftTiming(context.scheduler(), later);
     replica =
         new VoterReplica(context, store, sender, timing::submit, Runtime.getRuntime().maxMemory());
     var storage = new RaftStorage(store, this::guard);
@@ -243,13 +245,17 @@ final class RaftHost {
     @Override
     public Object getNewTermOperation() {
       repairs.elected();
-      lastTerm = new RaftLeader(node, context.scheduler());
+      lastTerm = new RaftLeader(node, context.scheduler(), later);
       return LogCodec.STEPS.write(new LogStep(0, List.of()));
     }
 
     @Override
     public void send(RaftEndpoint member, RaftMessage message) {
       var to = (VoterId) member;
+      if (message instanceof AppendEntriesRequest request
+          && leading().filter(it -> it.notices.holds(to, request)).isPresent()) {
+        return;
+      }
       repairs.sending(to, message);
       long stored = leading().map(it -> it.acknowledged(to)).orElse(store.lastIndex());
       guard(() -> sender.send(to.name(), new Raft(to, stored, RaftPacket.of(message))));

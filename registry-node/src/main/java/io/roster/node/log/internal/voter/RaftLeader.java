@@ -5,7 +5,8 @@ import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.state.FollowerState;
 import io.microraft.model.log.BaseLogEntry;
 import io.roster.core.identity.NodeName;
-import io.roster.core.time.Ticker;
+import io.roster.core.machine.Scheduler;
+import io.roster.core.time.Timers;
 import io.roster.node.log.internal.message.LogMessage.Batch;
 import io.roster.node.log.internal.message.RaftPacket;
 import io.roster.node.log.internal.message.Seats;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
 
 /**
  * One term of a leader. It has one uncommitted entry at a time, so load makes the entries larger,
@@ -28,25 +30,36 @@ final class RaftLeader {
 
   private static final long HAND_OVER_PERIOD_NANOS = 1_500_000_000L;
 
+  final CommitNotices notices;
   private final RaftNodeImpl node;
-  private final Ticker clock;
+  private final Scheduler clock;
+  private final Executor turn;
   private final NextEntry next;
   private Optional<Seats> change = Optional.empty();
   private List<VoterId> successors = List.of();
+  private boolean isHandOverDue;
   private long handOverNanos;
+  private Timers.Scheduled wakeUp = () -> false;
 
   /** A learner that has reached the previous review's commit index has caught up. */
   private long reviewedIndex = Long.MAX_VALUE;
 
-  RaftLeader(RaftNodeImpl node, Ticker clock) {
+  RaftLeader(RaftNodeImpl node, Scheduler clock, Executor turn) {
     this.node = node;
     this.clock = clock;
+    this.turn = turn;
+    notices = new CommitNotices(node, clock, turn);
     next = new NextEntry(clock.nowNanos());
     handOverNanos = clock.nowNanos() - HAND_OVER_PERIOD_NANOS;
   }
 
   void add(Batch batch) {
-    next.add(batch);
+    next.add(batch, clock.nowNanos());
+    wakeUp.cancel();
+    if (batch.isFollowed()) {
+      // Each turn ends with proceed().
+      wakeUp = clock.after(NextEntry.LINGER, () -> turn.execute(() -> {}));
+    }
   }
 
   void review(SeatRules rules, boolean givesWay, boolean holdsTime, long untilDueNanos) {
@@ -58,9 +71,7 @@ final class RaftLeader {
     boolean leaves = givesWay || !rules.wanted().contains(rules.own().id().name());
     if (leaves && now - handOverNanos >= HAND_OVER_PERIOD_NANOS) {
       successors = rules.successors();
-      if (!successors.isEmpty()) {
-        handOverNanos = now;
-      }
+      isHandOverDue = !successors.isEmpty();
     }
   }
 
@@ -71,6 +82,10 @@ final class RaftLeader {
       return;
     }
     next.committed();
+    if (isHandOverDue) { // Only now, or a slow sync could use up the wait.
+      isHandOverDue = false;
+      handOverNanos = clock.nowNanos();
+    }
     if (clock.nowNanos() - handOverNanos < HAND_OVER_NANOS) {
       successors.stream()
           .filter(it -> acknowledged(it) == last.getIndex())
@@ -79,7 +94,7 @@ final class RaftLeader {
     } else if (change.isPresent()
         && change.get().index() == node.getCommittedMembers().getLogIndex()) {
       var _ = node.replicate(change.get().at(last.getIndex() + 1));
-    } else if (next.isReady()) {
+    } else if (next.isReady(clock.nowNanos())) {
       var _ = node.replicate(LogCodec.STEPS.write(next.take(clock.nowNanos())));
     }
   }

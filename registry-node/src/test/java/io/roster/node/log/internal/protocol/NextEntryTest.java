@@ -17,24 +17,24 @@ class NextEntryTest {
 
   @Test
   void batches_beyond_16_mib_are_dropped() {
-    IntStream.rangeClosed(1, 20).forEach(node -> next.add(batch(node)));
+    IntStream.rangeClosed(1, 20).forEach(node -> next.add(batch(node), 0));
 
     for (int node = 1; node <= 15; node++) {
       assertThat(next.take(0).batches()).containsExactly(batch(node));
     }
-    assertThat(next.isReady()).isFalse();
+    assertThat(next.isReady(0)).isFalse();
   }
 
   @Test
   void a_repeated_batch_gets_another_entry_only_after_its_commit() {
-    next.add(batch(1));
+    next.add(batch(1), 0);
     var _ = next.take(0);
 
-    next.add(batch(1));
-    assertThat(next.isReady()).isFalse();
+    next.add(batch(1), 0);
+    assertThat(next.isReady(0)).isFalse();
     next.committed();
-    next.add(batch(1));
-    assertThat(next.isReady()).isTrue();
+    next.add(batch(1), 0);
+    assertThat(next.isReady(0)).isTrue();
   }
 
   private static Batch batch(int node) {
