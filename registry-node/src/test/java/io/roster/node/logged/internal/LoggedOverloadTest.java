@@ -1,0 +1,116 @@
+package io.roster.node.logged.internal;
+
+import static io.roster.node.logged.internal.EngineRig.OTHER;
+import static io.roster.node.logged.internal.EngineRig.SELF;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.roster.core.identity.Pid;
+import io.roster.core.process.ProcessSystem;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryRequest.Acquire;
+import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.node.leases.internal.LeaseEngine;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.leases.internal.message.LeaseSummary;
+import io.roster.node.leases.internal.protocol.ClientLeaseEffect;
+import io.roster.node.leases.internal.protocol.ClientLeaseInput;
+import io.roster.node.leases.internal.protocol.LeaseResources;
+import io.roster.node.logged.internal.format.RegistryCommand.Drain;
+import io.roster.node.logged.internal.format.RegistryCommand.MoveLease;
+import io.roster.node.logged.internal.format.RegistryCommand.OpenLease;
+import io.roster.node.logged.internal.format.RegistryCommand.RenewLeases;
+import io.roster.node.names.internal.budget.NameBudget;
+import io.roster.node.names.internal.turns.LineTable;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The log commits nothing, while the node has more leases to move and names to add than it may
+ * send.
+ */
+class LoggedOverloadTest {
+  private static final int LEASES = 2 * TenureQueue.SENT_MAX;
+  private static final long TTL_NANOS = Duration.ofSeconds(15).toNanos();
+
+  @AutoClose private final ProcessSystem system = ProcessSystem.builder(SELF).build();
+  private final EngineRig rig = new EngineRig(system);
+  private final Map<Long, RegistryReply> replies = new HashMap<>();
+  private final LoggedLeases leases =
+      new LoggedLeases(
+          rig.parts,
+          new LeaseEngine.Ports(new Resources(), new LeaseSummary.Observer() {}, this::perform),
+          rig.names.contests,
+          new NameBudget(SELF, rig, 1L << 32));
+
+  private static final class Resources implements LeaseResources {
+    private long serial;
+
+    @Override
+    public Optional<Pid> startProcess() {
+      return Optional.of(new Pid(SELF, ++serial));
+    }
+
+    @Override
+    public LineTable lines() {
+      return new LineTable(_ -> Optional.empty());
+    }
+  }
+
+  private void perform(ClientLeaseEffect effect) {
+    if (effect instanceof ClientLeaseEffect.Reply(long ticket, RegistryReply reply)) {
+      replies.put(ticket, reply);
+    }
+  }
+
+  @BeforeEach
+  void overload() {
+    for (int i = 1; i <= LEASES; i++) {
+      rig.apply(
+          OTHER,
+          new OpenLease(
+              LeaseKey.of("lease" + i), TTL_NANOS, LeaseOrigin.UNKNOWN, new Pid(OTHER, i)));
+    }
+    rig.apply(OTHER, new Drain());
+    leases.homes.review();
+    for (int i = 1; i <= LEASES; i++) {
+      leases.handle(
+          new ClientLeaseInput.Request(
+              i, new Acquire("lease" + i, "name" + i, false, Map.of(), 0, 0)));
+    }
+    assertThat(rig.proposed)
+        .hasSize(TenureQueue.SENT_MAX)
+        .filteredOn(it -> it.command() instanceof MoveLease)
+        .hasSize(LeaseHomes.MOVES_MAX);
+  }
+
+  @Test
+  void a_renewal_waits_for_neither_the_move_nor_the_registration_of_its_lease() {
+    leases.handle(new ClientLeaseInput.Request(0, new Renew("lease" + LEASES)));
+    rig.pass(Duration.ZERO);
+    rig.proposed.removeIf(it -> !(it.command() instanceof RenewLeases));
+    rig.commit();
+
+    assertThat(replies).isEqualTo(Map.of(0L, new RegistryReply.Done()));
+  }
+
+  @Test
+  void new_leases_and_names_wait_and_fail_at_their_deadline_with_the_cause() {
+    leases.handle(new ClientLeaseInput.Open(0, "new", TTL_NANOS, LeaseOrigin.UNKNOWN));
+    rig.pass(TenureQueue.TIMEOUT.minusNanos(1));
+    assertThat(replies).isEmpty();
+
+    rig.pass(TenureQueue.RETRY);
+    assertThat(replies).containsKeys(0L, (long) LEASES);
+    assertThat(replies.values())
+        .allMatch(
+            it ->
+                it instanceof RegistryReply.Failed failed
+                    && failed.detail().contains("the voters have no leader"));
+  }
+}
