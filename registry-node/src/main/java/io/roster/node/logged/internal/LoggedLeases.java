@@ -1,5 +1,6 @@
 package io.roster.node.logged.internal;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.signal.ExitReason;
@@ -43,6 +44,7 @@ import io.roster.node.logged.internal.format.RegistryDecision.Unknown;
 import io.roster.node.logged.internal.state.RegistryData.LiveLease;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.budget.NameBudget;
+import io.roster.node.names.internal.turns.LineInput;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +56,9 @@ final class LoggedLeases implements LeaseEngine {
 
   /** For the list of locks. */
   private static final Map<String, String> LOCK_OWNER = Map.of("owner", "lease");
+
+  /** A waiter behind this many is in no hurry with its first attempt. */
+  private static final int LONG_LINE = 4;
 
   final LeaseHomes homes;
   final NameWaits waits;
@@ -98,7 +103,10 @@ final class LoggedLeases implements LeaseEngine {
           waits.start(ticket, it);
       case ClientLeaseInput.Request(long ticket, OfLease it) -> serve(it, replyTo(ticket));
       case ClientLeaseInput.Cancel(long ticket) -> waits.cancel(ticket);
-      case ClientLeaseInput.Turn(long ticket) -> waits.turn(ticket);
+      case ClientLeaseInput.Turn(long ticket) -> {
+        waits.turn(ticket);
+        parts.queue().flush();
+      }
       case ClientLeaseInput.Exited(Pid pid, ExitReason reason) -> homes.exited(pid, reason);
       case ClientLeaseInput.EndWaits() -> waits.leave();
       case ClientLeaseInput.Leave _ -> {
@@ -117,7 +125,7 @@ final class LoggedLeases implements LeaseEngine {
           reply.accept(LeaseReplies.NO_QUORUM);
       case Renew _ -> renewals.add(key, reply);
       case Acquire it -> new Attempts(key).attempt(it, () -> true, reply);
-      case Release it -> submit(new Drop(key, LeasedName.of(it), it.generation()), reply);
+      case Release it -> release(new Drop(key, LeasedName.of(it), it.generation()), reply);
       case Revoke _ ->
           submit(
               new EndLease(key, EndCause.CLOSED, ReleasedTexts.BY_HOLDER, Optional.empty()), reply);
@@ -137,6 +145,30 @@ final class LoggedLeases implements LeaseEngine {
       case Locate _, Adopt _, Settle _ ->
           throw new IllegalStateException("invariant: not from a holder");
     }
+  }
+
+  /** The next lease in line makes its attempt at once, so that a hand-over takes one commit. */
+  private void release(Drop drop, Consumer<RegistryReply> reply) {
+    Optional<NodeId> next =
+        ports
+            .resources()
+            .lines()
+            .nodeOfNextLease(drop.name())
+            .filter(_ -> holds(drop.key(), drop.name()));
+    boolean isNextHere = next.equals(Optional.of(parts.self()));
+    parts
+        .queue()
+        .submit(drop, parts.queue().usualDeadline(), isNextHere, it -> reply.accept(replyOf(it)));
+    var news = new ClientLeaseEffect.ToLines(new LineInput.Releasing(drop.name()));
+    if (isNextHere) {
+      ports.effects().accept(news);
+    } else if (next.isPresent()) {
+      parts.log().shareCommit(() -> ports.effects().accept(news));
+    }
+  }
+
+  private boolean holds(LeaseKey key, ProcessName name) {
+    return parts.data().lease(key).filter(it -> it.names().contains(name)).isPresent();
   }
 
   private static RegistryReply audit(Audit audit, LiveLease lease) {
@@ -215,8 +247,7 @@ final class LoggedLeases implements LeaseEngine {
               request.isLock() && request.metadata().isEmpty() ? LOCK_OWNER : request.metadata());
       Optional<Pid> worker = parts.replica().workers.whereis(name);
       boolean isOutOfTurn = request.waitMillis() == Acquire.OUT_OF_TURN || worker.isPresent();
-      boolean isUpdate =
-          parts.data().lease(key).filter(it -> it.names().contains(name)).isPresent();
+      boolean isUpdate = holds(key, name);
       long growth = isOutOfTurn && !isUpdate ? 0 : budget.growth(name, metadata);
       Optional<String> refusal =
           isUpdate ? budget.refusalOfUpdate(growth) : budget.refusal(name, growth);
@@ -242,6 +273,14 @@ final class LoggedLeases implements LeaseEngine {
                           since,
                           parts.clock().next()))
                   : Optional.empty();
+            }
+
+            @Override
+            public boolean mayDefer() {
+              return isOutOfTurn
+                  && !isUpdate
+                  && since == Take.NO_WAIT
+                  && ports.resources().lines().count(name) >= LONG_LINE;
             }
 
             @Override

@@ -56,6 +56,11 @@ final class NameContests {
       return false;
     }
 
+    /** Whether the attempt may wait for the node's next command. */
+    default boolean mayDefer() {
+      return false;
+    }
+
     /** Whether to check that this owner still runs. */
     boolean doubts(Taken taken);
 
@@ -125,7 +130,7 @@ final class NameContests {
       if (bid.mustWait()) {
         decided(new TooEarly(parts.log().status().obstacle()));
       } else {
-        parts.queue().submit(command, deadlineNanos, this::decided);
+        parts.queue().submit(command, deadlineNanos, bid.mayDefer(), this::decided);
       }
     }
 

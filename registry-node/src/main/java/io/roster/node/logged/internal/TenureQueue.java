@@ -3,6 +3,7 @@ package io.roster.node.logged.internal;
 import com.google.protobuf.ByteString;
 import io.roster.core.internal.supervisor.NodeCondition;
 import io.roster.core.machine.Scheduler;
+import io.roster.core.time.Timers;
 import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.log.internal.ReplicatedLog;
 import io.roster.node.logged.internal.format.RegistryCommand;
@@ -37,6 +38,7 @@ final class TenureQueue {
   static final Duration TIMEOUT = Duration.ofSeconds(5);
   static final Duration RETRY = Duration.ofMillis(100);
 
+  static final Duration DEFERRAL = Duration.ofMillis(10);
   private static final Refused NO_QUORUM = new Refused(NodeCondition.NO_QUORUM);
 
   private final ReplicatedLog log;
@@ -48,6 +50,11 @@ final class TenureQueue {
   private final Queue<Runnable> arrived = new ArrayDeque<>();
 
   private long heldUntilNanos = Long.MIN_VALUE;
+
+  /** How many commands at the end of the queue wait for the next one. */
+  private int deferred;
+
+  private Timers.Scheduled deferral = () -> false;
   private int sentBytes;
   private boolean isOpen;
   private boolean isSweepDue;
@@ -118,25 +125,49 @@ final class TenureQueue {
   }
 
   void submit(RegistryCommand command, long deadlineNanos, Consumer<RegistryDecision> then) {
+    submit(command, deadlineNanos, false, then);
+  }
+
+  /**
+   * A command that {@code mayDefer} waits up to {@link #DEFERRAL} to share the next one's commit.
+   */
+  void submit(
+      RegistryCommand command,
+      long deadlineNanos,
+      boolean mayDefer,
+      Consumer<RegistryDecision> then) {
     if (queued.size() >= QUEUED_MAX) {
       then.accept(new Refused("too many pending registrations"));
     } else {
-      add(new Proposal(command, deadlineNanos, () -> false, then));
+      add(new Proposal(command, deadlineNanos, () -> false, then), mayDefer);
     }
   }
 
   /** Repeats a command until the voters decide it, the tenure ends, or it is no longer wanted. */
   void insist(RegistryCommand command, BooleanSupplier isWanted, Consumer<RegistryDecision> then) {
-    add(new Proposal(command, Long.MAX_VALUE, isWanted, then));
+    add(new Proposal(command, Long.MAX_VALUE, isWanted, then), false);
   }
 
-  private void add(Proposal proposal) {
+  private void add(Proposal proposal, boolean mayDefer) {
     if (heldUntilNanos == Long.MIN_VALUE) {
       proposal.then.accept(NO_QUORUM);
     } else {
       queued.add(proposal);
-      sendQueued();
+      if (!mayDefer) {
+        flush();
+      } else if (deferred++ == 0) {
+        deferral = thread.after(DEFERRAL, this::flush);
+      }
     }
+  }
+
+  /** Ends the wait of the deferred commands. */
+  void flush() {
+    if (deferred > 0) {
+      deferred = 0;
+      deferral.cancel();
+    }
+    sendQueued();
   }
 
   private void proceed() {
@@ -147,14 +178,17 @@ final class TenureQueue {
   }
 
   private void sendQueued() {
-    while (!queued.isEmpty() && sent.size() < SENT_MAX && sentBytes < SENT_BYTES && isOpen()) {
+    while (queued.size() > deferred
+        && sent.size() < SENT_MAX
+        && sentBytes < SENT_BYTES
+        && isOpen()) {
       Proposal next = queued.removeFirst();
       next.bytes = RegistryFormat.COMMANDS.encode(next.command);
       sent.add(next);
       sentBytes += next.bytes.size();
       send(next);
     }
-    if (!queued.isEmpty() && !isSweepDue) {
+    if (queued.size() > deferred && !isSweepDue) {
       isSweepDue = true;
       thread.after(RETRY, this::sweep);
     }

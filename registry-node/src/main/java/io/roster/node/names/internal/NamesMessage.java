@@ -86,9 +86,18 @@ public sealed interface NamesMessage {
    *
    * @param replacesAll the receiver first forgets the sender's waiters
    * @param wantsAll asks for all waiters of the receiver
+   * @param releasing a name whose release the sender has just proposed to the voters
    */
-  record Waiters(List<LineChange> changes, boolean replacesAll, boolean wantsAll)
-      implements NamesMessage {}
+  record Waiters(
+      List<LineChange> changes,
+      boolean replacesAll,
+      boolean wantsAll,
+      Optional<ProcessName> releasing)
+      implements NamesMessage {
+    public Waiters(List<LineChange> changes, boolean replacesAll, boolean wantsAll) {
+      this(changes, replacesAll, wantsAll, Optional.empty());
+    }
+  }
 
   sealed interface LineChange {}
 

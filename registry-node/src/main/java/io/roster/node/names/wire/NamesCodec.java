@@ -95,6 +95,7 @@ public final class NamesCodec {
   private static void encode(NamesMessage.Waiters news, NamesFrame.Builder frame) {
     var out =
         frame.getWaitersBuilder().setReplacesAll(news.replacesAll()).setWantsAll(news.wantsAll());
+    news.releasing().ifPresent(it -> out.setReleasing(it.value()));
     for (var change : news.changes()) {
       var one = out.addChangesBuilder();
       switch (change) {
@@ -119,7 +120,11 @@ public final class NamesCodec {
                   one.getWho(),
                   one.getIsLease()));
     }
-    return new NamesMessage.Waiters(changes, in.getReplacesAll(), in.getWantsAll());
+    return new NamesMessage.Waiters(
+        changes,
+        in.getReplacesAll(),
+        in.getWantsAll(),
+        Optional.of(in.getReleasing()).filter(it -> !it.isEmpty()).map(ProcessName::new));
   }
 
   public static NamesMessage decode(ByteString bytes) throws MalformedNamesException {

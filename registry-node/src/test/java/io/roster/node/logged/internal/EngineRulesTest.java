@@ -229,6 +229,20 @@ class EngineRulesTest {
   }
 
   @Test
+  void a_deferred_command_goes_ahead_of_the_next_one_or_after_its_time() {
+    rig.queue.submit(new Drain(), SECOND.toNanos(), true, _ -> {});
+    assertThat(rig.proposed).isEmpty();
+    rig.queue.submit(new Exit(LOCAL), SECOND.toNanos(), _ -> {});
+    rig.queue.submit(new Exit(REMOTE), SECOND.toNanos(), true, _ -> {});
+    assertThat(rig.proposed)
+        .extracting(EngineRig.Proposed::command)
+        .containsExactly(new Drain(), new Exit(LOCAL));
+
+    rig.pass(TenureQueue.DEFERRAL);
+    assertThat(rig.proposed).hasSize(3);
+  }
+
+  @Test
   void large_commands_leave_room_for_renewals_in_each_batch() {
     var metadata = Map.of("k", "v".repeat(1_000));
     var large = new Register(NAME, LOCAL, metadata, IfTaken.FAIL, Optional.empty(), 0);

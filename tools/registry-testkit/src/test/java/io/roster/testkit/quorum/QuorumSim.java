@@ -198,7 +198,7 @@ final class QuorumSim extends SimCluster {
     return routes[from][to].wire;
   }
 
-  private Stream<SimWire> wires() {
+  Stream<SimWire> wires() {
     return Stream.of(routes).flatMap(Stream::of).map(it -> it.wire);
   }
 

@@ -11,6 +11,9 @@ final class SimWire {
 
   int delayMillis;
 
+  /** Each frame also takes one to five times this. */
+  long hopNanos = MILLI;
+
   /** With zero there is no limit, and no frame is encoded. */
   long bitsPerSecond;
 
@@ -34,7 +37,7 @@ final class SimWire {
       sentBytes += bytes;
       idleNanos += bytes * 8_000L * MILLI / bitsPerSecond;
     }
-    long delay = delayMillis * MILLI + random.nextLong(MILLI, 5 * MILLI);
+    long delay = delayMillis * MILLI + random.nextLong(hopNanos, 5 * hopNanos);
     arrivalNanos = Math.max(arrivalNanos + 1, idleNanos + delay);
     simulation.at(arrivalNanos, deliver);
   }

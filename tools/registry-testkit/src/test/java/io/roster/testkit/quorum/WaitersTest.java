@@ -276,6 +276,53 @@ class WaitersTest {
     assertThat(grants).isEqualTo(healthy);
   }
 
+  @Test
+  void with_voters_a_grant_takes_one_commit_on_any_node() {
+    start(3).unlock();
+    for (int node = 0; node < 3; node++) {
+      var program = new Program(node);
+      simulation.runFor(Duration.ofMillis(100));
+      long before = commits();
+      program.lock();
+      awaitGrants(node + 1);
+
+      assertThat(commits() - before).isOne();
+    }
+  }
+
+  @Test
+  void with_voters_a_release_and_the_next_grant_share_a_commit() {
+    Program holder = start(3);
+    var _ = queue(60, _ -> simulation.random().nextInt(3), _ -> {});
+    cluster.wires().forEach(it -> it.hopNanos = 100_000);
+    simulation.runFor(Duration.ofMillis(100));
+    long before = commits();
+    holder.unlock();
+    awaitGrants(60);
+
+    assertThat(commits() - before).isBetween(60L, 66L);
+  }
+
+  @Test
+  void with_voters_the_waiters_that_join_a_long_line_share_a_commit() {
+    var _ = start(3);
+    var late = List.of(new Program(1), new Program(1), new Program(1));
+    var _ = queue(4, _ -> 2, _ -> {});
+    simulation.runFor(Duration.ofMillis(100));
+    long before = commits();
+    for (Program program : late) {
+      program.lock();
+      simulation.runFor(Duration.ofMillis(2));
+    }
+    simulation.runFor(Duration.ofMillis(100));
+
+    assertThat(commits() - before).isOne();
+  }
+
+  private long commits() {
+    return cluster.nodes.get(cluster.leader()).disk.syncs();
+  }
+
   /** Returns the holder of the lock. */
   private Program start(int voters) {
     cluster = new QuorumSim(simulation, 3, _ -> voters);

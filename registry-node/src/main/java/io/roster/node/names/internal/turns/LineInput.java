@@ -31,6 +31,9 @@ public sealed interface LineInput {
   /** The name has another owner, or none. */
   record Changed(ProcessName name) implements LineInput {}
 
+  /** This node has proposed the name's release to the voters. */
+  record Releasing(ProcessName name) implements LineInput {}
+
   record Received(NodeId from, NamesMessage.Waiters news) implements LineInput {}
 
   record LinkUp(NodeId peer, int protocol) implements LineInput {}

@@ -71,6 +71,11 @@ public final class LineTable {
         .map(_ -> line.orElseThrow().lastOwner);
   }
 
+  /** Where the first waiter is, if that is a lease. */
+  public Optional<NodeId> nodeOfNextLease(ProcessName name) {
+    return line(name).map(it -> it.head).filter(it -> it.waiter().isLease()).map(LinePlace::node);
+  }
+
   public boolean hasLine(ProcessName name) {
     return !lines.isEmpty() && lines.containsKey(name);
   }

@@ -115,6 +115,8 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
           Optional.ofNullable(waiters.remove(id)).ifPresent(it -> quit(it, mayReturn));
       case LineInput.Served(ProcessName name, Object caller) -> kept.remove(name, caller);
       case LineInput.Changed(ProcessName name) -> table.line(name).ifPresent(this::ownerChanged);
+      case LineInput.Releasing(ProcessName name) ->
+          table.nodeOfNextLease(name).ifPresent(next -> announceRelease(name, next));
       case LineInput.Received(NodeId from, Waiters news) -> receive(from, news);
       case LineInput.LinkUp(NodeId peer, int protocol) -> {
         flush();
@@ -266,10 +268,42 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
         }
       }
     }
+    news.releasing().ifPresent(this::giveEarlyTurn);
     if (news.wantsAll()) {
       flush();
       sendAll(from);
     }
+  }
+
+  /** Tells only the next lease's node, because one that is passed over would compete. */
+  private void announceRelease(ProcessName name, NodeId next) {
+    flush();
+    if (next.equals(self)) {
+      giveEarlyTurn(name);
+    } else {
+      var news = new Waiters(List.of(), false, false, Optional.of(name));
+      effects.add(new LineEffect.Send(List.of(next), news));
+    }
+  }
+
+  /** If the attempt overtakes the release, the lease gets its usual turn afterwards. */
+  private void giveEarlyTurn(ProcessName name) {
+    table
+        .line(name)
+        .map(this::headOf)
+        .filter(it -> it.node().equals(self) && it.waiter().isLease())
+        .map(it -> waiters.get(it.waiter().id()))
+        .filter(it -> it.turnNanos == NEVER)
+        .ifPresent(this::giveTurn);
+  }
+
+  private void giveTurn(Waiter waiter) {
+    waiter.turnNanos = nowNanos;
+    effects.add(new LineEffect.Turn(waiter.request.id()));
+  }
+
+  private @Nullable LinePlace headOf(WaitingLine line) {
+    return line.first(node -> node.equals(self) || peers.isHeeded(node, nowNanos));
   }
 
   private void remove(NodeId node, Left left) {
@@ -299,7 +333,7 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
     Optional<Pid> owner = table.owner(line.name);
     owner.ifPresent(it -> line.lastOwner = it);
     LinePlace before = line.head;
-    LinePlace head = line.first(node -> node.equals(self) || peers.isHeeded(node, nowNanos));
+    LinePlace head = headOf(line);
     line.head = head;
     if (head == null || owner.isPresent()) {
       line.offeredNanos = NEVER;
@@ -321,9 +355,8 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
       if (nowNanos < line.holdNanos) {
         return Math.min(line.holdNanos, skipNanos);
       }
-      waiter.turnNanos = nowNanos;
       line.turns++;
-      effects.add(new LineEffect.Turn(head.waiter().id()));
+      giveTurn(waiter);
     }
     return skipNanos;
   }

@@ -265,6 +265,19 @@ class WaitingLinesTest {
     assertThat(lines.wakeNanos()).isEqualTo(Machine.NEVER);
   }
 
+  @Test
+  void a_lease_whose_early_attempt_overtakes_the_release_gets_another_turn() {
+    join(1);
+    join(2);
+    handle(new LineInput.Received(PEER, new Waiters(List.of(), false, false, Optional.of(NAME))));
+    handle(new LineInput.Releasing(NAME));
+    handle(new LineInput.Missed(1));
+    assertThat(turns).containsExactly(1L);
+
+    setOwner(Optional.empty());
+    assertThat(turns).containsExactly(1L, 1L);
+  }
+
   /** A local waiter arrives, and the first gets the name. Returns how long that was free. */
   private long round() {
     join(++lastId);
