@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
     name = "fleet",
     description = {
       "Takes many leases, each with a name, a lock and a watch, through restarts, kills and pauses"
-          + " of three voters, while some holders come and go.",
+          + " of three nodes, while some holders come and go.",
       "Exit code 0 only if no healthy lease ended, tokens and watches were right, and the live heap"
           + " grew by at most a fifth between the fifth fault and the last."
     })
@@ -33,9 +33,14 @@ final class FleetDrillCommand implements RosterCommand {
       description = "Number of faults, at about 20 s each. Default: ${DEFAULT-VALUE}.")
   private int faults;
 
+  @Option(
+      names = "--no-quorum",
+      description = "Run the nodes without voters. Default: all nodes are voters.")
+  private boolean noQuorum;
+
   @Override
   public Integer call() throws InterruptedException, IOException {
-    var drill = new FleetDrill(leases, faults);
+    var drill = new FleetDrill(leases, faults, !noQuorum);
     return runner.run(
         (logs, out) -> {
           var verdict = drill.run(logs, runner::progress);

@@ -9,12 +9,13 @@ import java.util.function.Consumer;
 
 /**
  * Takes a fleet of leases, each with a name, a lock and a watch, through restarts, kills and pauses
- * of three voters. The third is only paused, so that whatever a node leaks adds up there.
+ * of three nodes. The third is only paused, so that whatever a node leaks adds up there.
  *
- * <p>The leases last 15 s, and ten holders are replaced each second. The heap is measured when the
- * recovery from a fault has ended.
+ * <p>The leases last 15 s, and ten holders are replaced each second. Those who have lost their
+ * lease are replaced before each fault. The heap is measured when the recovery from a fault has
+ * ended.
  */
-public record FleetDrill(int leases, int faults) {
+public record FleetDrill(int leases, int faults, boolean hasQuorum) {
   private static final int LEASES_MAX = 20_000;
 
   /** By then, every node has had a fault and holds what it needs to recover. */
@@ -36,14 +37,15 @@ public record FleetDrill(int leases, int faults) {
   }
 
   public FleetVerdict run(Path logs, Consumer<String> progress) throws InterruptedException {
-    try (var nodes = new FleetNodes(logs)) {
-      progress.accept("starting 3 voters");
+    try (var nodes = new FleetNodes(logs, hasQuorum)) {
+      progress.accept(hasQuorum ? "starting 3 voters" : "starting 3 nodes without voters");
       nodes.start(FleetNodes.NAMES);
       try (var users = new FleetUsers(nodes.linkAddresses(), leases, progress)) {
         progress.accept("opening %d leases, locks and watches".formatted(leases));
         users.start();
         long earlyHeap = 0;
         for (int fault = 1; fault <= faults; fault++) {
+          users.fill();
           String done = inject(fault, nodes, users);
           Thread.sleep(CALM);
           users.awaitRenewals();

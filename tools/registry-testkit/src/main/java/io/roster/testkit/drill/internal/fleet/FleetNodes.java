@@ -1,5 +1,6 @@
 package io.roster.testkit.drill.internal.fleet;
 
+import com.google.common.collect.Lists;
 import io.roster.testkit.agent.DrillModule;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
@@ -14,19 +15,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Three voters on loopback, with data directories. Not thread-safe. */
+/** Three nodes on loopback, with data directories. Not thread-safe. */
 final class FleetNodes implements AutoCloseable {
   static final List<String> NAMES = List.of("n1", "n2", "n3");
   static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   private static final Duration SETTLING = Duration.ofSeconds(5);
 
+  private final boolean hasQuorum;
   private final JvmCluster jvms;
   private final FreePorts ports = new FreePorts();
   private final NodeReplies replies = new NodeReplies();
   private final Map<String, JvmNode> running = new HashMap<>();
 
-  FleetNodes(Path logs) {
+  FleetNodes(Path logs, boolean hasQuorum) {
+    this.hasQuorum = hasQuorum;
     jvms = JvmCluster.open(logs, ReadyLine::is);
   }
 
@@ -73,14 +76,16 @@ final class FleetNodes implements AutoCloseable {
 
   private JvmLaunch launch(String name) {
     var flags =
-        List.of(
+        Lists.newArrayList(
             "--port=" + ports.of(name),
             "--seeds=" + String.join(",", addresses(0)),
-            "--quorum=" + String.join(",", NAMES),
             "--data-dir=" + jvms.dataDirectory(name),
             "--preset=lan",
             "--ready-within=" + TIMEOUT.toSeconds(),
             "--client-owns=*");
+    if (hasQuorum) {
+      flags.add("--quorum=" + String.join(",", NAMES));
+    }
     return JvmLaunch.node(name, flags)
         .withJvmOptions(
             List.of(

@@ -60,6 +60,12 @@ final class FleetSeat {
     }
   }
 
+  /** Waits for a replacement that is under way. */
+  synchronized boolean isVacant() {
+    Holder now = holder;
+    return now == null || !now.lease.isAlive();
+  }
+
   private void vacate() {
     Holder last = holder;
     if (last == null) {

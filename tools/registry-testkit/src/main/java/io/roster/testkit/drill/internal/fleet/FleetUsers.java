@@ -48,10 +48,7 @@ final class FleetUsers implements AutoCloseable {
 
   /** Returns when all seats are taken, and goes on replacing their holders. */
   void start() {
-    try (var opening =
-        Executors.newFixedThreadPool(OPENING_AT_ONCE, Thread.ofVirtual().factory())) {
-      IntStream.range(0, seats.size()).forEach(i -> opening.execute(() -> replace(i, i)));
-    }
+    fill();
     Runnable replaceNext =
         () -> {
           int turn = replaced.getAndIncrement();
@@ -60,6 +57,16 @@ final class FleetUsers implements AutoCloseable {
     var _ = churn.scheduleWithFixedDelay(this::sampleTimeLeft, 0, 500, TimeUnit.MILLISECONDS);
     long gap = TURNOVER.dividedBy(seats.size()).toNanos();
     var _ = churn.scheduleWithFixedDelay(replaceNext, 0, gap, TimeUnit.NANOSECONDS);
+  }
+
+  /** Gives each seat without a live lease a new holder. */
+  void fill() {
+    try (var opening =
+        Executors.newFixedThreadPool(OPENING_AT_ONCE, Thread.ofVirtual().factory())) {
+      IntStream.range(0, seats.size())
+          .filter(i -> seats.get(i).isVacant())
+          .forEach(i -> opening.execute(() -> replace(i, i)));
+    }
   }
 
   private void sampleTimeLeft() {
