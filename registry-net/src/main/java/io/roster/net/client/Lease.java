@@ -74,7 +74,7 @@ public final class Lease implements AutoCloseable {
   /** Completes after {@link #ended}, when a node has confirmed the end or the client gives up. */
   private final CompletableFuture<Boolean> revoked = new CompletableFuture<>();
 
-  /** The regular renewals that were sent since the last confirmation arrived. */
+  /** The regular renewals that were due since the last confirmation arrived. */
   private final AtomicInteger unconfirmed = new AtomicInteger();
 
   /** {@link RegistryCalls#confirmations} at the last regular renewal. */
@@ -88,6 +88,7 @@ public final class Lease implements AutoCloseable {
   /** For so long after that, a slow node gets no renewal, and has time for leases that need it. */
   private volatile Duration respite = Duration.ZERO;
 
+  private volatile long lastSentNanos;
   private volatile String lastFailure = "";
   private volatile boolean mayHoldLock;
 
@@ -98,6 +99,7 @@ public final class Lease implements AutoCloseable {
     this.ttl = Duration.ofMillis(open.ttlMillis());
     gap = Comparators.min(RENEWAL_GAP_MAX, this.ttl.dividedBy(4)).minus(Renew.HOLD);
     id = RegistryCalls.retry(Opened.class, "open a lease", () -> open(open)).lease();
+    calls.repliedNanos = ticker.nowNanos();
     loneGrants = new LoneGrants(id, this.ttl, ticker.nowNanos());
     scheduleRenewal();
   }
@@ -297,23 +299,35 @@ public final class Lease implements AutoCloseable {
     // is only busy, and says so if it cannot serve this one. Many renewals take longer.
     long confirmations = calls.confirmations.get();
     boolean isSilent = seenConfirmations.getAndSet(confirmations) == confirmations;
-    if (unconfirmed.getAndIncrement() >= 2
-        && age.compareTo(ttl.dividedBy(calls.awaitsManyRenewals() ? 2 : 4)) > 0
-        && isSilent
-        && calls.moveOn()) {
+    boolean isCrowd = calls.awaitsManyRenewals();
+    boolean isOverdue =
+        isCrowd
+            ? ticker.nowNanos() - calls.repliedNanos > ttl.toNanos() / 2
+            : age.compareTo(ttl.dividedBy(4)) > 0;
+    int earlier = unconfirmed.getAndIncrement();
+    if (earlier >= 2 && isOverdue && isSilent && calls.moveOn()) {
       repeatRenewal();
     }
-    batch.add(renewal());
+    // Further renewals of a crowd would only delay the reply, unless they reach another node.
+    if (!isCrowd
+        || earlier == 0
+        || isOverdue
+        || ticker.nowNanos() - lastSentNanos >= ttl.toNanos() / 6) {
+      batch.add(renewal());
+    }
     scheduleRenewal();
   }
 
   private Renewal renewal() {
     long sentNanos = ticker.nowNanos();
+    lastSentNanos = sentNanos;
     long token = highestToken.get();
+    Runnable moveOn = calls.departure();
     return new Renewal(
         id,
         Comparators.min(ttl, RegistryCalls.TIMEOUT),
         reply -> {
+          calls.repliedNanos = ticker.nowNanos();
           if (reply instanceof Failed failed) {
             lastFailure = " (" + failed.detail() + ")";
             endIfTold(failed);
@@ -328,9 +342,13 @@ public final class Lease implements AutoCloseable {
             loneGrants.nextAudit(sentNanos).ifPresent(this::audit);
           }
           if (RegistryCalls.isTemporary(reply)) {
+            if (!ended.isDone() && untilExpiry().compareTo(ttl.dividedBy(2)) < 0) {
+              moveOn.run(); // even from a node that confirms the other leases
+            }
             repeatRenewal();
           }
-        });
+        },
+        this::renewal);
   }
 
   /** Even with the gap after it, a respite ends within a quarter of the time to live. */

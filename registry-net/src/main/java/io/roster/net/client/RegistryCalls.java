@@ -49,6 +49,9 @@ final class RegistryCalls {
   /** Counts the confirmed renewals of all leases. */
   final AtomicLong confirmations = new AtomicLong();
 
+  /** When a lease last got any reply to its opening or to a renewal. */
+  volatile long repliedNanos;
+
   final WatchPolls polls = new WatchPolls(request -> send(request, TIMEOUT));
   final WatchRestarts restarts = new WatchRestarts(this::awaitsManyRenewals);
 
@@ -138,6 +141,7 @@ final class RegistryCalls {
   private CompletableFuture<RegistryReply> send(
       RegistryRequest request, ByteString bytes, Duration timeout) {
     Runnable moveOn = departure.get();
+    long confirmed = confirmations.get();
     return connection
         .apply(new Operation.Registry(bytes), timeout)
         .thenApply(
@@ -146,8 +150,9 @@ final class RegistryCalls {
               boolean hasFailed =
                   reply instanceof RegistryReply.Renewed(var all)
                       ? all.stream().anyMatch(RegistryCalls::isTemporary)
+                          && all.stream().noneMatch(RegistryReply.Done.class::isInstance)
                       : isTemporary(reply);
-              if (hasFailed && blamesNode(request)) {
+              if (hasFailed && blamesNode(request) && !isOnlyBusy(request, confirmed)) {
                 var unused = tryMove(moveOn);
               }
               return reply;
@@ -160,6 +165,30 @@ final class RegistryCalls {
         ? poll.isFirst()
         : !(request instanceof RegistryRequest.Change
             || request instanceof RegistryRequest.PollAll);
+  }
+
+  /**
+   * Whether the node has confirmed a renewal during the request, or many renewals will show what it
+   * can do. Another node may still know more names, so a client that has little to move follows its
+   * failed reads.
+   */
+  private boolean isOnlyBusy(RegistryRequest request, long confirmedBefore) {
+    boolean isRead =
+        request instanceof RegistryRequest.Poll
+            || request instanceof RegistryRequest.Group
+            || request instanceof RegistryRequest.FindCurrent;
+    boolean isRenewal =
+        request instanceof RegistryRequest.Renew || request instanceof RegistryRequest.RenewAll;
+    return (confirmations.get() != confirmedBefore && (!isRead || closers.size() >= MANY))
+        || (!isRenewal && awaitsManyRenewals());
+  }
+
+  /** The result looks for another node, unless the client has moved by then. */
+  Runnable departure() {
+    Runnable move = departure.get();
+    return () -> {
+      var unused = tryMove(move);
+    };
   }
 
   /** Looks for another node, because this one does not reply. Returns false if it is too soon. */

@@ -225,14 +225,31 @@ class LeaseTest {
   }
 
   @Test
-  void a_shared_renewal_that_fails_for_one_lease_moves_the_client() {
+  void a_lease_that_fails_beside_confirmed_ones_moves_the_client_only_after_half_its_time() {
     var _ = List.of(open(), open());
     var outcomes = List.<RegistryReply>of(new Done(), new Failed(Problem.UNAVAILABLE, "why"));
     replies.put(RenewAll.class, completedFuture(reply(new Renewed(outcomes))));
+    replies.put(Renew.class, new CompletableFuture<>());
+
+    advance(5);
+    assertThat(moves).isZero();
 
     advance(1);
-
     assertThat(moves).isOne();
+  }
+
+  @Test
+  void a_request_that_fails_while_renewals_are_confirmed_does_not_move_the_client() {
+    var _ = open();
+    var slow = new CompletableFuture<Result>();
+    replies.put(Open.class, slow);
+    var refused = calls.send(new Open(10_000), WAIT);
+    advance(5);
+
+    slow.complete(reply(new Failed(Problem.UNAVAILABLE, "overloaded")));
+
+    assertThat(refused).isDone();
+    assertThat(moves).isZero();
   }
 
   @Test
@@ -258,6 +275,36 @@ class LeaseTest {
     assertThat(moves).isZero();
     advance(3);
     assertThat(moves).isOne();
+  }
+
+  @Test
+  void a_client_with_many_leases_sends_a_late_node_less_and_stays_while_it_replies() {
+    for (int i = 0; i < RenewAll.LEASES_MAX; i++) {
+      var _ = open();
+    }
+    var late = new CompletableFuture<Result>();
+    replies.put(RenewAll.class, late);
+    advance(1);
+    replies.put(RenewAll.class, new CompletableFuture<>());
+    advance(3);
+    assertThat(count(RenewAll.class)).isEqualTo(2);
+
+    late.complete(reply(new Renewed(Collections.nCopies(RenewAll.LEASES_MAX, new Done()))));
+    advance(4);
+
+    assertThat(moves).isZero();
+  }
+
+  @Test
+  void a_pending_renewal_counts_from_its_repeat() {
+    var leases = List.of(open(), open());
+    var late = new CompletableFuture<Result>();
+    replies.put(RenewAll.class, late);
+    advance(1);
+
+    late.complete(reply(new Renewed(List.of(new Done(), new RegistryReply.Pending()))));
+
+    assertThat(leases.getLast().remaining()).hasSeconds(10);
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Lets the renewals of a client share timers and requests. A renewal may be early for that, but
@@ -39,8 +40,12 @@ public final class SharedRenewals {
   private final AtomicInteger unanswered = new AtomicInteger();
   private volatile boolean isSingly;
 
-  /** {@code onReply} gets what a {@link Renew} would. */
-  public record Renewal(String lease, Duration timeout, Consumer<RegistryReply> onReply) {}
+  /**
+   * {@code onReply} gets what a {@link Renew} would. {@code again} gives a renewal that counts from
+   * now.
+   */
+  public record Renewal(
+      String lease, Duration timeout, Consumer<RegistryReply> onReply, Supplier<Renewal> again) {}
 
   /** Must not block. */
   public interface Task {
@@ -107,7 +112,7 @@ public final class SharedRenewals {
       var pending = new ArrayList<Renewal>();
       for (int i = 0; i < sent.size(); i++) {
         if (replies.get(i) instanceof RegistryReply.Pending) {
-          pending.add(sent.get(i));
+          pending.add(sent.get(i).again.get());
         } else {
           sent.get(i).onReply.accept(replies.get(i));
         }
