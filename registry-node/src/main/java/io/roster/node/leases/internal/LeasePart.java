@@ -85,6 +85,7 @@ final class LeasePart {
   private final Map<Long, BooleanSupplier> silences = new ConcurrentHashMap<>();
 
   private final LeaseEngine.Front engine;
+  private final NewWorkQueue newWork;
 
   /** Whether frames wait for {@link #flush}. Confined to the part. */
   private boolean isFlushDue;
@@ -94,7 +95,7 @@ final class LeasePart {
 
   private volatile boolean isClosed;
 
-  LeasePart(RegistryService.Ports ports) {
+  LeasePart(RegistryService.Ports ports, BooleanSupplier isBehind) {
     system = ports.system();
     transport = ports.transport();
     membership = ports.membership();
@@ -113,6 +114,7 @@ final class LeasePart {
             .apply(
                 new LeaseEngine.Ports(resources, directory, this::perform),
                 new LeaseEngine.DefaultMode(machine, part, processes));
+    newWork = new NewWorkQueue(part, isBehind, engine::handle, pending::complete);
   }
 
   /** Call it while the transport has no links. */
@@ -213,7 +215,7 @@ final class LeasePart {
       LongFunction<ClientLeaseInput> input, Executor onPart) {
     var call = pending.add(system.node(), STOPPING);
     ClientLeaseInput request = input.apply(call.id());
-    onPart.execute(() -> engine.handle(request));
+    onPart.execute(() -> newWork.submit(call.id(), request));
     if (isClosed) {
       pending.abandon(call.id());
     }

@@ -51,7 +51,8 @@ public final class RegistryService implements AutoCloseable {
   private final LeasePart leases;
   private final Allowance acquisitions;
   private final Allowance otherRequests;
-  private final RenewalQueue renewals = new RenewalQueue(renew -> renew(renew, part()));
+  private final RenewalQueue renewals =
+      new RenewalQueue(() -> part().nowNanos(), renew -> renew(renew, part()));
   private final NameDirectory directory;
 
   /** The parts of a node that the leases and lookups use. */
@@ -70,7 +71,7 @@ public final class RegistryService implements AutoCloseable {
     this.isWorker = isWorker;
     ttlMillisMax = ports.longestLease.map(Duration::toMillis).orElse(Long.MAX_VALUE);
     ids = new LeaseIds(ports.system.node().name());
-    leases = new LeasePart(ports);
+    leases = new LeasePart(ports, renewals::isBehind);
     directory = new NameDirectory(ports, leases.part);
     acquisitions = new Allowance(ports.budget, PENDING_MAX, "pending registrations and waits");
     otherRequests = new Allowance(ports.budget, PENDING_MAX, "pending renewals and releases");

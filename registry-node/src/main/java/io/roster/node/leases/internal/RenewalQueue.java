@@ -1,13 +1,16 @@
 package io.roster.node.leases.internal;
 
+import com.google.common.collect.Iterables;
+import io.roster.core.time.Ticker;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest.Renew;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -23,19 +26,39 @@ final class RenewalQueue {
   /** A Java client sends fewer in the time that a renewal can take. */
   static final int WAITING_MAX = 256;
 
+  static final Duration LATE = Duration.ofSeconds(1);
+
+  private final Ticker ticker;
   private final Function<Renew, CompletableFuture<RegistryReply>> leases;
 
-  // Guarded by this.
-  private final Map<String, OfLease> byLease = new HashMap<>();
+  // Guarded by this. The lease that has waited longest for a reply is first.
+  private final SequencedMap<String, OfLease> byLease = new LinkedHashMap<>();
   private int running;
 
   private static final class OfLease {
     final List<CompletableFuture<RegistryReply>> waiting = new ArrayList<>();
     int running;
+    long sinceNanos;
+
+    OfLease(long sinceNanos) {
+      this.sinceNanos = sinceNanos;
+    }
   }
 
-  RenewalQueue(Function<Renew, CompletableFuture<RegistryReply>> leases) {
+  RenewalQueue(Ticker ticker, Function<Renew, CompletableFuture<RegistryReply>> leases) {
+    this.ticker = ticker;
     this.leases = leases;
+  }
+
+  /** Whether many leases wait too long. A few say nothing about this node. */
+  synchronized boolean isBehind() {
+    return byLease.size() >= BUSY
+        && isLate(byLease.firstEntry().getValue())
+        && isLate(Iterables.get(byLease.values(), BUSY - 1));
+  }
+
+  private boolean isLate(OfLease lease) {
+    return ticker.nowNanos() - lease.sinceNanos >= LATE.toNanos();
   }
 
   CompletableFuture<RegistryReply> submit(Renew request) {
@@ -48,7 +71,7 @@ final class RenewalQueue {
     var result = new CompletableFuture<RegistryReply>();
     OfLease lease;
     synchronized (this) {
-      lease = byLease.computeIfAbsent(request.lease(), _ -> new OfLease());
+      lease = byLease.computeIfAbsent(request.lease(), _ -> new OfLease(ticker.nowNanos()));
       if (lease.waiting.size() >= WAITING_MAX) {
         String detail = "the limit of " + WAITING_MAX + " waiting renewals of a lease is reached";
         return CompletableFuture.completedFuture(new Failed(Problem.FULL, detail));
@@ -86,9 +109,12 @@ final class RenewalQueue {
     lease.waiting.clear();
     if (next.isEmpty()) {
       running--;
-      if (--lease.running == 0) {
-        byLease.remove(request.lease());
-      }
+      lease.running--;
+    }
+    byLease.remove(request.lease());
+    if (lease.running > 0) {
+      lease.sinceNanos = ticker.nowNanos();
+      byLease.put(request.lease(), lease);
     }
     return next;
   }

@@ -16,10 +16,29 @@ class RenewalQueueTest {
   private final List<CompletableFuture<RegistryReply>> started = new ArrayList<>();
   private final RenewalQueue queue =
       new RenewalQueue(
+          () -> this.nowNanos,
           _ -> {
             started.add(new CompletableFuture<>());
             return started.getLast();
           });
+
+  private long nowNanos;
+
+  @Test
+  void a_node_is_behind_only_while_many_leases_are_late() {
+    for (int i = 1; i < RenewalQueue.BUSY; i++) {
+      var _ = renew("early" + i, 1);
+    }
+    nowNanos += RenewalQueue.LATE.toNanos();
+    var _ = renew("last", 2);
+    assertThat(queue.isBehind()).isFalse();
+
+    nowNanos += RenewalQueue.LATE.toNanos();
+    assertThat(queue.isBehind()).isTrue();
+
+    started.getLast().complete(new Done());
+    assertThat(queue.isBehind()).isFalse();
+  }
 
   @Test
   void on_a_busy_node_the_later_renewals_of_a_lease_share_one_that_starts_after_them() {

@@ -24,6 +24,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.Drop;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
 import io.roster.node.leases.internal.message.LeaseMessage.Head;
+import io.roster.node.leases.internal.message.LeaseMessage.Keep;
 import io.roster.node.leases.internal.message.LeaseMessage.Mark;
 import io.roster.node.leases.internal.message.LeaseMessage.Merged;
 import io.roster.node.leases.internal.message.LeaseMessage.Names;
@@ -78,6 +79,7 @@ class LeaseFuzzTest {
               new End(KEY, "why", true, List.of(VERSION), Optional.of(EndCause.LOST)),
               new Promised(KEY, TERM),
               new Query(KEY),
+              new Keep(List.of(KEY), true),
               new Synced(),
               new Merged(),
               new Mark(4),

@@ -187,6 +187,24 @@ class LeaseRecoveryTest {
     assertThat(slowestRenewalUntil(() -> claimsOn(1) + claimsOn(2) >= NAMES)).isLessThan(SECOND);
   }
 
+  @Test
+  void many_leases_are_renewed_before_they_are_adopted() {
+    start(0);
+    var ids = IntStream.range(0, 800).mapToObj(it -> "n" + it).toList();
+    ids.forEach(id -> script.open(0, id));
+    crashHost();
+    script.run(10_000);
+    var _ = script.cluster.delay(2, 1, 500);
+    var replies = new ArrayList<RegistryReply>();
+
+    ids.forEach(id -> script.send(1, new Renew(id), replies::add));
+    script.run(1_600);
+
+    assertThat(replies).hasSameSizeAs(ids).containsOnly(new Done());
+    assertThat(script.cluster.nodes.get(1).clients.processes).hasSizeLessThan(ids.size());
+    runUntil(() -> claimsOn(1) == ids.size());
+  }
+
   private void start(int voters) {
     script = new LeaseScript(voters);
     script.open(0, "large");

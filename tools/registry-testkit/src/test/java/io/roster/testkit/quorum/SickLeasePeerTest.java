@@ -2,6 +2,7 @@ package io.roster.testkit.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.net.wire.RegistryRequest.Renew;
 import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -95,6 +96,22 @@ class SickLeasePeerTest {
     }
 
     assertThat(script.lookUp(0, "healthy")).isEqualTo(before);
+  }
+
+  @ParameterizedTest(name = "{0} ms late")
+  @ValueSource(ints = {3_000, 12_000})
+  void a_slow_host_keeps_its_lease_only_while_it_renews_it_in_time(int millis) {
+    var script = new LeaseScript(0);
+    script.open(0, "slow");
+    var before = script.lookUp(1, "slow");
+
+    for (int delay = 0; delay < 2 * millis; delay += 250) {
+      var _ = script.cluster.delay(0, 1, delay < millis ? 250 : 0);
+      script.send(1, new Renew("slow"), _ -> {});
+      script.run(500);
+    }
+
+    assertThat(script.lookUp(1, "slow").equals(before)).isEqualTo(millis == 3_000);
   }
 
   @Test

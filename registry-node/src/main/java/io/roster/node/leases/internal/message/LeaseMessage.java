@@ -100,6 +100,13 @@ public sealed interface LeaseMessage {
   /** The reply to a {@link Call} or an {@link Offer}. */
   record Answer(long id, RegistryReply reply) implements LeaseMessage {}
 
+  /**
+   * The sender has got renewals that no host can serve now. It needs link protocol 8.
+   *
+   * @param isForHost whether it only passes that on to the host
+   */
+  record Keep(List<LeaseKey> keys, boolean isForHost) implements LeaseMessage {}
+
   /** A change of no name. It records the holder's generation. */
   record Touch(LeaseKey key, long generation, LeaseVersion version) implements LeaseMessage {}
 

@@ -29,6 +29,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.Drop;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
 import io.roster.node.leases.internal.message.LeaseMessage.Head;
+import io.roster.node.leases.internal.message.LeaseMessage.Keep;
 import io.roster.node.leases.internal.message.LeaseMessage.Mark;
 import io.roster.node.leases.internal.message.LeaseMessage.Merged;
 import io.roster.node.leases.internal.message.LeaseMessage.Names;
@@ -165,7 +166,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
         replication.upload(channel, key -> rounds.uploaded(channel, key));
       }
     }
-    rounds.flush();
+    rounds.flush(router.standIn::flush);
     for (LeaseChannel channel : List.copyOf(peers.channels())) {
       if (channel.needsRestart()) {
         startSession(channel);
@@ -179,10 +180,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
 
   @Override
   public long wakeNanos() {
-    if (router.hasRepeats()) {
-      return agenda.now();
-    }
-    long wake = Math.min(agenda.nextNanos(), rounds.wakeNanos());
+    long wake = Math.min(router.wakeNanos(), Math.min(agenda.nextNanos(), rounds.wakeNanos()));
     for (LeaseChannel channel : peers.channels()) {
       wake = Math.min(wake, channel.wakeNanos(agenda.now()));
     }
@@ -267,6 +265,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     channel.restart(
         ++sessions,
         () -> {
+          router.standIn.resume(channel);
           replication.sync(channel);
           channel.add(new Synced());
           if (channel.isSynced) {
@@ -284,7 +283,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
     if (batch.incarnation() != peers.self.incarnation()) {
       return;
     }
-    LeaseChannel.Arrival arrival = channel.accept(batch);
+    LeaseChannel.Arrival arrival = channel.accept(batch, agenda.now());
     if (arrival == LeaseChannel.Arrival.RESTART) {
       channel.downloads.resume();
       calls.abandonAll(channel.peer);
@@ -318,17 +317,19 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       case Touch touch -> replication.touched(touch);
       case End end -> replication.ended(from, end);
       case Promised(LeaseKey key, LeaseTerm term) -> replication.promised(from, key, term);
+      case Keep keep -> router.standIn.received(from, keep);
       case Query(LeaseKey key) -> replication.queried(from, key);
       case Synced() -> channel.downloads.whenIdle(() -> synced(channel));
       case Merged() -> channel.downloads.whenIdle(() -> merged(from));
       case Mark(long round) -> rounds.marked(channel, round);
       case Seen(long round) -> rounds.seen(channel, round);
-      case Call(long id, OfLease request, long since, Optional<LeaseTerm> term) -> {
-        var key = LeaseKey.of(request.lease());
-        if (term.isEmpty() || term.equals(hosted.find(key).map(it -> it.writer.term))) {
-          router.serve(key, request, since, reply -> peers.send(from, new Answer(id, reply)));
+      case Call call -> {
+        var key = hosted.keyOf(call.request().lease());
+        if (call.term().isEmpty()
+            || call.term().equals(hosted.find(key).map(it -> it.writer.term))) {
+          router.serve(key, call.request(), call.since(), reply -> calls.answer(from, call, reply));
         } else {
-          peers.send(from, new Answer(id, LeaseReplies.NOT_HERE));
+          calls.answer(from, call, LeaseReplies.NOT_HERE);
         }
       }
       case Offer offer ->

@@ -91,6 +91,17 @@ final class HostedLease {
     }
   }
 
+  /** Counts a renewal that another node has confirmed. */
+  void kept() {
+    if (deadlineNanos != Long.MIN_VALUE) {
+      extend();
+    }
+  }
+
+  boolean isStarting() {
+    return phase == Phase.STARTING;
+  }
+
   boolean isRunning() {
     return agenda.now() < deadlineNanos;
   }
@@ -157,9 +168,16 @@ final class HostedLease {
       if (writer.pauses() > 0) {
         names.withdraw(); // the others may have ended the lease, and given its names away
       }
-      ifStillHost(
-          LeaseRounds.Outcome.CONFIRMED,
-          () -> writer.end(EndCause.EXPIRED, ReleasedTexts.NOT_RENEWED, false));
+      ifStillHost(LeaseRounds.Outcome.CONFIRMED, this::expireUnlessKept);
+    }
+  }
+
+  private void expireUnlessKept() {
+    if (isRunning()) {
+      merged();
+      expireWhenDue();
+    } else {
+      writer.end(EndCause.EXPIRED, ReleasedTexts.NOT_RENEWED, false);
     }
   }
 

@@ -28,14 +28,11 @@ import java.util.function.LongSupplier;
 final class HostedLeases {
   private static final int LEASES_MAX = 65_536;
 
-  /**
-   * The adoptions at a time, which is all of them that a renewal can wait behind. Fewer would take
-   * too many rounds, each of which waits for the renewals of all other leases.
-   */
-  private static final int BIDS_MAX = 768;
+  /** The adoptions at a time, which is all of them that a round can wait behind. */
+  static final int BIDS_MAX = 256;
 
-  /** So many overdue bids count as one, because they have less time left than those they delay. */
-  private static final int BID_WEIGHT = 8;
+  /** So many overdue bids count as one. Beside older nodes, renewals wait for them. */
+  private static final int BID_WEIGHT = 24;
 
   private final LeasePeers peers;
   private final Agenda agenda;
@@ -47,7 +44,7 @@ final class HostedLeases {
   private final Map<LeaseKey, HostedLease> byKey = new LinkedHashMap<>();
   private final Map<Pid, HostedLease> byProcess = new HashMap<>();
   private final Map<String, LeaseKey> keysById = new HashMap<>();
-  private final WorkWindow bids;
+  final WorkWindow bids;
   private boolean isLeaving;
 
   HostedLeases(
@@ -65,7 +62,7 @@ final class HostedLeases {
     this.table = table;
     this.resources = resources;
     this.effects = effects;
-    bids = new WorkWindow(BID_WEIGHT * peers.limits.of(BIDS_MAX, 2));
+    bids = new WorkWindow(BID_WEIGHT * peers.limits.of(BIDS_MAX, 1));
   }
 
   Optional<HostedLease> find(LeaseKey key) {
@@ -183,9 +180,12 @@ final class HostedLeases {
       return;
     }
     LeaseRecord record = known.get();
-    // A host in between may have renewed it.
+    // A host in between or a stand-in may have renewed it.
     LongSupplier remaining =
-        () -> record.term().equals(offer.term()) ? offer.remainingNanos() : record.ttlNanos;
+        () ->
+            record.term().equals(offer.term()) && !record.isKept(agenda.now())
+                ? offer.remainingNanos()
+                : record.ttlNanos;
     startProcess(reply)
         .ifPresent(process -> bid(record, process, offer.term().vacated(), remaining, reply));
   }

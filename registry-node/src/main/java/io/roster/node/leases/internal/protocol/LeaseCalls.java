@@ -6,8 +6,11 @@ import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryWire;
 import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.leases.internal.message.LeaseMessage.Answer;
+import io.roster.node.leases.internal.message.LeaseMessage.Call;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -34,8 +37,23 @@ final class LeaseCalls {
 
   long send(NodeId node, LongFunction<LeaseMessage> withId, Consumer<RegistryReply> then) {
     long id = pending.add(node, () -> noReply(node), then);
-    peers.send(node, withId.apply(id));
+    LeaseMessage message = withId.apply(id);
+    if (message instanceof Call call && call.request() instanceof Renew) {
+      peers.channel(node).ifPresent(it -> it.addRenewal(message));
+    } else {
+      peers.send(node, message);
+    }
     return id;
+  }
+
+  /** A refusal stays behind the term or the end that explains it. */
+  void answer(NodeId node, Call call, RegistryReply reply) {
+    var answer = new Answer(call.id(), reply);
+    if (call.request() instanceof Renew && reply instanceof RegistryReply.Done) {
+      peers.channel(node).ifPresent(it -> it.addRenewal(answer));
+    } else {
+      peers.send(node, answer);
+    }
   }
 
   void answered(long id, RegistryReply reply) {

@@ -14,6 +14,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.Delivered;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
 import io.roster.node.leases.internal.message.LeaseMessage.Head;
+import io.roster.node.leases.internal.message.LeaseMessage.Keep;
 import io.roster.node.leases.internal.message.LeaseMessage.Names;
 import io.roster.node.leases.internal.message.LeaseMessage.Piece;
 import io.roster.node.leases.internal.message.LeaseMessage.Want;
@@ -36,13 +37,18 @@ import java.util.function.Consumer;
  *
  * <p>The names that the peer wants enter the queue in slices, of which two are unacknowledged at
  * most. So other messages never wait behind more, here or in the link.
+ *
+ * <p>Forwarded renewals and their confirmations change no record. So they overtake the queue, and
+ * have a second window.
  */
 final class LeaseChannel {
   private static final int BATCH_BYTES = 128 << 10;
   private static final int WINDOW_BYTES = 1 << 20;
+  private static final int RENEWAL_BYTES = 64;
   private static final int SLICES_MAX = 2;
   private static final int PART_NAMES = 8;
   private static final int HEADS_PROTOCOL = 7;
+  private static final int KEEP_PROTOCOL = 8;
 
   /** What may wait beyond the records of a new session. Whole copies need four times as much. */
   private static final int QUEUE_BYTES_MAX = 16 << 20;
@@ -51,6 +57,7 @@ final class LeaseChannel {
 
   final NodeId peer;
   final boolean readsHeads;
+  final boolean readsKeep;
   final NameDownloads downloads = new NameDownloads(this::add);
   final NameUploads uploads;
 
@@ -78,6 +85,10 @@ final class LeaseChannel {
   /** Whether all records of the peer have arrived. */
   boolean isSynced;
 
+  /** When the peer last acknowledged further messages. */
+  long progressNanos = Long.MIN_VALUE;
+
+  private final ArrayDeque<LeaseMessage> renewals = new ArrayDeque<>();
   private final ArrayDeque<LeaseMessage> unsent = new ArrayDeque<>();
   private final int batchBytes;
   private final int windowBytes;
@@ -105,6 +116,7 @@ final class LeaseChannel {
   LeaseChannel(NodeId peer, int protocol, ProtocolLimits limits) {
     this.peer = peer;
     readsHeads = protocol >= HEADS_PROTOCOL;
+    readsKeep = protocol >= KEEP_PROTOCOL;
     partNames = limits.of(PART_NAMES, 1);
     uploads = new NameUploads(this::add, partNames);
     batchBytes = limits.of(BATCH_BYTES, 256);
@@ -118,6 +130,7 @@ final class LeaseChannel {
     sent = 0;
     acknowledged = 0;
     isRefused = false;
+    renewals.clear();
     unsent.clear();
     unsentBytes = 0;
     sliceEnds.clear();
@@ -133,6 +146,11 @@ final class LeaseChannel {
   void add(LeaseMessage message) {
     unsent.add(message);
     unsentBytes += bytes(message);
+  }
+
+  void addRenewal(LeaseMessage callOrAnswer) {
+    renewals.add(callOrAnswer);
+    unsentBytes += RENEWAL_BYTES;
   }
 
   void addWhole(Copy copy, Collection<LeasedName> all) {
@@ -164,9 +182,10 @@ final class LeaseChannel {
     sliceEnds.add(sent + unsentBytes);
   }
 
-  Arrival accept(LeaseBatch batch) {
+  Arrival accept(LeaseBatch batch, long nowNanos) {
     if (batch.ackSession() == session) {
       isRefused |= batch.ack() < 0;
+      progressNanos = batch.ack() > acknowledged ? nowNanos : progressNanos;
       acknowledged = Math.max(acknowledged, batch.ack());
       sliceEnds.removeIf(end -> end <= acknowledged);
     }
@@ -189,7 +208,11 @@ final class LeaseChannel {
     while (maySend()) {
       var messages = new ArrayList<LeaseMessage>();
       long from = sent;
-      while (!unsent.isEmpty() && sent - from < batchBytes) {
+      while (!renewals.isEmpty() && sent - from < batchBytes) {
+        sent += RENEWAL_BYTES;
+        messages.add(renewals.removeFirst());
+      }
+      while (!unsent.isEmpty() && from - acknowledged < windowBytes && sent - from < batchBytes) {
         sent += bytes(unsent.getFirst());
         messages.add(unsent.removeFirst());
       }
@@ -214,7 +237,8 @@ final class LeaseChannel {
   }
 
   private boolean maySend() {
-    return !unsent.isEmpty() && sent - acknowledged < windowBytes;
+    return (!unsent.isEmpty() && sent - acknowledged < windowBytes)
+        || (!renewals.isEmpty() && sent - acknowledged < 2L * windowBytes);
   }
 
   private LeaseBatch batch(long from, boolean wantsAck, List<LeaseMessage> messages) {
@@ -236,6 +260,7 @@ final class LeaseChannel {
       case Copy copy ->
           128 + 64 * copy.history().size() + copy.origin().map(LeaseOrigin::bytes).orElse(0);
       case End end -> 128 + 64 * end.history().size();
+      case Keep keep -> 64 + 24 * keep.keys().size();
       default -> 256;
     };
   }

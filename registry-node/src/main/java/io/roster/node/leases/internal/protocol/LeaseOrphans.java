@@ -25,6 +25,9 @@ final class LeaseOrphans {
   private final Map<LeaseKey, Orphan> orphans = new LinkedHashMap<>();
   private boolean isScanning;
 
+  /** No orphan expires earlier. Thousands of them must not be visited in each scan. */
+  private long dueNanos = Long.MAX_VALUE;
+
   /** When this node last had reason to think that the fault is its own. No wait starts earlier. */
   private long unfitNanos = Long.MIN_VALUE;
 
@@ -49,6 +52,7 @@ final class LeaseOrphans {
         record.key,
         new Orphan(term, agenda.now()),
         (known, now) -> known.term.equals(term) ? known : now);
+    dueNanos = Math.min(dueNanos, agenda.now() + record.ttlNanos);
     if (!isScanning) {
       isScanning = true;
       agenda.after(0, this::scan);
@@ -59,11 +63,15 @@ final class LeaseOrphans {
     if (peers.isSick()) {
       unfitNanos = agenda.now();
     }
-    for (var entry : List.copyOf(orphans.entrySet())) {
-      long nanos = agenda.now() - Math.max(unfitNanos, entry.getValue().sinceNanos);
-      records
-          .live(entry.getKey())
-          .ifPresentOrElse(record -> handle(record, nanos), () -> orphans.remove(entry.getKey()));
+    if (agenda.now() >= dueNanos || !peers.hasFailover()) {
+      dueNanos = Long.MAX_VALUE;
+      for (var entry : List.copyOf(orphans.entrySet())) {
+        long sinceNanos = Math.max(unfitNanos, entry.getValue().sinceNanos);
+        records
+            .live(entry.getKey())
+            .ifPresentOrElse(
+                record -> handle(record, sinceNanos), () -> orphans.remove(entry.getKey()));
+      }
     }
     isScanning = !orphans.isEmpty();
     if (isScanning) {
@@ -71,8 +79,10 @@ final class LeaseOrphans {
     }
   }
 
-  private void handle(LeaseRecord record, long nanos) {
-    if (!peers.hasFailover() || nanos >= record.ttlNanos) {
+  private void handle(LeaseRecord record, long sinceNanos) {
+    long endNanos = Math.max(sinceNanos + record.ttlNanos, record.keptUntilNanos);
+    dueNanos = Math.min(dueNanos, endNanos);
+    if (!peers.hasFailover() || agenda.now() >= endNanos) {
       var code = Optional.of(EndCause.EXPIRED);
       records.apply(new End(record.key, ReleasedTexts.ORPHANED, false, record.history(), code));
     }

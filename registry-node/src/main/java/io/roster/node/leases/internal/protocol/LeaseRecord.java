@@ -47,6 +47,9 @@ final class LeaseRecord {
   /** Whether this node has ignored the expiry of a term that it did not know. */
   boolean hasDoubtedEnd;
 
+  /** Until then, a renewal counts that {@link LeaseStandIn} has confirmed on any node. */
+  long keptUntilNanos = Long.MIN_VALUE;
+
   private LeaseHistory history;
 
   LeaseRecord(LeaseKey key, long ttlNanos, LeaseTerm term) {
@@ -70,6 +73,10 @@ final class LeaseRecord {
   /** The term of the last host. */
   LeaseTerm term() {
     return history.term();
+  }
+
+  boolean isKept(long nowNanos) {
+    return nowNanos < keptUntilNanos;
   }
 
   long version() {

@@ -313,6 +313,11 @@ final class LeaseReplication {
       record.hasDoubtedEnd = true;
       peers.send(host, new Query(record.key));
       sendCopy(host, record); // a host that has forgotten the lease answers only this
+    } else if (record.isKept(agenda.now())) {
+      // Rule STAND_IN: the sender has missed a renewal. An adoption undoes its end.
+      if (from.equals(host)) {
+        records.promise(record, record.promised.vacated());
+      }
     } else if (isKnownHost || isLaterHost || (isBidding(record) && !peers.isAside(from))) {
       if (host.equals(peers.self)) {
         peers.broadcast(end); // those that have promised would wait for this node for ever

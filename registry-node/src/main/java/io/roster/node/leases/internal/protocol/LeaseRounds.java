@@ -121,9 +121,10 @@ final class LeaseRounds {
   }
 
   /** Closes the rounds that are over, and starts one for the new waiters. */
-  void flush() {
+  void flush(Runnable beforeMark) {
     review();
     if (!next.isEmpty()) {
+      beforeMark.run();
       open.add(new Round(++last, agenda.now(), nextWantsAll, next));
       nextWantsAll = false;
       next = new ArrayList<>();

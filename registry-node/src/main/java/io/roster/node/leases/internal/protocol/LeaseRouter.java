@@ -5,6 +5,7 @@ import static io.roster.node.leases.internal.protocol.LeaseReplies.unavailable;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.core.internal.pace.Doubling;
+import io.roster.core.machine.Machine;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Elsewhere;
 import io.roster.net.wire.RegistryReply.Failed;
@@ -24,9 +25,11 @@ import io.roster.node.leases.internal.message.LeasedName;
 import io.roster.node.leases.internal.message.ReleasedTexts;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,8 @@ final class LeaseRouter {
   /** The value of {@code since} for a request that no release cancels. */
   static final long ALWAYS = Long.MAX_VALUE;
 
+  final LeaseStandIn standIn;
+
   private final LeasePeers peers;
   private final Agenda agenda;
   private final LeaseRecords records;
@@ -50,8 +55,15 @@ final class LeaseRouter {
 
   private final List<Route> due = new ArrayList<>();
 
+  /** The requests that wait for another node, oldest first. */
+  private final SequencedMap<Route, Forward> forwarded = new LinkedHashMap<>();
+
+  private long nextReviewNanos = Long.MIN_VALUE;
+
   /** The pauses of this node after which it has not heard from the others yet. */
   private int pauses;
+
+  private record Forward(Route route, long id, NodeId node, long nanos) {}
 
   LeaseRouter(
       LeasePeers peers,
@@ -68,6 +80,7 @@ final class LeaseRouter {
     this.rounds = rounds;
     this.hosted = hosted;
     this.calls = calls;
+    standIn = new LeaseStandIn(peers, agenda, records, rounds, hosted);
   }
 
   /** Never replies {@code Elsewhere}. */
@@ -80,8 +93,14 @@ final class LeaseRouter {
     new Route(request, since, isWanted, reply).attempt();
   }
 
-  boolean hasRepeats() {
-    return !due.isEmpty();
+  long wakeNanos() {
+    return due.isEmpty() ? reviewNanos() : agenda.now();
+  }
+
+  private long reviewNanos() {
+    return forwarded.isEmpty()
+        ? Machine.NEVER
+        : Math.max(nextReviewNanos, forwarded.firstEntry().getValue().nanos + LeaseTimes.PATIENCE);
   }
 
   /**
@@ -92,10 +111,28 @@ final class LeaseRouter {
     var routes = List.copyOf(due);
     due.clear();
     routes.forEach(Route::attempt);
+    if (agenda.now() >= reviewNanos()) {
+      var late =
+          forwarded.values().stream()
+              .takeWhile(it -> agenda.now() - it.nanos >= LeaseTimes.PATIENCE)
+              .toList();
+      boolean isCrowd = late.size() >= peers.limits.of(HostedLeases.BIDS_MAX, 1);
+      nextReviewNanos = agenda.now() + (isCrowd ? LeaseTimes.IN_TOUCH : LeaseTimes.RETRY);
+      late.forEach(it -> it.route.review(it, isCrowd));
+    }
   }
 
   /** Serves a request only if this node hosts the lease. */
   void serve(LeaseKey key, OfLease request, long since, Consumer<RegistryReply> reply) {
+    if (pauses > 0 && request instanceof Renew) {
+      // Thousands of repeats would delay the round that they wait for.
+      rounds.confirm(_ -> serveNow(key, request, since, reply));
+    } else {
+      serveNow(key, request, since, reply);
+    }
+  }
+
+  private void serveNow(LeaseKey key, OfLease request, long since, Consumer<RegistryReply> reply) {
     Optional<HostedLease> lease = hosted.find(key).filter(_ -> pauses == 0);
     if (lease.isEmpty()) {
       reply.accept(LeaseReplies.NOT_HERE);
@@ -194,7 +231,8 @@ final class LeaseRouter {
     /** A member shows that it is older only when its link is up, which can be after this list. */
     private List<NodeId> asked = List.of();
 
-    private Agenda.@Nullable Timer timer;
+    /** Whether it was one of many renewals that a host has left waiting. */
+    private boolean isInLateCrowd;
 
     Route(OfLease request, long since, BooleanSupplier isWanted, Consumer<RegistryReply> reply) {
       this.request = request;
@@ -229,10 +267,25 @@ final class LeaseRouter {
       NodeId host = Objects.requireNonNullElse(record.movedTo, record.promised.node());
       if (request instanceof Revoke && peers.hasFailover()) {
         end(key, EndCause.CLOSED, ReleasedTexts.BY_HOLDER, reply);
-      } else if (hosted.find(key).isPresent()) {
+        return;
+      }
+      HostedLease lease = hosted.find(key).orElse(null);
+      boolean isOverdue = lease == null && isOverdue(record);
+      boolean needsBid = lease == null ? isOverdue : lease.isStarting();
+      boolean wouldWait =
+          needsBid
+              ? !hosted.bids.hasRoom()
+              : lease == null && (isInLateCrowd || standIn.isHostCatchingUp(record));
+      if (request instanceof Renew && wouldWait && standIn.mayRenew(record)) {
+        isInLateCrowd = false;
+        standIn.renew(record, this::onReply);
+        if (isOverdue && (isAbsent(record) || rounds.isInTouch())) {
+          standIn.adoptLater(record);
+        }
+      } else if (lease != null) {
         mayHaveRun = true;
         serve(key, request, since, this::onReply);
-      } else if (isOverdue(record)) {
+      } else if (isOverdue) {
         // Each side of a split serves its holders.
         if (isAbsent(record) || rounds.isInTouch()) {
           hosted.adopt(record);
@@ -260,21 +313,37 @@ final class LeaseRouter {
       } else if (!peers.isLinked(host)) {
         return waited >= LeaseTimes.UNLINKED_PATIENCE;
       }
-      return waited >= LeaseTimes.PATIENCE && rounds.isInTouch() && waited >= patienceNanos(record);
+      long silence = silenceNanos(record);
+      return silence >= LeaseTimes.PATIENCE
+          && rounds.isInTouch()
+          && silence >= patienceNanos(record);
+    }
+
+    /**
+     * Rule SLOW_HOST: the wait starts again whenever the host makes progress, but only within a
+     * fifth of the time to live.
+     */
+    private long silenceNanos(LeaseRecord record) {
+      long progress =
+          peers.channel(record.promised.node()).map(it -> it.progressNanos).orElse(termNanos);
+      long latest = termNanos + Math.min(record.ttlNanos / 5, LeaseTimes.PATIENCE_MAX);
+      return agenda.now() - Math.clamp(progress, termNanos, latest);
     }
 
     /** Whether it has had neither a reply nor a new host for too long. */
     private boolean isStalled() {
-      long patience =
-          records.live(key).map(LeaseRouter.this::patienceNanos).orElse(LeaseTimes.PATIENCE);
-      return agenda.now() - termNanos >= patience + LeaseTimes.PATIENCE;
+      return records
+              .live(key)
+              .map(it -> silenceNanos(it) - patienceNanos(it))
+              .orElse(agenda.now() - termNanos - LeaseTimes.PATIENCE)
+          >= LeaseTimes.PATIENCE;
     }
 
     private void call(NodeId node, Consumer<RegistryReply> then) {
       boolean hadRun = mayHaveRun;
       Consumer<RegistryReply> onAnswer =
           result -> {
-            Objects.requireNonNull(timer).cancel();
+            forwarded.remove(this);
             mayHaveRun = hadRun || !(peers.isOld(node) && result instanceof Elsewhere);
             then.accept(result);
           };
@@ -284,22 +353,20 @@ final class LeaseRouter {
           peers.isOld(node)
               ? calls.sendToOld(node, request, onAnswer)
               : calls.send(node, it -> new Call(it, request, since, onlyIn), onAnswer);
-      watch(id, node, LeaseTimes.PATIENCE);
+      forwarded.put(this, new Forward(this, id, node, agenda.now()));
     }
 
-    private void watch(long id, NodeId node, long nanos) {
-      timer =
-          agenda.after(
-              nanos,
-              () -> {
-                boolean isCurrent =
-                    peers.isOld(node) || records.live(key).filter(this::awaitsReply).isPresent();
-                if (isCurrent && agenda.now() - startNanos < LeaseTimes.REQUEST_TIMEOUT) {
-                  watch(id, node, LeaseTimes.RETRY);
-                } else {
-                  calls.abandon(id);
-                }
-              });
+    void review(Forward call, boolean isCrowd) {
+      Optional<LeaseRecord> record = records.live(key);
+      isInLateCrowd =
+          isCrowd
+              && request instanceof Renew
+              && agenda.now() - call.nanos >= 2 * LeaseTimes.PATIENCE
+              && record.filter(standIn::mayRenew).isPresent();
+      boolean isCurrent = peers.isOld(call.node) || record.filter(this::awaitsReply).isPresent();
+      if (isInLateCrowd || !isCurrent || agenda.now() - startNanos >= LeaseTimes.REQUEST_TIMEOUT) {
+        calls.abandon(call.id);
+      }
     }
 
     /** A change can take seconds on a healthy host, so only renewals find out that it is silent. */
@@ -320,7 +387,8 @@ final class LeaseRouter {
     private void retry() {
       boolean hasMoved =
           records.live(key).map(it -> !it.promised.equals(term)).orElse(term != null);
-      if (agenda.now() - startNanos >= LeaseTimes.REQUEST_TIMEOUT || (!hasMoved && isStalled())) {
+      if (agenda.now() - startNanos >= LeaseTimes.REQUEST_TIMEOUT
+          || (!hasMoved && !isInLateCrowd && isStalled())) {
         fail(unavailable("no node could serve the lease in time"));
         return;
       }

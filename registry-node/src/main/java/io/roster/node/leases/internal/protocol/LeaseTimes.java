@@ -99,7 +99,7 @@ public final class LeaseTimes {
     // A node that has started a round in order to bid asks again while the result still counts.
     verify(RETRY < IN_TOUCH);
     // The limit of a request leaves room for the longest patience and both rounds of an adoption.
-    verify(PATIENCE_MAX + 2 * ROUND_TIMEOUT < REQUEST_TIMEOUT);
+    verify(2 * PATIENCE_MAX + 2 * ROUND_TIMEOUT < REQUEST_TIMEOUT);
   }
 
   private LeaseTimes() {}

@@ -15,7 +15,7 @@ public final class WorkWindow {
     room = size;
   }
 
-  private boolean hasRoom() {
+  public boolean hasRoom() {
     return 2 * room >= size;
   }
 

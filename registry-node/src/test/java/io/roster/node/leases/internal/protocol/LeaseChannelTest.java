@@ -24,6 +24,7 @@ import io.roster.node.leases.internal.transfer.NameDownloads;
 import io.roster.node.leases.internal.transfer.NameUploads;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,6 +77,25 @@ class LeaseChannelTest {
     }
 
     assertThat(sent).isBetween(perMebibyte, perMebibyte + 1);
+  }
+
+  @Test
+  void renewals_pass_a_full_window_in_one_frame_and_are_bounded_too() {
+    LeaseChannel channel = open(7);
+    var grant = new Grant(record.key, 0, grant(0));
+    IntStream.range(0, 2_000).forEach(_ -> channel.add(grant));
+    assertThat(flush(channel)).hasSizeLessThan(2_000);
+    var renewals =
+        Collections.<LeaseMessage>nCopies(1_000, new LeaseMessage.Answer(1, LeaseReplies.DONE));
+    var frames = new ArrayList<List<LeaseMessage>>();
+
+    renewals.forEach(channel::addRenewal);
+    channel.flush(0, batch -> frames.add(batch.messages()));
+
+    assertThat(frames).containsExactly(renewals);
+    IntStream.range(0, 300).forEach(_ -> renewals.forEach(channel::addRenewal));
+    assertThat(flush(channel)).hasSizeLessThan(20_000);
+    assertThat(channel.needsRestart()).isTrue();
   }
 
   @Test

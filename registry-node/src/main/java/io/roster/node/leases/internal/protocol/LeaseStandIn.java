@@ -1,0 +1,161 @@
+package io.roster.node.leases.internal.protocol;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.LinkedHashMultiset;
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.Multiset;
+import io.roster.core.identity.NodeId;
+import io.roster.core.internal.pace.Agenda;
+import io.roster.net.wire.RegistryReply;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage.Keep;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Rule STAND_IN: confirms renewals in place of a failed host, while this node has no room to adopt
+ * their leases. That takes one round and a few bytes for each, so thousands of leases outlast
+ * adoptions that take longer than their time to live.
+ */
+final class LeaseStandIn {
+  private static final int KEYS_MAX = 1_024;
+
+  private final LeasePeers peers;
+  private final Agenda agenda;
+  private final LeaseRecords records;
+  private final LeaseRounds rounds;
+  private final HostedLeases hosted;
+  private final List<LeaseKey> unsent = new ArrayList<>();
+  private final Multiset<LeaseKey> unconfirmed = LinkedHashMultiset.create();
+
+  /** The leases to adopt, each with the term that has failed it. */
+  private final SequencedMap<LeaseKey, LeaseTerm> backlog = new LinkedHashMap<>();
+
+  private final BooleanSupplier adopter = this::adoptNext;
+
+  LeaseStandIn(
+      LeasePeers peers,
+      Agenda agenda,
+      LeaseRecords records,
+      LeaseRounds rounds,
+      HostedLeases hosted) {
+    this.peers = peers;
+    this.agenda = agenda;
+    this.records = records;
+    this.rounds = rounds;
+    this.hosted = hosted;
+  }
+
+  boolean mayRenew(LeaseRecord record) {
+    return record.lost.isEmpty()
+        && peers.hasFailover()
+        && peers.channels().stream().allMatch(it -> it.readsKeep);
+  }
+
+  /** A host that has returned serves nothing before it has exchanged all records. */
+  boolean isHostCatchingUp(LeaseRecord record) {
+    return record.isKept(agenda.now())
+        && peers
+            .channel(record.promised.node())
+            .filter(it -> !it.isSynced || it.seen == 0)
+            .isPresent();
+  }
+
+  void renew(LeaseRecord record, Consumer<RegistryReply> reply) {
+    keep(record);
+    unsent.add(record.key);
+    unconfirmed.add(record.key);
+    rounds.confirm(
+        record.key,
+        outcome -> {
+          boolean isIntact =
+              records
+                  .live(record.key)
+                  .filter(it -> it.equals(record) && it.lost.isEmpty())
+                  .isPresent();
+          unconfirmed.remove(record.key);
+          reply.accept(
+              isIntact && outcome != LeaseRounds.Outcome.FAILED
+                  ? LeaseReplies.DONE
+                  : LeaseReplies.NOT_HERE);
+        });
+  }
+
+  void adoptLater(LeaseRecord record) {
+    backlog.put(record.key, record.promised);
+    hosted.bids.request(adopter);
+  }
+
+  private void keep(LeaseRecord record) {
+    record.keptUntilNanos = agenda.now() + record.ttlNanos;
+    hosted.find(record.key).ifPresent(HostedLease::kept);
+  }
+
+  /** A host that works again keeps the rest of its leases. */
+  private boolean isStillFailing(LeaseTerm term) {
+    return term.isVacant()
+        || peers.isAside(term.node())
+        || peers
+            .channel(term.node())
+            .map(it -> it.isSynced && it.progressNanos <= agenda.now() - LeaseTimes.PATIENCE)
+            .orElse(true);
+  }
+
+  private boolean adoptNext() {
+    var next = backlog.pollFirstEntry();
+    if (next != null && peers.hasFailover() && isStillFailing(next.getValue())) {
+      records
+          .live(next.getKey())
+          .filter(it -> it.promised.equals(next.getValue()))
+          .ifPresent(hosted::adopt);
+    }
+    return !backlog.isEmpty();
+  }
+
+  /** Call it before a round starts. */
+  void flush() {
+    if (!unsent.isEmpty()) {
+      peers.channels().forEach(channel -> send(channel, unsent, false));
+      unsent.clear();
+    }
+  }
+
+  /** A new session repeats the renewals of open rounds, and tells a host of the earlier ones. */
+  void resume(LeaseChannel channel) {
+    send(channel, List.copyOf(unconfirmed.elementSet()), false);
+    var kept =
+        records.allLive().stream()
+            .filter(it -> it.isKept(agenda.now()) && it.promised.node().equals(channel.peer));
+    send(channel, kept.map(it -> it.key).toList(), true);
+  }
+
+  /**
+   * Rule OBJECT: the host learns of the renewal, and the sender of an end, before the next Seen.
+   */
+  void received(NodeId from, Keep keep) {
+    var byHost = LinkedListMultimap.<NodeId, LeaseKey>create();
+    for (LeaseKey key : keep.keys()) {
+      LeaseRecord record = records.live(key).orElse(null);
+      if (record == null) {
+        records.ended(key).ifPresent(end -> peers.send(from, end));
+      } else if (keep.isForHost()) {
+        hosted.find(key).ifPresent(HostedLease::kept);
+      } else {
+        keep(record);
+        byHost.put(record.promised.node(), key);
+      }
+    }
+    peers.channels().forEach(channel -> send(channel, byHost.get(channel.peer), true));
+  }
+
+  private static void send(LeaseChannel channel, List<LeaseKey> keys, boolean isForHost) {
+    if (channel.readsKeep) {
+      Iterables.partition(keys, KEYS_MAX).forEach(part -> channel.add(new Keep(part, isForHost)));
+    }
+  }
+}

@@ -1,0 +1,242 @@
+package io.roster.node.leases.internal.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.core.identity.Pid;
+import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Done;
+import io.roster.net.wire.RegistryRequest.Renew;
+import io.roster.node.leases.internal.message.LeaseBatch;
+import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.leases.internal.message.LeaseMessage.Answer;
+import io.roster.node.leases.internal.message.LeaseMessage.Call;
+import io.roster.node.leases.internal.message.LeaseMessage.Copy;
+import io.roster.node.leases.internal.message.LeaseMessage.End;
+import io.roster.node.leases.internal.message.LeaseMessage.Keep;
+import io.roster.node.leases.internal.message.LeaseMessage.Mark;
+import io.roster.node.leases.internal.message.LeaseMessage.Seen;
+import io.roster.node.leases.internal.message.LeaseOrigin;
+import io.roster.node.leases.internal.message.LeaseTerm;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One node with room for one bid, and two scripted peers. */
+class LeaseStandInTest {
+  private static final NodeId SELF = new NodeId(new NodeName("a"), 1);
+  private static final NodeId HOST = new NodeId(new NodeName("b"), 1);
+  private static final NodeId PEER = new NodeId(new NodeName("c"), 1);
+  private static final LeaseKey KEY = LeaseKey.of("id");
+  private static final long TTL = 10_000_000_000L;
+  private static final long STEP = 100_000_000L;
+
+  private final ClientLeases machine =
+      new ClientLeases(
+          SELF,
+          new UnlimitedResources(SELF),
+          0,
+          (usual, least) -> usual == HostedLeases.BIDS_MAX ? least : usual);
+  private final ListMultimap<NodeId, LeaseMessage> sent = ArrayListMultimap.create();
+  private final List<RegistryReply> replies = new ArrayList<>();
+  private long nowNanos;
+  private long lastRound;
+
+  @Test
+  void a_renewal_takes_one_round_and_no_bid() {
+    renewBehindABid(8);
+    assertThat(sent.get(PEER)).endsWith(new Keep(List.of(KEY), false), new Mark(lastRound));
+    assertThat(replies).isEmpty();
+
+    receive(PEER, new Seen(lastRound));
+
+    assertThat(replies).containsExactly(new Done());
+  }
+
+  @Test
+  void beside_a_released_node_a_renewal_waits_for_its_adoption() {
+    renewBehindABid(7);
+    receive(PEER, new Seen(lastRound));
+
+    assertThat(sent.values()).noneMatch(Keep.class::isInstance);
+    assertThat(replies).isEmpty();
+  }
+
+  @ParameterizedTest(name = "final: {0}")
+  @ValueSource(booleans = {true, false})
+  void only_a_final_end_of_the_host_overrides_the_renewal(boolean isFinal) {
+    renewBehindABid(8);
+    handle(new ClientLeaseInput.LinkUp(HOST, 8));
+
+    receive(HOST, end(isFinal));
+
+    assertThat(isLive()).isEqualTo(!isFinal);
+  }
+
+  @Test
+  void an_end_that_arrives_during_the_round_prevents_the_confirmation() {
+    renewBehindABid(8);
+
+    receive(PEER, end(true), new Seen(lastRound));
+
+    assertThat(replies).isEmpty();
+  }
+
+  @Test
+  void a_host_that_returns_learns_of_the_renewal_before_it_counts_in_the_round() {
+    renewBehindABid(8);
+
+    handle(new ClientLeaseInput.LinkUp(HOST, 8));
+    handle(new ClientLeaseInput.LinkDown(PEER));
+    receive(HOST, new Seen(lastRound));
+
+    assertThat(sent.get(HOST))
+        .containsSubsequence(
+            new Keep(List.of(KEY), false), new Keep(List.of(KEY), true), new Mark(2));
+    assertThat(replies).containsExactly(new Done());
+  }
+
+  @Test
+  void a_peer_tells_the_host_of_the_renewal_and_the_sender_of_an_end() {
+    link(8);
+    receive(HOST, record("id"));
+
+    receive(PEER, new Keep(List.of(KEY), false));
+    assertThat(sent.get(HOST)).endsWith(new Keep(List.of(KEY), true));
+
+    receive(HOST, end(true));
+    receive(PEER, new Keep(List.of(KEY), false), new Mark(1));
+    assertThat(sent.get(PEER)).endsWith(end(true), new Seen(1));
+  }
+
+  @Test
+  void an_orphan_lasts_one_time_to_live_after_the_renewal() {
+    link(8);
+    receive(HOST, record("id"));
+    handle(new ClientLeaseInput.LinkDown(HOST));
+    advance(TTL / 2);
+
+    receive(PEER, new Keep(List.of(KEY), false));
+
+    advance(TTL - STEP);
+    assertThat(isLive()).isTrue();
+    advance(5 * STEP);
+    assertThat(isLive()).isFalse();
+  }
+
+  @Test
+  void a_host_counts_a_renewal_that_arrives_in_the_round_before_the_expiry() {
+    host();
+    advance(TTL);
+
+    receive(PEER, new Keep(List.of(KEY), true), new Seen(lastRound));
+    assertThat(isLive()).isTrue();
+
+    advance(TTL);
+    receive(PEER, new Seen(lastRound));
+    assertThat(isLive()).isFalse();
+  }
+
+  @Test
+  void after_a_pause_a_renewal_waits_for_the_round_without_repeats() {
+    host();
+    nowNanos += TTL / 2;
+
+    receive(PEER, new Call(1, new Renew("id"), LeaseRouter.ALWAYS, Optional.empty()));
+    assertThat(sent.values()).noneMatch(Answer.class::isInstance);
+
+    receive(PEER, new Seen(lastRound));
+    assertThat(sent.values()).contains(new Answer(1, new Done()));
+  }
+
+  @Test
+  void many_renewals_that_a_busy_host_leaves_waiting_are_confirmed_without_a_bid() {
+    link(8);
+    receive(HOST, record("id"));
+    handle(new ClientLeaseInput.Request(1, new Renew("id")));
+    advance(2 * LeaseTimes.PATIENCE);
+
+    advance(STEP);
+    receive(HOST, new Seen(lastRound));
+    receive(PEER, new Seen(lastRound));
+
+    assertThat(replies).containsExactly(new Done());
+    assertThat(sent.values()).noneMatch(LeaseMessage.Head.class::isInstance);
+  }
+
+  @Test
+  void an_input_does_not_wait_for_the_review_of_forwarded_requests() {
+    link(7);
+    receive(HOST, record("id"));
+    handle(new ClientLeaseInput.Request(1, new Renew("id")));
+    nowNanos += LeaseTimes.REQUEST_TIMEOUT;
+
+    assertThat(machine.handle(new ClientLeaseInput.Cancel(0), nowNanos)).isEmpty();
+    assertThat(machine.tick(nowNanos)).anyMatch(ClientLeaseEffect.Reply.class::isInstance);
+  }
+
+  private void host() {
+    handle(new ClientLeaseInput.LinkUp(PEER, 8));
+    handle(new ClientLeaseInput.Open(1, "id", TTL, LeaseOrigin.UNKNOWN));
+    receive(PEER, new Seen(lastRound));
+  }
+
+  private void link(int protocol) {
+    List.of(HOST, PEER).forEach(it -> handle(new ClientLeaseInput.LinkUp(it, protocol)));
+  }
+
+  private void renewBehindABid(int protocol) {
+    link(protocol);
+    receive(HOST, record("first"), record("id"));
+    handle(new ClientLeaseInput.LinkDown(HOST));
+    handle(new ClientLeaseInput.Request(1, new Renew("first")));
+    handle(new ClientLeaseInput.Request(2, new Renew("id")));
+  }
+
+  private static Copy record(String id) {
+    return new LeaseRecord(LeaseKey.of(id), TTL, new LeaseTerm(0, new Pid(HOST, id.length())))
+        .header(true);
+  }
+
+  private static End end(boolean isFinal) {
+    return new End(KEY, "why", isFinal, record("id").history(), Optional.empty());
+  }
+
+  private boolean isLive() {
+    return machine.frozenRecords().keySet().stream().anyMatch(it -> it.key().equals(KEY));
+  }
+
+  private void advance(long nanos) {
+    for (long end = nowNanos + nanos; nowNanos < end; ) {
+      nowNanos += STEP;
+      handle(new ClientLeaseInput.Cancel(0));
+    }
+  }
+
+  private void receive(NodeId from, LeaseMessage... messages) {
+    handle(
+        new ClientLeaseInput.Received(
+            from, new LeaseBatch(1, 1, 0, 0, 0, 0, false, List.of(messages))));
+  }
+
+  private void handle(ClientLeaseInput input) {
+    var effects = new ArrayList<>(machine.handle(input, nowNanos));
+    effects.addAll(machine.tick(nowNanos));
+    for (ClientLeaseEffect effect : effects) {
+      if (effect instanceof ClientLeaseEffect.Send(NodeId to, LeaseBatch batch)) {
+        sent.putAll(to, batch.messages());
+        Iterables.filter(batch.messages(), Mark.class).forEach(it -> lastRound = it.round());
+      } else if (effect instanceof ClientLeaseEffect.Reply(_, RegistryReply reply)) {
+        replies.add(reply);
+      }
+    }
+  }
+}
