@@ -127,12 +127,6 @@ public final class LoopbackNetwork implements AutoCloseable {
       return self;
     }
 
-    /** All nodes in one JVM run the same code. */
-    @Override
-    public int protocol(NodeName peer) {
-      return Integer.MAX_VALUE;
-    }
-
     @Override
     public Set<NodeId> peers() {
       return linked.values().stream().map(Node::self).collect(Collectors.toUnmodifiableSet());

@@ -54,9 +54,9 @@ public interface Transport {
   /** Registers the only listener for a feature. */
   void onFrames(Feature feature, FrameListener listener);
 
-  /** The protocol version negotiated with {@code peer}. */
+  /** The protocol version negotiated with {@code peer}. By default, it runs the same code. */
   default int protocol(NodeName peer) {
-    return 1;
+    return Integer.MAX_VALUE;
   }
 
   /** Adds a listener for future link events. */

@@ -37,9 +37,6 @@ public final class ForwardingNameStore implements NameStore {
 
   private static final Logger LOG = Loggers.of(ForwardingNameStore.class);
 
-  /** Nodes with an older protocol would not reply. */
-  private static final int PROTOCOL_MIN = 2;
-
   private final NameStore local;
   private final Transport transport;
   private final SickNodes sick;
@@ -93,7 +90,6 @@ public final class ForwardingNameStore implements NameStore {
   private boolean forward(StoreOperation operation, Consumer<StoreAnswer> done) {
     var peers =
         transport.peers().stream()
-            .filter(peer -> transport.protocol(peer.name()) >= PROTOCOL_MIN)
             .filter(peer -> !sick.isAside(peer.name()))
             .sorted(Comparator.comparing(NodeId::name))
             .toList();

@@ -40,12 +40,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RemoteSignals implements RemoteRouter {
 
-  /** The first protocol version in which a call carries its monitor. */
-  private static final int CALLS_CARRY_MONITORS = 2;
-
-  /** The first protocol version that forwards a client's message without decoding it. */
-  private static final int FORWARDS_BYTES = 2;
-
   private final ProcessSystem system;
   private final SignalGateway gateway;
   private final Transport transport;
@@ -90,9 +84,7 @@ public final class RemoteSignals implements RemoteRouter {
 
   @Override
   public SendResult call(Pid from, Destination to, Ref monitor, Signal.Message call) {
-    return callsCarryMonitors(to)
-        ? routeMessage(from, to, call, CallMonitor.BEGINS, false)
-        : RemoteRouter.super.call(from, to, monitor, call);
+    return routeMessage(from, to, call, CallMonitor.BEGINS, false);
   }
 
   @Override
@@ -105,12 +97,8 @@ public final class RemoteSignals implements RemoteRouter {
     }
   }
 
-  private boolean callsCarryMonitors(Destination to) {
-    return transport.protocol(to.nodeName()) >= CALLS_CARRY_MONITORS;
-  }
-
   private CallMonitor monitorOfReply(Destination to) {
-    return to instanceof Alias alias && callsCarryMonitors(to) && gateway.endMonitor(alias)
+    return to instanceof Alias alias && gateway.endMonitor(alias)
         ? CallMonitor.ENDED
         : CallMonitor.NONE;
   }
@@ -130,9 +118,6 @@ public final class RemoteSignals implements RemoteRouter {
     Content.Body body;
     try {
       Object content = message.body();
-      if (content instanceof Encoded bytes && transport.protocol(to.nodeName()) < FORWARDS_BYTES) {
-        content = types.decodeFromClient(bytes, system);
-      }
       var encoded = content instanceof Encoded bytes ? bytes : types.encode(content);
       Optional<Alias> replyTo = encoded.replyTo();
       if (replyTo.isEmpty()

@@ -20,7 +20,6 @@ import com.hazelcast.internal.server.ServerConnection;
 import com.hazelcast.internal.server.tcp.TcpServer;
 import com.hazelcast.map.impl.MapEntries;
 import com.hazelcast.map.impl.MapService;
-import com.hazelcast.map.impl.operation.MultipleEntryOperation;
 import com.hazelcast.spi.impl.NodeEngineImpl;
 import com.hazelcast.spi.impl.executionservice.impl.ExecutionServiceImpl;
 import com.hazelcast.spi.impl.operationservice.Operation;
@@ -155,11 +154,7 @@ public record HazelcastInternals(HazelcastInstance instance) {
     var serialization = engine.getSerializationService();
     Set<Data> keys = HashSet.newHashSet(batch.keys().size());
     batch.keys().forEach(key -> keys.add(serialization.toData(key)));
-    // During an upgrade, names work without waiting for their backup.
-    var operation =
-        batch.getClassId() == TypeIds.NAME_BATCH && !doAllHave(MemberAttributes.REPLICATES)
-            ? new MultipleEntryOperation(map, keys, batch)
-            : new ReplicatedBatch(map, keys, batch);
+    var operation = new ReplicatedBatch(map, keys, batch);
     InvocationFuture<MapEntries> future = invoke(MapService.SERVICE_NAME, operation, partition);
     return future.thenApplyAsync(
         entries -> {

@@ -5,13 +5,13 @@ public final class MemberAttributes {
   /** The member attribute that holds the node id. */
   public static final String NODE = "roster.node";
 
-  /** Members without it run an older version that cannot wait for backups of names. */
+  /** Released members wait for the backups of names only if all members have it. */
   public static final String REPLICATES = "roster.replicates";
 
   /** Members without it run an older version that has no {@code NameWrites}. */
   public static final String NAME_WRITES = "roster.name-writes";
 
-  /** Members without it run an older version that cannot apply a write with several ranges. */
+  /** Released members send a write with several ranges only if all members have it. */
   public static final String RANGES = "roster.ranges";
 
   /**

@@ -186,11 +186,6 @@ final class SimLinkNode {
       endpoints.add(this);
     }
 
-    @Override
-    public int protocol() {
-      return 2;
-    }
-
     SimLinkNode node() {
       return SimLinkNode.this;
     }

@@ -14,15 +14,8 @@ import java.util.TreeMap;
 /** The connections to one incarnation of a peer. Outside this package it is only a handle. */
 public final class Link {
 
-  /** The first protocol version with relays, and with heartbeats on data lanes. */
-  private static final int PROTOCOL_RELAYS = 2;
-
   /** A handle for an authenticated connection. */
-  public interface Connection {
-
-    /** The negotiated protocol version. */
-    int protocol();
-  }
+  public interface Connection {}
 
   enum State {
     CONNECTING,
@@ -84,17 +77,9 @@ public final class Link {
         : Optional.empty();
   }
 
-  boolean supportsRelays() {
-    return connections().getFirst().protocol() >= PROTOCOL_RELAYS;
-  }
-
   /** Shortcuts replace the lanes in order. */
   boolean needsShortcut(int lane) {
-    return state == State.UP && relay().isPresent() && lane == replaced.size() && supportsRelays();
-  }
-
-  List<Connection> heartbeatLanes() {
-    return connections().subList(0, supportsRelays() ? laneCount : 1);
+    return state == State.UP && relay().isPresent() && lane == replaced.size();
   }
 
   /** Counts one heartbeat interval. Returns the longest silence of any lane, in intervals. */

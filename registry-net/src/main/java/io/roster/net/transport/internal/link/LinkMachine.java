@@ -122,7 +122,7 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
       }
     }
     if (heartbeatNanos <= now) {
-      var lanes = upLinks().flatMap(link -> link.heartbeatLanes().stream()).toList();
+      var lanes = upLinks().flatMap(link -> link.connections().stream()).toList();
       // Counted from now, so a pause of this node counts as one interval.
       heartbeatNanos = lanes.isEmpty() ? NEVER : after(times.heartbeat());
       effects.add(new LinkEffect.Heartbeat(lanes));
@@ -408,7 +408,7 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
   }
 
   private List<NodeName> relayCandidates() {
-    var direct = upLinks().filter(link -> link.relay().isEmpty() && link.supportsRelays());
+    var direct = upLinks().filter(link -> link.relay().isEmpty());
     var names = new ArrayList<>(direct.map(link -> link.peer.name()).toList());
     Collections.shuffle(names, random);
     return names.subList(0, Math.min(RELAY_CANDIDATES, names.size()));

@@ -74,7 +74,7 @@ final class Connector {
   private final TlsTasks tlsTasks = new TlsTasks();
 
   /** The oldest protocol that a node at the other end may have. */
-  volatile int protocolMin = Handshake.PROTOCOL_MIN;
+  volatile int protocolMin = Handshake.NODE_PROTOCOL_MIN;
 
   Connector(Dialler self, String name, LinkOptions options, int threads) {
     this.self = self;

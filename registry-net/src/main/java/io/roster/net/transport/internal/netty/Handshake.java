@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 abstract class Handshake extends ChannelInboundHandlerAdapter {
 
   static final int PROTOCOL_MIN = 1;
+  static final int NODE_PROTOCOL_MIN = 2;
   static final int PROTOCOL_MAX = 8;
   static final String DIALLER = "roster-dialler";
   static final String DIALLED = "roster-dialled";

@@ -93,8 +93,7 @@ final class LaneConnection extends ChannelInboundHandlerAdapter implements Link.
     direct = new DirectWrites(channel, this::onWritten, () -> execute(drain));
   }
 
-  @Override
-  public int protocol() {
+  int protocol() {
     return protocol;
   }
 

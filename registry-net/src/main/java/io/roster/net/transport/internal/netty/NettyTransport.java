@@ -42,7 +42,7 @@ import org.slf4j.Logger;
  */
 public final class NettyTransport implements Transport, ClientPort, AutoCloseable {
 
-  public static final int PROTOCOL_OLDEST = Handshake.PROTOCOL_MIN;
+  public static final int PROTOCOL_OLDEST = Handshake.NODE_PROTOCOL_MIN;
   public static final int PROTOCOL_NEWEST = Handshake.PROTOCOL_MAX;
 
   private static final Logger LOG = Loggers.of(NettyTransport.class);

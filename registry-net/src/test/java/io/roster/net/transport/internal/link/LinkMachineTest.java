@@ -25,7 +25,7 @@ class LinkMachineTest {
   private LinkMachine machine = machine("a");
   private long now;
 
-  private record FakeConnection(int protocol, int lane) implements Link.Connection {}
+  private record FakeConnection(int lane) implements Link.Connection {}
 
   @Test
   void the_connect_timeout_doubles_up_to_the_handshake_timeout() {
@@ -106,16 +106,15 @@ class LinkMachineTest {
       handle(new LinkInput.HelloSent(control));
     }
     if (state.equals("up")) {
-      var effects = handle(new LinkInput.DialSucceeded(control, peer, new FakeConnection(2, 0)));
-      handle(
-          new LinkInput.DialSucceeded(first(Dial.class, effects), peer, new FakeConnection(2, 1)));
+      var effects = handle(new LinkInput.DialSucceeded(control, peer, new FakeConnection(0)));
+      handle(new LinkInput.DialSucceeded(first(Dial.class, effects), peer, new FakeConnection(1)));
     }
     return control.info().link();
   }
 
   private String offer(NodeId peer, Optional<Long> lostLink) {
     var effects = incoming(peer, 42, 0, lostLink);
-    var accept = new LinkEffect.Accept(new FakeConnection(2, 0));
+    var accept = new LinkEffect.Accept(new FakeConnection(0));
     if (effects.getFirst() instanceof LinkEffect.Close close) {
       assertThat(effects).doesNotContain(accept);
       assertThat(handle(new LinkInput.Closed(close.link()))).contains(accept);
@@ -128,8 +127,7 @@ class LinkMachineTest {
 
   private List<LinkEffect> incoming(NodeId peer, long link, int lane, Optional<Long> lostLink) {
     var info = new LaneInfo(link, lane, 2, lostLink);
-    return handle(
-        new LinkInput.Incoming(peer, info, new Route.Direct(), new FakeConnection(2, lane)));
+    return handle(new LinkInput.Incoming(peer, info, new Route.Direct(), new FakeConnection(lane)));
   }
 
   private List<LinkEffect> handle(LinkInput input) {

@@ -64,7 +64,7 @@ class BadInputIT {
   }
 
   private static Hello hello(String cluster, Dialler dialler, LaneInfo laneInfo) {
-    return new Hello(1, 1, cluster, dialler, laneInfo, Handshake.nonce());
+    return new Hello(1, 2, cluster, dialler, laneInfo, Handshake.nonce());
   }
 
   private static Hello client() {
@@ -113,6 +113,18 @@ class BadInputIT {
       assertThat(refusal(socket))
           .isEqualTo(
               new Refused(RefusalCode.CLUSTER, "expected cluster \"test\", got: \"elsewhere\""));
+    }
+  }
+
+  @Test
+  void a_node_that_is_older_than_any_release_is_refused() throws Exception {
+    try (var socket = dial()) {
+      var old = new Dialler.Node(new NodeId(new NodeName("old"), 1));
+      write(
+          socket,
+          LinkWire.encode(new Hello(1, 1, "test", old, client().laneInfo(), Handshake.nonce())));
+
+      assertThat(refusal(socket).code()).isEqualTo(RefusalCode.PROTOCOL);
     }
   }
 

@@ -54,7 +54,7 @@ class SilentPeerIT {
         LinkWire.encode(
             new Hello(
                 1,
-                1,
+                2,
                 "test",
                 new Dialler.Node(new NodeId(new NodeName("frozen"), 9)),
                 new LaneInfo(77, lane, 2, Optional.empty()),
@@ -95,7 +95,7 @@ class SilentPeerIT {
 
       assertThat(node.next()).isEqualTo("down frozen#9");
       // After a graceful close, buffered frames could still arrive much later.
-      assertThatThrownBy(() -> read(data)).hasMessage("Connection reset");
+      assertThatThrownBy(data.getInputStream()::readAllBytes).hasMessage("Connection reset");
     }
   }
 

@@ -229,7 +229,7 @@ final class Attacks {
       var self = new Dialler.Node(new NodeId(new NodeName("intruder"), 1));
       var laneInfo = new LaneInfo(1, 0, 3, Optional.empty());
       var random = ByteString.copyFrom(new SecureRandom().generateSeed(32));
-      var reply = ask(socket, new Hello(1, 1, IntruderCluster.NAME, self, laneInfo, random));
+      var reply = ask(socket, new Hello(1, 2, IntruderCluster.NAME, self, laneInfo, random));
       if (reply instanceof Challenge) {
         reply = ask(socket, new Proof(random));
       }
