@@ -2,6 +2,7 @@ package io.roster.net.membership.internal.swim;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.pace.PauseDetector;
 import io.roster.core.machine.Machine;
 import io.roster.net.membership.GossipOptions;
 import io.roster.net.membership.GossipOptions.Extension;
@@ -42,7 +43,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   private final Relays relays;
 
   private final SelfPing selfPing;
-  private long pausedNanos;
+  private final PauseDetector pauses;
 
   /** A machine that knows only itself. {@code self} must be alive. */
   public Swim(Member self, GossipOptions options, RandomGenerator random) {
@@ -52,6 +53,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
 
   private Swim(Member self, GossipOptions options, MemberTable table, RandomGenerator random) {
     this.context = new Context(self.id(), options, table, random);
+    this.pauses = new PauseDetector(options.pauseTolerance().toNanos());
     this.local = new LocalMember(context);
     this.selfPing = new SelfPing(context);
     this.suspicions = new Suspicions(context, selfPing, this::suspicionTimedOut);
@@ -93,7 +95,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
       return List.of();
     }
     noticePause(nowNanos);
-    context.nowNanos = nowNanos - pausedNanos;
+    context.nowNanos = nowNanos - pauses.pausedNanos();
     action.run();
     while (!context.isStopped() && context.agenda.runNext(context.nowNanos)) {}
     suspicions.updateTimers();
@@ -103,7 +105,7 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
   @Override
   public long wakeNanos() {
     long next = context.agenda.nextNanos();
-    return context.isStopped() || next == NEVER ? NEVER : next + pausedNanos;
+    return context.isStopped() || next == NEVER ? NEVER : next + pauses.pausedNanos();
   }
 
   public Member self() {
@@ -333,14 +335,12 @@ public final class Swim implements Machine<GossipInput, GossipEffect> {
     if (!context.options.has(Extension.PAUSES)) {
       return;
     }
-    long tolerance = context.options.pauseTolerance().toNanos();
     long due = wakeNanos();
-    long late = due == NEVER ? 0 : nowNanos - due;
+    long late = PauseDetector.lateness(due, nowNanos);
     if (late > context.options.probeTimeout().toNanos()) {
       suspicions.stalled(late);
     }
-    if (late > tolerance) {
-      pausedNanos += late;
+    if (pauses.detect(due, nowNanos) > 0) {
       context.health.worse(1);
       local.paused(late);
       context.emit(new GossipEffect.Paused(Duration.ofNanos(late)));

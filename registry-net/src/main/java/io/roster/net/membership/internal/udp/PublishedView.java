@@ -1,6 +1,7 @@
 package io.roster.net.membership.internal.udp;
 
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.pace.PauseDetector;
 import io.roster.core.machine.Machine;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.internal.swim.GossipEffect;
@@ -84,6 +85,6 @@ final class PublishedView implements Machine<GossipInput, GossipEffect> {
   /** Also checks the timer, because a caller may resume from a pause before the gossip thread. */
   boolean isInContact() {
     long due = wakeNanos;
-    return isInContact && (due == NEVER || System.nanoTime() - due < LATE_NANOS);
+    return isInContact && PauseDetector.lateness(due, System.nanoTime()) < LATE_NANOS;
   }
 }

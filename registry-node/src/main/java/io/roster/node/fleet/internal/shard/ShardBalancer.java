@@ -1,6 +1,7 @@
 package io.roster.node.fleet.internal.shard;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.pace.PauseDetector;
 import io.roster.node.fleet.internal.shard.Shard.Phase;
 import io.roster.node.fleet.internal.store.Ownership;
 import io.roster.node.fleet.internal.store.ShardId;
@@ -100,7 +101,10 @@ final class ShardBalancer {
 
   /** Lets a sick node allow for its own pauses. It precedes the deadlines of each tick. */
   void beginTick(long now) {
-    long gap = placement.isAside(self) && !placement.isLeaving(self) ? now - tickedNanos : 0;
+    long gap =
+        placement.isAside(self) && !placement.isLeaving(self)
+            ? PauseDetector.lateness(tickedNanos, now)
+            : 0;
     tickedNanos = now;
     if (gap > PAUSED_NANOS) {
       changedNanos = now; // between close pauses, a move would hold calls for too long

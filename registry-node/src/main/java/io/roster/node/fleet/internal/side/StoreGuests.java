@@ -2,6 +2,8 @@ package io.roster.node.fleet.internal.side;
 
 import com.google.common.collect.Sets;
 import io.roster.core.identity.NodeId;
+import io.roster.core.internal.pace.PauseDetector;
+import io.roster.core.time.Ticker;
 import io.roster.node.fleet.internal.store.NodeTable;
 import java.time.Duration;
 import java.util.Collections;
@@ -51,6 +53,7 @@ public final class StoreGuests {
   }
 
   private final Cluster cluster;
+  private final Ticker clock;
 
   /** When each former member was dropped. It counts as a guest until it can say that it is one. */
   private final Map<NodeId, Long> dropped = new HashMap<>();
@@ -74,8 +77,6 @@ public final class StoreGuests {
   /** The time in nanoseconds, without this node's own pauses. */
   private long now;
 
-  private long updatedNanos;
-
   private long ownVersion;
   private long version;
   private boolean isGuest;
@@ -90,7 +91,7 @@ public final class StoreGuests {
 
   public StoreGuests(Cluster cluster) {
     this.cluster = cluster;
-    updatedNanos = cluster.nowNanos();
+    clock = PauseDetector.awakeClock(cluster::nowNanos, STEP_NANOS_MAX);
   }
 
   public boolean isGuest() {
@@ -140,9 +141,7 @@ public final class StoreGuests {
    * @param own the side of this node's own member
    */
   public NodeTable.Side update(NodeTable.Side own) {
-    long real = cluster.nowNanos();
-    now += Math.min(real - updatedNanos, STEP_NANOS_MAX);
-    updatedNanos = real;
+    now = clock.nowNanos();
     noteMerge(own);
     noteExclusions();
     unlinked.values().removeIf(at -> now - at >= SILENCE_NANOS);

@@ -2,6 +2,7 @@ package io.roster.node.health.internal.protocol;
 
 import com.google.common.collect.Maps;
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.pace.PauseDetector;
 import io.roster.core.machine.Machine;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberState;
@@ -44,6 +45,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
   private final Map<NodeName, Long> asideSince = new TreeMap<>();
   private final List<HealthEffect> effects = new ArrayList<>();
   private final PeerProbes probes;
+  private final PauseDetector pauses;
   private Jury jury;
   private Norm norm;
   private Opinion opinion = Opinion.NONE;
@@ -57,6 +59,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
   public HealthMachine(NodeName self, HealthSettings settings) {
     this.self = self;
     this.settings = settings;
+    pauses = new PauseDetector(settings.late() / 2);
     probes = new PeerProbes(settings, effects::add);
     norm = new Norm(settings.late(), 0, 0, false, false);
     jury = chooseJury();
@@ -106,7 +109,7 @@ public final class HealthMachine implements Machine<HealthInput, HealthEffect> {
 
   /** A late timer means that this node has stalled, perhaps ever since its last step. */
   private void advance(long to) {
-    if (wakeAt != NEVER && to - Math.max(wakeAt, now) > settings.late() / 2) {
+    if (pauses.detect(Math.max(wakeAt, now), to) > 0) {
       long stall = to - now;
       for (PeerHealth peer : peers.values()) {
         Stream.of(ProbePath.values()).forEach(path -> peer.trips(path).stalled(stall));

@@ -5,6 +5,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.pace.Agenda;
+import io.roster.core.internal.pace.PauseDetector;
 import io.roster.core.machine.Machine;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.time.Timers;
@@ -196,7 +197,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   }
 
   private void advance(long nowNanos) {
-    if (!hosted.isEmpty() && nowNanos - pulseNanos > LeaseTimes.PAUSE) {
+    if (!hosted.isEmpty() && PauseDetector.lateness(pulseNanos, nowNanos) > LeaseTimes.PAUSE) {
       // Rule PAUSED: renewals need no round, so nothing else would reveal an adoption.
       hosted.paused();
       router.paused();

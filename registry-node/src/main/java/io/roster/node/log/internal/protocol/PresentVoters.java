@@ -1,6 +1,7 @@
 package io.roster.node.log.internal.protocol;
 
 import io.roster.core.identity.NodeName;
+import io.roster.core.internal.pace.PauseDetector;
 import io.roster.core.time.Ticker;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.message.Lineage;
@@ -28,7 +29,7 @@ public final class PresentVoters {
   private final Ticker clock;
 
   public PresentVoters(Ticker base) {
-    clock = new AwakeClock(base);
+    clock = PauseDetector.awakeClock(base);
   }
 
   public void heard(NodeName voter, Status status) {

@@ -2,6 +2,7 @@ package io.roster.node.log.internal.voter;
 
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.log.Loggers;
+import io.roster.core.internal.pace.PauseDetector;
 import io.roster.core.time.Ticker;
 import io.roster.node.log.internal.LogState;
 import io.roster.node.log.internal.message.Lineage;
@@ -16,7 +17,6 @@ import io.roster.node.log.internal.message.Seats;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.protocol.AppliedLog;
-import io.roster.node.log.internal.protocol.AwakeClock;
 import io.roster.node.log.internal.protocol.FoundingPlan;
 import io.roster.node.log.internal.protocol.PresentVoters;
 import io.roster.node.log.internal.protocol.SnapshotDownload;
@@ -61,7 +61,7 @@ final class LogFounder {
     this.store = store;
     this.present = present;
     this.sender = sender;
-    clock = new AwakeClock(context.scheduler());
+    clock = PauseDetector.awakeClock(context.scheduler());
   }
 
   /** A chair or a pledged voter runs no Raft. */

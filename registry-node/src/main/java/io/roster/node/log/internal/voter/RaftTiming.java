@@ -3,9 +3,9 @@ package io.roster.node.log.internal.voter;
 import io.microraft.RaftConfig;
 import io.microraft.executor.RaftNodeExecutor;
 import io.microraft.impl.task.LeaderElectionTimeoutTask;
+import io.roster.core.internal.pace.PauseDetector;
 import io.roster.core.machine.Scheduler;
 import io.roster.core.time.Ticker;
-import io.roster.node.log.internal.protocol.AwakeClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -37,7 +37,7 @@ final class RaftTiming implements RaftNodeExecutor, InstantSource {
   RaftTiming(Scheduler scheduler, Executor turn) {
     this.scheduler = scheduler;
     this.turn = turn;
-    clock = new AwakeClock(scheduler);
+    clock = PauseDetector.awakeClock(scheduler);
   }
 
   /**
