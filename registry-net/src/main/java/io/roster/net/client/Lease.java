@@ -21,6 +21,7 @@ import io.roster.net.wire.RegistryRequest.Open;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.Revoke;
+import io.roster.net.wire.ReleasedPeers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -472,12 +473,7 @@ public final class Lease implements AutoCloseable {
         result.complete(new Failed(Problem.ENDED, ended.join()));
         return;
       }
-      Duration left = wait.minus(spent());
-      Change request =
-          withWaitMillis.apply(
-              left.compareTo(Duration.ofMillis(Acquire.SERIES_MILLIS + 1)) > 0
-                  ? Acquire.SERIES_MILLIS
-                  : Math.clamp(left.toMillis(), 0, Acquire.SERIES_MILLIS - 1));
+      Change request = withWaitMillis.apply(ReleasedPeers.nextWaitMillis(wait.minus(spent())));
       // After the generation is read, so that a wait never has that of the release that ended it.
       if (!result.isDone()) {
         var unused =

@@ -128,24 +128,41 @@ public sealed interface RegistryRequest {
     }
   }
 
-  /** Replies {@code Granted}, or {@code Taken} after the wait. */
+  /**
+   * Replies {@code Granted}, or {@code Taken} after the wait.
+   *
+   * @param keepsPlace the sender repeats it after the wait, and nobody may overtake that repeat
+   * @param isOutOfTurn between nodes: it is another waiter's turn, so a free name counts as taken
+   */
   record Acquire(
       String lease,
       String name,
       boolean isLock,
       Map<String, String> metadata,
       long waitMillis,
-      long generation)
+      long generation,
+      boolean keepsPlace,
+      boolean isOutOfTurn)
       implements Change {
+    public Acquire {
+      keepsPlace |= waitMillis == ReleasedPeers.KEEPS_PLACE_MILLIS;
+      isOutOfTurn |= waitMillis == ReleasedPeers.OUT_OF_TURN_MILLIS;
+    }
 
-    /** A longer wait is a series of requests, and all but the last wait exactly this long. */
-    public static final long SERIES_MILLIS = 10_000;
+    public Acquire(
+        String lease,
+        String name,
+        boolean isLock,
+        Map<String, String> metadata,
+        long waitMillis,
+        long generation) {
+      this(lease, name, isLock, metadata, waitMillis, generation, false, false);
+    }
 
-    /**
-     * The wait of a request between nodes that is not its sender's turn. It gets the usual reply,
-     * except that a free name counts as taken. An older node makes an ordinary attempt.
-     */
-    public static final long OUT_OF_TURN = -1;
+    public Acquire outOfTurn() {
+      return new Acquire(
+          lease, name, isLock, metadata, ReleasedPeers.OUT_OF_TURN_MILLIS, generation, false, true);
+    }
   }
 
   /** Replies {@code Done}, also if the lease does not own the name. */

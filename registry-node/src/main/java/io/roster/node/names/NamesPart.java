@@ -23,6 +23,7 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.ReleasedPeers;
 import io.roster.node.common.internal.EndedShare;
 import io.roster.node.common.internal.RecentMap;
 import io.roster.node.common.internal.SharedWrites;
@@ -60,6 +61,7 @@ import io.roster.node.names.internal.turns.LineTable;
 import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.internal.Tenure;
+import io.roster.node.quorum.wire.VoterFrame;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -430,6 +432,9 @@ final class NamesPart {
   }
 
   private void receive(NodeId from, Frame frame) {
+    if (VoterFrame.matchesAny(frame.payload())) {
+      return; // this node has no voters
+    }
     try {
       dispatch(from, NamesCodec.decode(frame.payload()));
     } catch (MalformedNamesException e) {
@@ -440,6 +445,8 @@ final class NamesPart {
   private void dispatch(NodeId from, NamesMessage message) {
     if (message instanceof NamesMessage.Digest digest) {
       budget.onLimit(from.name(), digest.limitBytes());
+    } else if (message instanceof NamesMessage.Budget(long limit)) {
+      budget.onLimit(from.name(), limit);
     }
     switch (message) {
       case RegisterRequest(long id, var name, var pid, var metadata, boolean replace) -> {
@@ -508,6 +515,15 @@ final class NamesPart {
     };
   }
 
+  private void sendOfLog(NodeId to, NamesMessage.OfLog message) {
+    var bytes =
+        message instanceof NamesMessage.Budget(long limit)
+                && !VoterFrame.isReadBy(to.name(), transport)
+            ? ReleasedPeers.budgetAsDigest(limit)
+            : NamesCodec.encode(message);
+    var _ = writes.send(to, new Frame(Feature.NAMES, bytes));
+  }
+
   private Frame frame(NamesMessage message) {
     NamesMessage whole =
         message instanceof NamesMessage.Digest it ? it.withLimit(budget.ownLimitBytes()) : message;
@@ -516,6 +532,8 @@ final class NamesPart {
 
   private void perform(NamesEffect effect) {
     switch (effect) {
+      case NamesEffect.Send(var peers, NamesMessage.OfLog message) ->
+          peers.stream().filter(transport::isLinked).forEach(peer -> sendOfLog(peer, message));
       case NamesEffect.Send(var peers, var message) -> {
         var frame = frame(message);
         for (var peer : peers) {

@@ -6,6 +6,7 @@ import io.roster.core.time.Timers;
 import io.roster.net.membership.Member;
 import io.roster.net.membership.MemberEvent;
 import io.roster.net.transport.internal.netty.NettyTransport;
+import io.roster.net.wire.ReleasedPeers;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,7 +25,6 @@ import java.util.function.IntConsumer;
  * <p>A node without voters also needs this, because it can adopt the voters of another node.
  */
 public final class OldNodeRefusal {
-  private static final int LOG_PROTOCOL = 8;
   private static final Duration START_MAX = Duration.ofSeconds(30);
 
   private final Timers timers;
@@ -40,7 +40,7 @@ public final class OldNodeRefusal {
   }
 
   public static boolean lacksLog(Member member) {
-    return member.metadata().protocols().newest() < LOG_PROTOCOL;
+    return ReleasedPeers.predatesLog(member.metadata().protocols().newest());
   }
 
   /** Refuses older protocols for good. */
@@ -74,6 +74,6 @@ public final class OldNodeRefusal {
 
   private void review() {
     boolean refuses = isOnLog && running.values().stream().noneMatch(up::contains);
-    onOldest.accept(refuses ? LOG_PROTOCOL : oldest);
+    onOldest.accept(refuses ? ReleasedPeers.LOG_PROTOCOL : oldest);
   }
 }

@@ -246,7 +246,7 @@ final class LoggedLeases implements LeaseEngine {
               name,
               request.isLock() && request.metadata().isEmpty() ? LOCK_OWNER : request.metadata());
       Optional<Pid> worker = parts.replica().workers.whereis(name);
-      boolean isOutOfTurn = request.waitMillis() == Acquire.OUT_OF_TURN || worker.isPresent();
+      boolean isOutOfTurn = request.isOutOfTurn() || worker.isPresent();
       boolean isUpdate = holds(key, name);
       long growth = isOutOfTurn && !isUpdate ? 0 : budget.growth(name, metadata);
       Optional<String> refusal =

@@ -44,10 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoggedRegistry {
 
-  /** No name table sends this, because an empty one has the hash zero. */
-  private static final NamesMessage.Digest DIGEST = new NamesMessage.Digest(0, -1, false);
-
-  private static final Duration DIGEST_GAP = Duration.ofSeconds(1);
+  private static final Duration BUDGET_GAP = Duration.ofSeconds(1);
 
   private final NameBudget budget;
   private final boolean isVoter;
@@ -92,11 +89,6 @@ public final class LoggedRegistry {
     names = new LoggedNames(parts, shown);
   }
 
-  /** Whether the digest is from this engine, and not from a name table. */
-  public static boolean isOwn(NamesMessage.Digest digest) {
-    return digest.hash() == DIGEST.hash();
-  }
-
   /** Continues the tenure in which this node has imported its claims, if the view has it. */
   public void resume(long tenure) {
     tenures.resume(tenure);
@@ -120,14 +112,17 @@ public final class LoggedRegistry {
     return started;
   }
 
-  /** The host adds this node's limit to the digest. */
   private void announceBudget() {
-    parts.thread().after(DIGEST_GAP, this::announceBudget);
+    parts.thread().after(BUDGET_GAP, this::announceBudget);
     if (isVoter) {
       budget.reserveForVoter(
           parts.data().tenures().stream().mapToLong(it -> it.owners().size()).sum());
     }
-    parts.effects().accept(new NamesEffect.Send(List.copyOf(members), DIGEST));
+    parts
+        .effects()
+        .accept(
+            new NamesEffect.Send(
+                List.copyOf(members), new NamesMessage.Budget(budget.ownLimitBytes())));
   }
 
   public void handle(NamesInput input) {
@@ -136,11 +131,16 @@ public final class LoggedRegistry {
       case NamesInput.Unregister(long request, var name, Pid pid) ->
           names.unregister(request, name, pid);
       case NamesInput.Exited(Pid pid) -> names.exited(pid);
-      case NamesInput.Received(NodeId from, NamesMessage.Verify(var question)) ->
+      case NamesInput.Received(NodeId from, NamesMessage.Confirm question) ->
           names.contests.asked(from, question);
-      case NamesInput.Received(_, NamesMessage.Verified(var question, _)) ->
-          names.contests.confirmed(question);
-      case NamesInput.Received(NodeId from, NamesMessage.Digest digest) -> digested(from, digest);
+      case NamesInput.Received(_, NamesMessage.Confirmed reply) -> names.contests.confirmed(reply);
+      case NamesInput.Received(NodeId from, NamesMessage.Digest _) ->
+          parts.effects().accept(new NamesEffect.ToTenure(new TenureInput.PlainDigest(from)));
+      case NamesInput.Received(NodeId from, NamesMessage.Budget _) -> {
+        if (members.contains(from) && heard.add(from)) {
+          reviewReadiness();
+        }
+      }
       case NamesInput.QuorumHeld held -> tenures.renewed(held);
       case NamesInput.QuorumLost() -> tenures.lost();
       case NamesInput.OwnersEnded() -> tenures.ownersEnded();
@@ -177,16 +177,6 @@ public final class LoggedRegistry {
 
   public CompletableFuture<Boolean> leave() {
     return logPart.stop();
-  }
-
-  private void digested(NodeId from, NamesMessage.Digest digest) {
-    if (isOwn(digest)) {
-      if (members.contains(from) && heard.add(from)) {
-        reviewReadiness();
-      }
-    } else {
-      parts.effects().accept(new NamesEffect.ToTenure(new TenureInput.PlainDigest(from)));
-    }
   }
 
   private void ownTenureChanged() {

@@ -13,11 +13,10 @@ import io.roster.node.logged.internal.format.RegistryDecision.Granted;
 import io.roster.node.logged.internal.format.RegistryDecision.Refused;
 import io.roster.node.logged.internal.format.RegistryDecision.Taken;
 import io.roster.node.logged.internal.format.RegistryDecision.TooEarly;
-import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesEffect;
+import io.roster.node.names.internal.NamesMessage.Confirm;
+import io.roster.node.names.internal.NamesMessage.Confirmed;
 import io.roster.node.names.internal.NamesMessage.Registered;
-import io.roster.node.names.internal.NamesMessage.Verified;
-import io.roster.node.names.internal.NamesMessage.Verify;
 import io.roster.node.names.internal.table.ClaimRow.Packed;
 import java.time.Duration;
 import java.util.List;
@@ -77,12 +76,11 @@ final class NameContests {
     }
   }
 
-  /** A question is the claim, and then the asker's number in the form of a registration. */
-  void asked(NodeId by, List<Registered> question) {
-    if (question.size() == 2 && holds(question.getFirst())) {
+  void asked(NodeId by, Confirm it) {
+    if (holds(it.claim())) {
       parts
           .effects()
-          .accept(new NamesEffect.Send(List.of(by), new Verified(question, List.of(true, false))));
+          .accept(new NamesEffect.Send(List.of(by), new Confirmed(it.question(), it.claim())));
     }
   }
 
@@ -98,11 +96,9 @@ final class NameContests {
             .isPresent();
   }
 
-  void confirmed(List<Registered> question) {
-    if (question.size() == 2 && question.getLast().id().node().equals(parts.self())) {
-      Optional.ofNullable(waiting.get(question.getLast().name(), question.getLast().id().number()))
-          .ifPresent(it -> it.finish(it.last));
-    }
+  void confirmed(Confirmed reply) {
+    Optional.ofNullable(waiting.get(reply.claim().name(), reply.question()))
+        .ifPresent(it -> it.finish(it.last));
   }
 
   private final class Contest {
@@ -173,12 +169,10 @@ final class NameContests {
         propose();
       } else {
         if (!claim.id().node().equals(parts.self())) {
-          var number = new Registered(name, new RegistrationId(parts.self(), question));
           parts
               .effects()
               .accept(
-                  new NamesEffect.Send(
-                      List.of(claim.id().node()), new Verify(List.of(claim, number))));
+                  new NamesEffect.Send(List.of(claim.id().node()), new Confirm(question, claim)));
         }
         timer =
             parts

@@ -319,6 +319,7 @@ public final class NameTable implements Machine<NamesInput, NamesEffect> {
         inBulk(all, one -> disputes.contested(from, one));
       }
       case NamesMessage.Verdicts(var all) -> inBulk(all, one -> disputes.decided(stream, one));
+      case NamesMessage.OfLog _ -> {}
       default -> throw new IllegalArgumentException("expected a table message, got: " + message);
     }
   }

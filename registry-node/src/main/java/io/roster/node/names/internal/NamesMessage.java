@@ -99,6 +99,17 @@ public sealed interface NamesMessage {
     }
   }
 
+  /** From a node with the voters' log. A name table ignores it. */
+  sealed interface OfLog extends NamesMessage {}
+
+  /** The bytes of names that the sender's heap can hold. Sent each second. */
+  record Budget(long limitBytes) implements OfLog {}
+
+  /** Asks whether an owner on the receiver still runs. There is no reply if it does not. */
+  record Confirm(long question, Registered claim) implements OfLog {}
+
+  record Confirmed(long question, Registered claim) implements OfLog {}
+
   sealed interface LineChange {}
 
   /** The lowest ticket goes first. {@code who} is a process, a thread or the key of a lease. */

@@ -78,6 +78,11 @@ public final class NamesCodec {
         var out = frame.getTransferRequestBuilder().setRequest(request).setName(name.value());
         out.setFrom(ClaimCodec.encode(from)).setTo(ClaimCodec.encode(to));
       }
+      case NamesMessage.Budget(long limit) -> frame.setBudgetBytes(limit);
+      case NamesMessage.Confirm(long question, var claim) ->
+          frame.getConfirmBuilder().setNumber(question).setClaim(encode(claim));
+      case NamesMessage.Confirmed(long question, var claim) ->
+          frame.getConfirmedBuilder().setNumber(question).setClaim(encode(claim));
       case NamesMessage.Waiters news -> encode(news, frame);
       case NamesMessage.TransferAnswer answer -> frame.setTransferAnswer(encode(answer));
       case NamesMessage.UnregisterRequest(long request, ProcessName name, var pid) ->
@@ -197,6 +202,13 @@ public final class NamesCodec {
         yield new NamesMessage.TransferRequest(
             in.getRequest(), name, ClaimCodec.decode(in.getFrom()), ClaimCodec.decode(in.getTo()));
       }
+      case BUDGET_BYTES -> new NamesMessage.Budget(frame.getBudgetBytes());
+      case CONFIRM ->
+          new NamesMessage.Confirm(
+              frame.getConfirm().getNumber(), decode(frame.getConfirm().getClaim()));
+      case CONFIRMED ->
+          new NamesMessage.Confirmed(
+              frame.getConfirmed().getNumber(), decode(frame.getConfirmed().getClaim()));
       case WAITERS -> decodeWaiters(frame);
       case TRANSFER_ANSWER -> decode(frame.getTransferAnswer());
       case UNREGISTER_REQUEST -> {

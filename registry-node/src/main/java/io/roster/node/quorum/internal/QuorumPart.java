@@ -17,6 +17,7 @@ import io.roster.node.quorum.internal.protocol.TenureInput;
 import io.roster.node.quorum.internal.protocol.TenureMachine;
 import io.roster.node.quorum.internal.protocol.TenureStatus;
 import io.roster.node.quorum.wire.QuorumCodec;
+import io.roster.node.quorum.wire.VoterFrame;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -79,7 +80,7 @@ public final class QuorumPart {
     // Nothing renews the lease or watches its end after that.
     system.whenExited(Part.supervisor(system), _ -> endOwners());
     return (from, frame) -> {
-      if (QuorumCodec.isQuorumFrame(frame.payload())) {
+      if (VoterFrame.QUORUM.matches(frame.payload())) {
         receive(from, frame);
       } else {
         names.onFrame(from, frame);
@@ -111,7 +112,9 @@ public final class QuorumPart {
   private void perform(TenureEffect effect) {
     switch (effect) {
       case TenureEffect.Send(var to, var message) -> {
-        var _ = transport.sendOrBreak(to.name(), Lane.control(), frame(to, message));
+        if (VoterFrame.isReadBy(to.name(), transport)) {
+          var _ = transport.sendOrBreak(to.name(), Lane.control(), frame(to, message));
+        }
       }
       case TenureEffect.Held(long untilNanos, var otherHolders) -> {
         heldUntilNanos = untilNanos;

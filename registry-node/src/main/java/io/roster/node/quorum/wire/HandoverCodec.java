@@ -6,17 +6,13 @@ import io.roster.core.identity.NodeName;
 import io.roster.net.wire.IdentityWire;
 import io.roster.net.wire.WireException;
 import io.roster.node.quorum.internal.protocol.HandoverStage;
-import io.roster.proto.quorum.QuorumFrame;
+import io.roster.proto.quorum.HandoverFrame;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/**
- * Encodes and decodes what a node with voters announces: a Hello with a prefix of its own, and the
- * stage in place of the receiver. Older releases ignore it.
- */
+/** Encodes and decodes the stage that a node with voters announces. */
 public final class HandoverCodec {
-  private static final ByteString PREFIX = QuorumCodec.prefix(4);
   private static final List<HandoverStage> STAGES = List.of(HandoverStage.values());
 
   /** A node without voters takes these from a node that has left the default mode. */
@@ -24,28 +20,24 @@ public final class HandoverCodec {
 
   private HandoverCodec() {}
 
-  public static boolean isHandoverFrame(ByteString bytes) {
-    return bytes.startsWith(PREFIX);
-  }
-
   public static ByteString encode(Progress progress) {
-    var frame = QuorumFrame.newBuilder().setTo(STAGES.indexOf(progress.stage()));
-    progress.voters().forEach(it -> frame.getHelloBuilder().addVoters(it.value()));
-    return PREFIX.concat(frame.build().toByteString());
+    var frame = HandoverFrame.newBuilder().setStage(STAGES.indexOf(progress.stage()));
+    progress.voters().forEach(it -> frame.addVoters(it.value()));
+    return VoterFrame.HANDOVER.wrap(frame.build().toByteString());
   }
 
   public static Progress decode(ByteString bytes) throws WireException {
     try {
-      var frame = QuorumFrame.parseFrom(bytes);
+      var frame = HandoverFrame.parseFrom(VoterFrame.HANDOVER.unwrap(bytes));
       var voters = new TreeSet<NodeName>();
-      for (String voter : frame.getHello().getVotersList()) {
+      for (String voter : frame.getVotersList()) {
         voters.add(IdentityWire.nodeName(voter));
       }
-      if (voters.isEmpty() || frame.getTo() < 0 || frame.getTo() >= STAGES.size()) {
+      if (voters.isEmpty() || frame.getStage() < 0 || frame.getStage() >= STAGES.size()) {
         throw new WireException(
-            "expected a known stage and voters, got: " + frame.getTo() + " and " + voters);
+            "expected a known stage and voters, got: " + frame.getStage() + " and " + voters);
       }
-      return new Progress(STAGES.get((int) frame.getTo()), voters);
+      return new Progress(STAGES.get(frame.getStage()), voters);
     } catch (InvalidProtocolBufferException e) {
       throw new WireException("expected a stage and voters, got: " + e.getMessage(), e);
     }

@@ -8,47 +8,16 @@ import io.roster.net.wire.IdentityWire;
 import io.roster.net.wire.WireException;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
-import io.roster.proto.names.NamesFrame;
-import io.roster.proto.names.UnregisterAnswer;
 import io.roster.proto.quorum.QuorumFrame;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 
-/**
- * Encodes and decodes the messages of the quorum. They share the feature of the names: a node
- * without the quorum reads one as the reply to a request that it never made, and ignores it.
- */
+/** Encodes and decodes the messages of the quorum. */
 public final class QuorumCodec {
-
-  private static final ByteString OLDER_PREFIX = prefix(1);
-
-  /** Releases without the log ignore it, so neither kind of node counts the other's grants. */
-  private static final ByteString PREFIX = prefix(3);
 
   /** A message for one incarnation of a node. A later one could mistake it for its own. */
   public record Addressed(long incarnation, QuorumMessage message) {}
 
   private QuorumCodec() {}
-
-  /** A message about names starts with its scope, and one of the log with two replies. */
-  static ByteString prefix(int replies) {
-    ByteString reply =
-        NamesFrame.newBuilder()
-            .setUnregisterAnswer(UnregisterAnswer.getDefaultInstance())
-            .build()
-            .toByteString();
-    return ByteString.copyFrom(Collections.nCopies(replies, reply))
-        .concat(NamesFrame.newBuilder().setScope("default").build().toByteString());
-  }
-
-  /** Whether the sender has voters, but a release without the log. */
-  public static boolean isOfOlderRelease(ByteString bytes) {
-    return bytes.startsWith(OLDER_PREFIX);
-  }
-
-  public static boolean isQuorumFrame(ByteString bytes) {
-    return bytes.startsWith(PREFIX);
-  }
 
   public static ByteString encode(Addressed addressed) {
     var frame = QuorumFrame.newBuilder().setTo(addressed.incarnation());
@@ -63,12 +32,12 @@ public final class QuorumCodec {
       }
       case QuorumMessage.Leave() -> frame.setLeave(true);
     }
-    return PREFIX.concat(frame.build().toByteString());
+    return VoterFrame.QUORUM.wrap(frame.build().toByteString());
   }
 
   public static Addressed decode(ByteString bytes) throws WireException {
     try {
-      var frame = QuorumFrame.parseFrom(bytes);
+      var frame = QuorumFrame.parseFrom(VoterFrame.QUORUM.unwrap(bytes));
       return new Addressed(frame.getTo(), decode(frame));
     } catch (InvalidProtocolBufferException e) {
       throw new WireException("expected a message of the quorum, got: " + e.getMessage(), e);

@@ -31,10 +31,7 @@ import io.roster.node.log.internal.message.SpilledBytes;
 import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.message.VoterRecord;
-import io.roster.node.names.internal.NamesMessage;
-import io.roster.node.names.wire.MalformedNamesException;
-import io.roster.node.names.wire.NamesCodec;
-import io.roster.node.quorum.wire.QuorumCodec;
+import io.roster.node.quorum.wire.VoterFrame;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,14 +106,14 @@ class LogCodecFuzzTest {
   }
 
   @Test
-  void a_node_without_the_log_reads_a_reply_to_no_request()
-      throws MalformedNamesException, WireException {
+  void a_message_arrives_as_a_frame_of_the_log() throws WireException {
     for (var sample : SAMPLES) {
       ByteString frame = LogCodec.encode(sample);
 
       assertThat(LogCodec.decode(frame)).isEqualTo(sample);
-      assertThat(QuorumCodec.isQuorumFrame(frame)).isFalse();
-      assertThat(NamesCodec.decode(frame)).isEqualTo(new NamesMessage.UnregisterAnswer(0, false));
+      assertThat(VoterFrame.values())
+          .filteredOn(it -> it.matches(frame))
+          .containsExactly(VoterFrame.LOG);
     }
   }
 

@@ -137,11 +137,11 @@ class EngineRulesTest {
     rig.apply(OTHER, new Register(NAME, REMOTE, Map.of(), IfTaken.FAIL, Optional.empty(), 0));
     register();
     rig.commit();
-    var question = (NamesMessage.Verify) rig.effects(NamesEffect.Send.class).getFirst().message();
+    var question = (NamesMessage.Confirm) rig.effects(NamesEffect.Send.class).getFirst().message();
     register();
     rig.commit();
 
-    rig.names.contests.confirmed(question.registrations());
+    rig.names.contests.confirmed(new NamesMessage.Confirmed(question.question(), question.claim()));
     rig.apply(OTHER, new Exit(REMOTE));
     rig.commit();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.roster.core.naming.Registration;
+import io.roster.net.wire.ReleasedPeers;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.SampleClaims;
@@ -59,6 +60,9 @@ class NamesCodecTest {
             true),
         new NamesMessage.Verify(List.of(REGISTERED)),
         new NamesMessage.Verify(List.of()),
+        new NamesMessage.Budget(1L << 40),
+        new NamesMessage.Confirm(3, REGISTERED),
+        new NamesMessage.Confirmed(3, REGISTERED),
         new NamesMessage.Verified(List.of(REGISTERED), List.of(true)),
         new NamesMessage.Contest(List.of(new NamesMessage.Dispute(CLAIM, SUCCESSOR.id()))),
         new NamesMessage.Contest(List.of()),
@@ -92,6 +96,12 @@ class NamesCodecTest {
 
   private static NamesMessage answer(Registration registration) {
     return new NamesMessage.TransferAnswer(9, registration);
+  }
+
+  @Test
+  void a_released_node_reads_the_budget_as_a_digest() throws Exception {
+    assertThat(NamesCodec.decode(ReleasedPeers.budgetAsDigest(7)))
+        .isEqualTo(new NamesMessage.Digest(0, -1, false, 7));
   }
 
   @ParameterizedTest

@@ -6,9 +6,9 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.fuzz.Fuzz;
+import io.roster.net.wire.ReleasedPeers;
 import io.roster.net.wire.WireException;
 import io.roster.node.names.internal.NamesMessage;
-import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.internal.protocol.HandoverStage;
 import io.roster.node.quorum.internal.protocol.QuorumMessage;
@@ -40,11 +40,11 @@ class QuorumFuzzTest {
   }
 
   @Test
-  void stages_of_the_handover() throws MalformedNamesException {
+  void stages_of_the_handover() throws WireException {
     ByteString sample =
         HandoverCodec.encode(
             new HandoverCodec.Progress(HandoverStage.ON_LOG, new TreeSet<>(Set.of(NODE.name()))));
-    assertThat(NamesCodec.decode(sample)).isEqualTo(new NamesMessage.UnregisterAnswer(0, false));
+    assertThat(HandoverCodec.decode(sample).stage()).isEqualTo(HandoverStage.ON_LOG);
     Fuzz.codec(
         List.of(sample.toByteArray()),
         bytes -> HandoverCodec.decode(ByteString.copyFrom(bytes)),
@@ -53,17 +53,17 @@ class QuorumFuzzTest {
   }
 
   @Test
-  void a_node_without_the_quorum_reads_a_reply_to_no_request()
-      throws MalformedNamesException, WireException {
-    var ignored = new NamesMessage.UnregisterAnswer(0, false);
+  void frames_of_the_quorum_differ_from_those_of_names_and_of_released_voters()
+      throws WireException {
     for (var sample : SAMPLES) {
       ByteString frame = QuorumCodec.encode(sample);
 
-      assertThat(QuorumCodec.isQuorumFrame(frame)).isTrue();
-      assertThat(QuorumCodec.isOfOlderRelease(frame)).isFalse();
+      assertThat(VoterFrame.matchesAny(frame)).isTrue();
+      assertThat(ReleasedPeers.isQuorumFrame(frame)).isFalse();
       assertThat(QuorumCodec.decode(frame)).isEqualTo(sample);
-      assertThat(NamesCodec.decode(frame)).isEqualTo(ignored);
     }
-    assertThat(QuorumCodec.isQuorumFrame(NamesCodec.encode(ignored))).isFalse();
+    assertThat(VoterFrame.matchesAny(NamesCodec.encode(new NamesMessage.Want(0)))).isFalse();
+    assertThat(ReleasedPeers.isQuorumFrame(ByteString.fromHex("6a000a0764656661756c74c00601")))
+        .isTrue();
   }
 }

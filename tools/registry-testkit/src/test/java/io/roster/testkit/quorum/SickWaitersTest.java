@@ -85,7 +85,7 @@ class SickWaitersTest {
   private void lock(int node, String lease) {
     send(
         node,
-        new Acquire(lease, "l", true, Map.of(), Acquire.SERIES_MILLIS, 0),
+        new Acquire(lease, "l", true, Map.of(), 10_000, 0),
         reply -> {
           turns[node] += reply instanceof Granted ? 1 : 0;
           cluster.after(50, () -> unlock(node, lease));

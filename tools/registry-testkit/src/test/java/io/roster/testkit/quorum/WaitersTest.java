@@ -28,6 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Leases wait for one lock, on simulated nodes whose clocks disagree. */
 class WaitersTest {
+
+  private static final long SERIES_MILLIS = 10_000;
   private static final String LOCK = "turn";
   private static final ProcessName NAME = new ProcessName(Claim.LOCK_PREFIX + LOCK);
 
@@ -43,7 +45,7 @@ class WaitersTest {
     final String id = "lease" + leases++;
     int node;
     int turnsLeft = 1;
-    long waitMillis = Acquire.SERIES_MILLIS;
+    long waitMillis = SERIES_MILLIS;
     boolean roams;
 
     Program(int node) {
@@ -78,7 +80,7 @@ class WaitersTest {
       if (reply instanceof Granted && turnsLeft-- > 0) {
         grants.add(this);
         unlock();
-      } else if (reply instanceof Taken && (roams || waitMillis == Acquire.SERIES_MILLIS)) {
+      } else if (reply instanceof Taken && (roams || waitMillis == SERIES_MILLIS)) {
         node = roams ? (node + 1) % 3 : node;
         lock();
       }

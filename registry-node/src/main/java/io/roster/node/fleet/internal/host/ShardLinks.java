@@ -103,7 +103,7 @@ public final class ShardLinks {
   /** Sends a frame that may be refused. */
   public Sent offer(NodeId to, Lane lane, ShardTraffic traffic) {
     return transport.isLinked(to)
-        ? transport.send(to.name(), lane, new Frame(Feature.FLEET, ShardWire.encode(traffic)))
+        ? transport.send(to.name(), lane, frame(to, traffic))
         : new Sent.NotConnected();
   }
 
@@ -117,9 +117,12 @@ public final class ShardLinks {
           default -> Lane.control();
         };
     return transport.isLinked(to)
-        ? transport.sendOrBreak(
-            to.name(), lane, new Frame(Feature.FLEET, ShardWire.encode(traffic)))
+        ? transport.sendOrBreak(to.name(), lane, frame(to, traffic))
         : new Sent.NotConnected();
+  }
+
+  private Frame frame(NodeId to, ShardTraffic traffic) {
+    return new Frame(Feature.FLEET, ShardWire.encodeFor(transport.protocol(to.name()), traffic));
   }
 
   public void broadcast(FleetMessage message) {

@@ -10,6 +10,7 @@ import com.google.common.collect.Sets;
 import com.google.common.hash.Hashing;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
+import io.roster.net.wire.ReleasedPeers;
 import io.roster.node.fleet.internal.store.NodeTable.Presence;
 import io.roster.node.fleet.internal.store.NodeTable.Roll;
 import io.roster.node.fleet.internal.store.NodeTable.Side;
@@ -83,7 +84,7 @@ final class Witness {
   private final NodeId self;
   private final Set<NodeName> voters;
 
-  /** Stands for the voters among the nodes that a row reaches, where older versions ignore it. */
+  /** Stands for the voters among the nodes that a row reaches. */
   private final NodeId votersTag;
 
   private final Map<NodeId, Seen> seen = new HashMap<>();
@@ -105,7 +106,7 @@ final class Witness {
         Hashing.murmur3_32_fixed()
             .hashString(voters.stream().map(NodeName::value).sorted().collect(joining(",")), UTF_8)
             .asInt();
-    votersTag = new NodeId(new NodeName("voters"), 1 + Integer.toUnsignedLong(hash));
+    votersTag = ReleasedPeers.votersAsNode(hash);
     rollNanos = nowNanos;
   }
 

@@ -10,6 +10,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.core.server.CallFailure;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.IdentityWire;
+import io.roster.net.wire.ReleasedPeers;
 import io.roster.net.wire.WireException;
 import io.roster.node.fleet.internal.activation.Activation;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
@@ -41,12 +42,25 @@ import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes {@link ShardTraffic}. */
 public final class ShardWire {
-  /**
-   * Makes a wake a find. No type has this alias, so an older node refuses it and creates nothing.
-   */
-  private static final String FIND_TYPE = "/";
 
   private ShardWire() {}
+
+  /** Encodes it for a peer with this link protocol. */
+  public static ByteString encodeFor(int protocol, ShardTraffic traffic) {
+    return encode(
+        traffic instanceof Letter it
+                && it.kind() == ShardEnvelope.Kind.FIND
+                && ReleasedPeers.predatesLog(protocol)
+            ? new Letter(
+                it.shard(),
+                it.term(),
+                it.worker(),
+                ShardEnvelope.Kind.WAKE,
+                ReleasedPeers.FIND_TYPE,
+                it.call(),
+                it.contents())
+            : traffic);
+  }
 
   public static ByteString encode(ShardTraffic message) {
     var frame = ShardFrame.newBuilder();
@@ -228,11 +242,12 @@ public final class ShardWire {
         .setKind(
             switch (letter.kind()) {
               case MESSAGE -> ShardLetter.Kind.MESSAGE;
-              case WAKE, FIND -> ShardLetter.Kind.WAKE;
+              case WAKE -> ShardLetter.Kind.WAKE;
+              case FIND -> ShardLetter.Kind.FIND;
               case STOP -> ShardLetter.Kind.STOP;
               case PURGE -> ShardLetter.Kind.PURGE;
             })
-        .setExpectedType(letter.kind() == ShardEnvelope.Kind.FIND ? FIND_TYPE : letter.type())
+        .setExpectedType(letter.type())
         .setCall(letter.call())
         .setBudgetMillis(contents.budgetMillis())
         .setMessageType(contents.type())
@@ -244,8 +259,6 @@ public final class ShardWire {
 
   private static Letter read(ShardLetter letter) throws WireException {
     String worker = letter.getWorker();
-    boolean isFind =
-        letter.getKind() == ShardLetter.Kind.WAKE && letter.getExpectedType().equals(FIND_TYPE);
     int end = letter.getIndex() == ShardId.DECLARED ? worker.length() : worker.indexOf('/');
     return new Letter(
         shard(worker.substring(0, Math.max(0, end)), letter.getIndex()),
@@ -253,13 +266,14 @@ public final class ShardWire {
         processName(worker),
         switch (letter.getKind()) {
           case MESSAGE -> ShardEnvelope.Kind.MESSAGE;
-          case WAKE -> isFind ? ShardEnvelope.Kind.FIND : ShardEnvelope.Kind.WAKE;
+          case WAKE -> ShardEnvelope.Kind.WAKE;
+          case FIND -> ShardEnvelope.Kind.FIND;
           case STOP -> ShardEnvelope.Kind.STOP;
           case PURGE -> ShardEnvelope.Kind.PURGE;
           case UNRECOGNIZED ->
               throw new WireException("expected a kind of letter, got: " + letter.getKindValue());
         },
-        isFind ? "" : letter.getExpectedType(),
+        letter.getExpectedType(),
         letter.getCall(),
         new Contents(
             letter.getMessageType(),

@@ -1,5 +1,7 @@
 package io.roster.node.hazelcast.internal.faults;
 
+import static io.roster.net.wire.ReleasedPeers.UNSHARED_WRITES_ROLE;
+
 import io.roster.net.membership.Member;
 import io.roster.net.membership.NodeMetadata;
 import java.util.Collections;
@@ -9,12 +11,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Knows whether this node has written states that most nodes lack. Without a quorum, a node that
- * flaps works as the side of a split until it learns of its verdict. It then gossips a role, for
- * which the others let it merge once more. Thread-safe.
+ * flaps works as the side of a split until it learns of its verdict. It then gossips this, and the
+ * others let it merge once more. Thread-safe.
  */
 public final class UnsharedWrites {
 
-  private static final String ROLE = "roster:last-copies";
   private static final int SHARED = Integer.MAX_VALUE;
 
   /** The size of the smallest cluster that has taken a write, until it has grown. */
@@ -34,12 +35,12 @@ public final class UnsharedWrites {
   }
 
   static boolean areAnnouncedBy(Member member) {
-    return member.metadata().roles().contains(ROLE);
+    return member.metadata().roles().contains(UNSHARED_WRITES_ROLE);
   }
 
   static NodeMetadata announced(NodeMetadata metadata, boolean exist) {
     var roles = new TreeSet<>(metadata.roles());
-    var _ = exist ? roles.add(ROLE) : roles.remove(ROLE);
+    var _ = exist ? roles.add(UNSHARED_WRITES_ROLE) : roles.remove(UNSHARED_WRITES_ROLE);
     return metadata.withRoles(Collections.unmodifiableSortedSet(roles));
   }
 }

@@ -172,7 +172,7 @@ final class LeaseNames {
         acquire(
             name,
             Claim.checkedMetadata(name, isPlainLock ? LOCK_OWNER : acquire.metadata()),
-            acquire.waitMillis() == Acquire.OUT_OF_TURN,
+            acquire.isOutOfTurn(),
             reply);
       } else {
         release(name, false);

@@ -208,7 +208,7 @@ public final class NameWaits {
       Optional<RegistryReply> refusal =
           mayTake ? Optional.empty() : lines.ownerIfBehind(name, self, ticket).map(Taken::new);
       route.attempt(
-          refusal.isEmpty() ? request : outOfTurn(),
+          refusal.isEmpty() ? request : request.outOfTurn(),
           () -> !isOver(),
           reply -> onReply(reply instanceof Taken ? refusal.orElse(reply) : reply, isTurn));
     }
@@ -229,16 +229,6 @@ public final class NameWaits {
       }
     }
 
-    private Acquire outOfTurn() {
-      return new Acquire(
-          request.lease(),
-          request.name(),
-          request.isLock(),
-          request.metadata(),
-          Acquire.OUT_OF_TURN,
-          request.generation());
-    }
-
     private void onReply(RegistryReply reply, boolean wasTurn) {
       if (isOver()) {
         return;
@@ -251,7 +241,7 @@ public final class NameWaits {
           toLines(new LineInput.Missed(ticket));
         }
         timer = isWoken ? after(0, this::attempt) : nextCheck();
-      } else if (reply instanceof Taken && request.waitMillis() == Acquire.SERIES_MILLIS) {
+      } else if (reply instanceof Taken && request.keepsPlace()) {
         finish(reply);
         timer = after(LeaseTimes.SERIES_GAP, () -> quit(true));
       } else {

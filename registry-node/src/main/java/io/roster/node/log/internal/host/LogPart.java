@@ -28,6 +28,7 @@ import io.roster.node.log.internal.protocol.LogClient;
 import io.roster.node.log.internal.voter.LogVoter;
 import io.roster.node.log.internal.voter.VoterContext;
 import io.roster.node.log.wire.LogCodec;
+import io.roster.node.quorum.wire.VoterFrame;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -128,7 +129,7 @@ public final class LogPart {
     viewThread.execute(() -> every(viewThread, Duration.ofMillis(100), this::tick));
     toVoter(0, it -> every(context.scheduler(), Duration.ofMillis(50), it::tick));
     return (from, frame) -> {
-      if (!LogCodec.isLogFrame(frame.payload())) {
+      if (!VoterFrame.LOG.matches(frame.payload())) {
         next.onFrame(from, frame);
         return;
       }
@@ -232,7 +233,8 @@ public final class LogPart {
   }
 
   private void transmit(NodeName to, ByteString bytes) {
-    if (bytes.size() < LARGE_BYTES || transport.fill(to, Lane.control()) < FILL_MAX) {
+    if (VoterFrame.isReadBy(to, transport)
+        && (bytes.size() < LARGE_BYTES || transport.fill(to, Lane.control()) < FILL_MAX)) {
       var _ = transport.send(to, Lane.control(), new Frame(Feature.NAMES, bytes));
     }
   }

@@ -17,13 +17,13 @@ import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.ReleasedPeers;
 import io.roster.net.wire.WireException;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.file.LogFile;
 import io.roster.node.log.internal.file.LogFolder;
-import io.roster.node.logged.internal.LoggedRegistry;
 import io.roster.node.names.internal.NameTable;
 import io.roster.node.names.internal.NamesInput;
 import io.roster.node.names.internal.NamesMessage;
@@ -32,7 +32,7 @@ import io.roster.node.names.internal.engine.NameEngine;
 import io.roster.node.quorum.internal.Tenure;
 import io.roster.node.quorum.internal.protocol.HandoverStage;
 import io.roster.node.quorum.wire.HandoverCodec;
-import io.roster.node.quorum.wire.QuorumCodec;
+import io.roster.node.quorum.wire.VoterFrame;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -140,9 +140,9 @@ public final class Handover implements NameEngine {
   }
 
   private void receive(NodeId from, Frame frame) {
-    if (QuorumCodec.isOfOlderRelease(frame.payload())) {
+    if (ReleasedPeers.isQuorumFrame(frame.payload())) {
       ports.part().execute(() -> metOlder(from));
-    } else if (HandoverCodec.isHandoverFrame(frame.payload())) {
+    } else if (VoterFrame.HANDOVER.matches(frame.payload())) {
       try {
         HandoverCodec.Progress progress = HandoverCodec.decode(frame.payload());
         ports.part().execute(() -> heard(from, progress));
@@ -191,8 +191,7 @@ public final class Handover implements NameEngine {
   public void handle(NamesInput input) {
     if (input instanceof NamesInput.LinkUp(NodeId peer)) {
       announce(peer);
-    } else if (input instanceof NamesInput.Received(NodeId from, NamesMessage.Digest digest)
-        && !LoggedRegistry.isOwn(digest)) {
+    } else if (input instanceof NamesInput.Received(NodeId from, NamesMessage.Digest _)) {
       metDefaultMode(from);
     }
     if (stage == ON_LOG) {
@@ -215,9 +214,10 @@ public final class Handover implements NameEngine {
         peers.members.remove(member);
         toLog(input);
       }
-      case NamesInput.Received(_, NamesMessage.Digest digest) -> {
+      case NamesInput.Received(_, NamesMessage.Digest _) -> toLog(input);
+      case NamesInput.Received(_, NamesMessage.OfLog _) -> {
         toLog(input);
-        return !LoggedRegistry.isOwn(digest);
+        return false;
       }
       case NamesInput.Register it
           when isInDefaultMode()
@@ -375,7 +375,7 @@ public final class Handover implements NameEngine {
   }
 
   private void announce(NodeId to) {
-    if (side != null) {
+    if (side != null && VoterFrame.isReadBy(to.name(), node.transport)) {
       ByteString bytes =
           HandoverCodec.encode(new HandoverCodec.Progress(stage, side.tenure.voters()));
       var _ = node.transport.send(to.name(), Lane.control(), new Frame(Feature.NAMES, bytes));

@@ -1,0 +1,68 @@
+package io.roster.net.wire;
+
+import com.google.protobuf.ByteString;
+import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
+import io.roster.proto.names.NamesFrame;
+import io.roster.proto.names.UnregisterAnswer;
+import java.time.Duration;
+
+/**
+ * The adapter for released nodes and clients, which lack some fields and messages. They use special
+ * values of others instead. Only this class knows these values, and they must not change.
+ */
+public final class ReleasedPeers {
+  /** Gossips unshared writes as a role, because released nodes drop unknown fields. */
+  public static final String UNSHARED_WRITES_ROLE = "roster:last-copies";
+
+  /** Replaces a find by a wake of a type that cannot exist, which creates no worker. */
+  public static final String FIND_TYPE = "/";
+
+  /** The wait that means {@code Acquire.isOutOfTurn}. */
+  static final long OUT_OF_TURN_MILLIS = -1;
+
+  /** The wait that means {@code Acquire.keepsPlace}, also over HTTP. */
+  static final long KEEPS_PLACE_MILLIS = 10_000;
+
+  /** The first link protocol that has the voters' log. */
+  public static final int LOG_PROTOCOL = 8;
+
+  private static final NamesFrame SCOPE = NamesFrame.newBuilder().setScope("default").build();
+  private static final ByteString QUORUM_PREFIX =
+      NamesFrame.newBuilder()
+          .setUnregisterAnswer(UnregisterAnswer.getDefaultInstance())
+          .build()
+          .toByteString()
+          .concat(SCOPE.toByteString());
+
+  private ReleasedPeers() {}
+
+  /** Whether a node with this link protocol lacks the voters' log, and the find of a worker. */
+  public static boolean predatesLog(int protocol) {
+    return protocol < LOG_PROTOCOL;
+  }
+
+  /** A released node with voters appends its quorum's messages to a reply about names. */
+  public static boolean isQuorumFrame(ByteString bytes) {
+    return bytes.startsWith(QUORUM_PREFIX);
+  }
+
+  /** A released node awaits a digest from each member. This one matches no name table. */
+  public static ByteString budgetAsDigest(long limitBytes) {
+    var frame = SCOPE.toBuilder();
+    frame.getDigestBuilder().setHash(-1).setLimitBytes(limitBytes);
+    return frame.build().toByteString();
+  }
+
+  /** A node's row in a database has no column for the hash of its voters, but lists nodes. */
+  public static NodeId votersAsNode(int hash) {
+    return new NodeId(new NodeName("voters"), 1 + Integer.toUnsignedLong(hash));
+  }
+
+  /** The wait of a client's next request. It keeps its place unless it is the last one. */
+  public static long nextWaitMillis(Duration left) {
+    return left.compareTo(Duration.ofMillis(KEEPS_PLACE_MILLIS + 1)) > 0
+        ? KEEPS_PLACE_MILLIS
+        : Math.clamp(left.toMillis(), 0, KEEPS_PLACE_MILLIS - 1);
+  }
+}
