@@ -26,6 +26,22 @@ import org.jspecify.annotations.Nullable;
  * Registering a type also registers its variants and the reply type of each {@code ReplyTo}, so one
  * registration covers a server's protocol. The alias of a reply type is the message's alias, a dot,
  * and its {@link WireName} or simple name.
+ *
+ * <p>The JDK's collections keep their class, order and mutability, with these exceptions:
+ *
+ * <ul>
+ *   <li>A {@code HashSet} or {@code HashMap} may become its linked subclass, and a {@code
+ *       ConcurrentHashMap} may change its order. Guava's immutable collections only stay immutable.
+ *   <li>A view such as {@code keySet()} becomes an independent mutable collection.
+ *   <li>An empty {@code EnumSet} or {@code EnumMap} without a declared type becomes a {@code
+ *       TreeSet} or {@code TreeMap}. A whole reply has no declared type, so wrap it in a record.
+ *   <li>Identity and weak maps, bounded queues, custom classes, and comparators other than the
+ *       natural, reverse or case-insensitive order give a plain collection. A state then causes a
+ *       warning, and a type such as {@code SortedSet} is refused. To avoid that, rebuild the
+ *       collection in a record's constructor, a codec or {@code withStoredForm}.
+ * </ul>
+ *
+ * <p>A mutable object that occurs twice stays one object in a state, but becomes two in a message.
  */
 public final class MessageTypes {
 

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * in 32,768, and two variants with the same hash are not checked. A new name is mistaken for one
  * that has disappeared from the same type with a chance of 1 in 65,536 for each pair. A component
  * that is both moved and renamed counts as renamed if the types fit.
+ *
+ * <p>A value may become an {@code Optional} or a list, unless it is an enum. Zero, false and empty
+ * values then become empty. A list may become another collection, but not an array or one value.
  */
 final class LayoutComparison {
 

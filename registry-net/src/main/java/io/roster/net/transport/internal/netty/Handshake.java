@@ -34,7 +34,14 @@ abstract class Handshake extends ChannelInboundHandlerAdapter {
 
   static final int PROTOCOL_MIN = 1;
   static final int NODE_PROTOCOL_MIN = 2;
+
+  /**
+   * Version 2 adds relays and calls that carry their monitor, 3 the memory store on shards, 4
+   * leases and schema 3, 5 the replication of leases, 6 updates of metadata, 7 waiters, health
+   * probes and adoption without names, and 8 guests of the store and renewals without a host.
+   */
   static final int PROTOCOL_MAX = 8;
+
   static final String DIALLER = "roster-dialler";
   static final String DIALLED = "roster-dialled";
 

@@ -3,7 +3,28 @@ package io.roster.node.log.internal.file;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** The layout of the file's header and of its other sectors. */
+/**
+ * The layout of the file's header and of its other sectors.
+ *
+ * <p>Each commit begins a new sector, and only the header is overwritten. Numbers are big-endian.
+ *
+ * <pre>
+ * bytes    header                            other sectors
+ * 0-501    "RosterLg", version (4 bytes),    payload, then zeros
+ *          stamp (4), synced length (8)
+ * 502-503  zeros                             the payload's length, and ENDS_COMMIT
+ * 504-507  CRC-32C of four zero bytes        CRC-32C of the previous checksum (at first,
+ *          and bytes 0-503                   the stamp) and bytes 0-503
+ * 508-511  stamp                             stamp
+ * </pre>
+ *
+ * <p>The stamp changes with each file. The synced length is written after each sync, and is durable
+ * with the next. Later versions must keep the header's first 12 bytes and its checksum in place, so
+ * that any node can name the version.
+ *
+ * <p>The payloads form a stream of records, each after its length (4 bytes). The first names the
+ * node and the cluster in UTF-8, and the others are {@code LogRecord}s.
+ */
 final class Sectors {
   static final int SIZE = 512;
   static final int PAYLOAD = 502;

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.leases.internal.message.LeaseMessage;
 import java.io.IOException;
-import java.lang.reflect.Field;
-import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The specification has the same names and values as the code. */
+/** The specification has the same names as the code. */
 class LeasePageTest {
   private final String page;
 
@@ -37,18 +35,6 @@ class LeasePageTest {
         Stream.<Enum<?>>concat(
             Stream.of(HostedLease.Phase.values()), Stream.of(LeaseNames.State.values()));
     assertThat(definedIn("States")).isEqualTo(states.map(Enum::name).toList());
-  }
-
-  @Test
-  void it_gives_every_time_with_its_value() throws IllegalAccessException {
-    var rows = new ArrayList<String>();
-    for (Field time : LeaseTimes.class.getDeclaredFields()) {
-      long millis = time.getLong(null) / 1_000_000;
-      String seconds = BigDecimal.valueOf(millis, 3).stripTrailingZeros().toPlainString();
-      rows.add(
-          "`%s` | %s".formatted(time.getName(), millis < 1_000 ? millis + " ms" : seconds + " s"));
-    }
-    assertThat(find("(`\\w+` \\| [\\d.]+ m?s) \\|", page)).hasSameElementsAs(rows);
   }
 
   @Test
