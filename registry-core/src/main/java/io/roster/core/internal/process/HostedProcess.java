@@ -140,7 +140,8 @@ public final class HostedProcess {
         .find(pid)
         .ifPresentOrElse(
             successor ->
-                system.exits.succeed(cell, reason, new Successor(successor, isCall), onInherited),
+                system.exits.succeed(
+                    cell, reason, new Exits.Successor(successor, isCall), onInherited),
             () -> system.exits.terminate(cell, reason));
   }
 }

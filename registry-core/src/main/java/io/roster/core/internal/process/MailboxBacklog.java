@@ -9,7 +9,7 @@ import io.roster.core.internal.budget.OutputPace;
 import io.roster.core.internal.budget.Weight;
 import java.time.Duration;
 
-/** What waits for one process, and then for its {@link Successor}. Thread-safe. */
+/** What waits for one process, and then for its {@link Exits.Successor}. Thread-safe. */
 final class MailboxBacklog {
   /** Skipping ends after this time, so that a past flood of small messages hides no large ones. */
   private static final Duration SKIP_MAX = Duration.ofMillis(20);

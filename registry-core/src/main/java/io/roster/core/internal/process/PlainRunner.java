@@ -55,8 +55,13 @@ final class PlainRunner implements Runner {
     this.callers = callers;
   }
 
-  @Nullable PidChain callerChain() {
-    return callers;
+  /** The callers of a task that {@code caller} starts. */
+  static @Nullable PidChain callersFor(@Nullable ProcessCell caller) {
+    if (caller == null) {
+      return null;
+    }
+    PidChain before = caller.runner() instanceof PlainRunner own ? own.callers : null;
+    return PidChain.prepend(caller.pid(), before);
   }
 
   @Override

@@ -89,7 +89,9 @@ final class ProcessCell implements Schedulable {
 
   private volatile @Nullable Boundary boundary;
 
-  /** Whether a {@link Successor} has the messages and calls. Only the exiting thread reads it. */
+  /**
+   * Whether a {@link Exits.Successor} has the messages and calls. Only the exiting thread reads it.
+   */
   private boolean isInherited;
 
   private volatile boolean suspended;

@@ -1,7 +1,5 @@
 package io.roster.core.internal.process;
 
-import static java.lang.invoke.ConstantBootstraps.fieldVarHandle;
-import static java.lang.invoke.MethodHandles.lookup;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElseGet;
 
@@ -16,7 +14,6 @@ import io.roster.core.internal.hook.Boundary;
 import io.roster.core.internal.process.Mailbox.SystemTask;
 import io.roster.core.internal.scheduler.Deadlines;
 import io.roster.core.internal.scheduler.Dispatcher;
-import io.roster.core.internal.scheduler.ThreadContext;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessContext;
 import io.roster.core.process.ProcessSystem;
@@ -26,7 +23,6 @@ import io.roster.core.process.Startable;
 import io.roster.core.signal.ExitReason;
 import io.roster.core.signal.Signal;
 import io.roster.core.time.Timers.Scheduled;
-import java.lang.invoke.VarHandle;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -39,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @see <a
  *     href="https://www.erlang.org/doc/apps/stdlib/gen_server.html#send_request/2">send_request</a>
  */
-public final class Request {
+public final class Request extends PendingOutcome {
 
   /*
    * A local request is itself the mailbox item, so a typical call takes no lock. When a
@@ -87,17 +83,7 @@ public final class Request {
     boolean hasRun();
   }
 
-  private static final VarHandle OUTCOME =
-      fieldVarHandle(lookup(), "outcome", VarHandle.class, Request.class, Outcome.class);
-  private static final VarHandle LISTENER =
-      fieldVarHandle(lookup(), "listener", VarHandle.class, Request.class, Consumer.class);
-
-  private final ProcessRuntime system;
-  private final @Nullable ProcessCell caller;
   private @Nullable Object body;
-
-  @SuppressWarnings("unused") // through OUTCOME
-  private volatile @Nullable Outcome outcome;
 
   private volatile boolean wasHandled;
 
@@ -127,13 +113,9 @@ public final class Request {
   /** The sender of the signal that removes the remote monitor, if that is not the caller. */
   private volatile @Nullable Pid lane;
 
-  private volatile @Nullable Thread waiter;
   private volatile @Nullable ProcessCell watched;
   private volatile @Nullable Ref remoteRef;
   private volatile @Nullable Alias alias;
-
-  /** Cleared atomically by the thread that calls it. */
-  private volatile @Nullable Consumer<Outcome> listener;
 
   /** Gets the replies to this request: see {@link #again}. */
   private volatile @Nullable Request successor;
@@ -146,8 +128,7 @@ public final class Request {
   }
 
   private Request(ProcessRuntime system, @Nullable ProcessCell caller, String traceparent) {
-    this.system = system;
-    this.caller = caller;
+    super(system, caller);
     this.traceparent = traceparent;
   }
 
@@ -175,10 +156,10 @@ public final class Request {
       Ref ref = remoteRef;
       current = new Alias(system.node(), ref == null ? system.nextId() : ref.id());
       alias = current;
-      if (outcome == null) {
+      if (!isDone()) {
         system.aliases.put(current, this);
       }
-      if (outcome != null) {
+      if (isDone()) {
         system.aliases.remove(current);
       }
     }
@@ -285,7 +266,7 @@ public final class Request {
     var from = new Pid(system.node(), laneKey);
     lane = from;
     SendResult sent = system.gateway.watch(newRemoteRef(), Pid.outside(to), from, this, send);
-    if (outcome != null) {
+    if (isDone()) {
       stopRemoteWatch();
     }
     return sent;
@@ -428,7 +409,7 @@ public final class Request {
   private void afterSend(SendResult sent) {
     if (!(sent instanceof SendResult.Delivered)) {
       complete(new Outcome.Refused(sent));
-    } else if (outcome != null) {
+    } else if (isDone()) {
       stopRemoteWatch();
     }
   }
@@ -457,7 +438,7 @@ public final class Request {
     ProcessCell cell =
         system.createPlain(
             work, system.currentCell(), linked ? StartRelations.LINK : StartRelations.NONE);
-    cell.runFor(callers());
+    cell.runFor(PlainRunner.callersFor(caller));
     endsWithMove = true;
     watch(cell);
     return system.runPlain(cell);
@@ -467,7 +448,7 @@ public final class Request {
   public Startable<Pid> task(ProcessBody body, @Nullable Pid linkedTo) {
     Consumer<ProcessCell> prepare =
         cell -> {
-          cell.runFor(callers());
+          cell.runFor(PlainRunner.callersFor(caller));
           watch(cell);
           if (linkedTo != null && linkedTo.serial() != 0) {
             system.linker.link(cell, linkedTo);
@@ -478,7 +459,7 @@ public final class Request {
 
   /** A task that does not reply. It may outlive the caller, so it retains only the caller's pid. */
   public Supplier<Startable<Pid>> detachedTask(ProcessBody body) {
-    PidChain callers = callers();
+    PidChain callers = PlainRunner.callersFor(caller);
     Startable<Pid> task =
         (on, options) ->
             PlainRunner.start(ProcessRuntime.of(on), body, options, cell -> cell.runFor(callers));
@@ -498,123 +479,12 @@ public final class Request {
         : Optional.empty();
   }
 
-  @Nullable PidChain callers() {
-    if (caller == null) {
-      return null;
-    }
-    PidChain before = caller.runner() instanceof PlainRunner own ? own.callerChain() : null;
-    return PidChain.prepend(caller.pid(), before);
-  }
-
   /** Forwards a queued request to the new pid of a moved process. */
   void follow(Pid to) {
     Object message = body;
-    if (message != null && outcome == null) {
+    if (message != null && !isDone()) {
       resend(to, message);
     }
-  }
-
-  /** Waits for the outcome, or times out the request. An interrupt kills a waiting process. */
-  public Outcome await(Duration timeout) {
-    return awaitFor(timeout).orElseGet(() -> timedOut(timeout));
-  }
-
-  private Outcome timedOut(Duration timeout) {
-    timeOut(timeout);
-    return requireNonNull(outcome);
-  }
-
-  /** Like {@link #await}, but the request stays pending after the timeout. */
-  public Optional<Outcome> awaitFor(Duration timeout) {
-    return timeout.isPositive()
-        ? awaitUntil(Deadlines.after(Deadlines.saturatedNanos(timeout)))
-        : outcome();
-  }
-
-  private Optional<Outcome> awaitUntil(long deadline) {
-    if (outcome != null) {
-      return outcome();
-    }
-    Thread current = Thread.currentThread();
-    ProcessCell owner = caller != null && caller.runsOn(current) ? caller : system.threadOwner();
-    if (owner != null && !Dispatcher.ON_CARRIERS && owner.spin().await(() -> outcome, 1) != null) {
-      return outcome();
-    }
-    waiter = current;
-    Boundary own = owner == null || (server == null && finder == null) ? null : owner.boundary();
-    if (own != null) {
-      parkObserved(own, owner, deadline);
-    } else {
-      parkUntil(owner, deadline);
-    }
-    return outcome();
-  }
-
-  private void parkUntil(@Nullable ProcessCell owner, long deadline) {
-    do {
-      park(owner, deadline);
-    } while (outcome == null && !Deadlines.hasPassed(deadline));
-  }
-
-  private void parkObserved(Boundary observer, @Nullable ProcessCell owner, long deadline) {
-    parkUntil(owner, earlier(deadline, observer.firstWaitNanos()));
-    if (outcome != null) {
-      return;
-    }
-    try {
-      while (outcome == null && !Deadlines.hasPassed(deadline)) {
-        var call = new Ref(system.node(), alias().id());
-        Pid known = server;
-        Pid to = known == null ? requireNonNull(finder).get() : known;
-        park(owner, earlier(deadline, observer.whileWaiting(call, to)));
-      }
-    } finally {
-      observer.afterWaiting();
-    }
-  }
-
-  private static long earlier(long deadline, long nanos) {
-    long other = Deadlines.after(nanos);
-    return deadline != Deadlines.NEVER && deadline - other < 0 ? deadline : other;
-  }
-
-  private void park(@Nullable ProcessCell owner, long deadline) {
-    if (outcome == null) {
-      ProcessCell.park(owner, this, deadline);
-    }
-    if (outcome == null && Thread.interrupted()) {
-      complete(new Outcome.Cancelled());
-      throw system.interrupted("waiting for a reply");
-    }
-  }
-
-  public Optional<Outcome> outcome() {
-    return Optional.ofNullable(outcome);
-  }
-
-  /** Sets the only listener. It runs once, on the completing thread or now, and must not block. */
-  public void whenDone(Consumer<Outcome> action) {
-    listener = action;
-    Outcome current = outcome;
-    if (current != null) {
-      notifyListener(current);
-    }
-  }
-
-  @SuppressWarnings("unchecked") // the field's type
-  private void notifyListener(Outcome result) {
-    var action = (Consumer<Outcome>) LISTENER.getAndSet(this, (Consumer<Outcome>) null);
-    if (action != null) {
-      system.guarded("request listener", () -> action.accept(result));
-    }
-  }
-
-  public void cancel() {
-    complete(new Outcome.Cancelled());
-  }
-
-  public void timeOut(Duration waited) {
-    complete(new Outcome.TimedOut(waited));
   }
 
   /**
@@ -637,15 +507,19 @@ public final class Request {
     return next == null ? system.sender.reply(this, value) : next.answer(value);
   }
 
-  /** Replies directly. Returns false if the request has already completed. */
-  public boolean reply(@Nullable Object value) {
-    return complete(new Outcome.Replied(value));
+  @Override
+  boolean canFindServer() {
+    return server != null || finder != null;
   }
 
-  public boolean isDone() {
-    return outcome != null;
+  @Override
+  long reportWait(Boundary observer) {
+    var call = new Ref(system.node(), alias().id());
+    Pid known = server;
+    return observer.whileWaiting(call, known == null ? requireNonNull(finder).get() : known);
   }
 
+  @Override
   boolean complete(Outcome given) {
     Outcome result = wasHandled ? afterHandler(given) : given;
     ByName named = byName;
@@ -654,21 +528,11 @@ public final class Request {
         && named.tryAgain()) {
       return false;
     }
-    if (!OUTCOME.compareAndSet(this, (Outcome) null, result)) {
-      return false;
-    }
-    release();
-    Thread waiting = waiter;
-    if (waiting != null) {
-      ThreadContext.unpark(waiting);
-    }
-    if (listener != null) {
-      notifyListener(result);
-    }
-    return true;
+    return settle(result);
   }
 
-  private void release() {
+  @Override
+  void release() {
     ByName named = byName;
     if (named != null) {
       named.onEnded();
@@ -712,11 +576,11 @@ public final class Request {
   /** Fails this request when {@code cell} exits. */
   void watch(ProcessCell cell) {
     watched = cell;
-    if (outcome == null) {
+    if (!isDone()) {
       Optional<ExitReason> late = cell.addWatcher(this, this);
       late.ifPresent(reason -> serverEnded(cell.pid(), lateReason(cell, reason)));
     }
-    if (outcome != null) {
+    if (isDone()) {
       cell.removeWatcher(this);
     }
   }

@@ -115,7 +115,7 @@ public final class SignalGateway {
 
   /**
    * Accepts the monitor of a remote caller. Unlike other monitors, it passes to a {@link
-   * Successor}.
+   * Exits.Successor}.
    */
   public void acceptCall(Ref monitor, Destination to) {
     var unused = acceptMonitor(monitor, to, true);
