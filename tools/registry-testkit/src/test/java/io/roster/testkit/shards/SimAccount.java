@@ -96,7 +96,7 @@ final class SimAccount implements Worker<Long, SimAccount.Message> {
       case Tick(String key, Order order, long last) -> {
         facts.add(() -> audit.onFired(id, key, due));
         if (due >= last) {
-          var _ = mailbox().cancel(key);
+          var _ = mailbox().timers().cancel(key);
         } else {
           facts.add(() -> audit.onRepeated(id, key, due, PERIOD_MILLIS));
         }
@@ -142,6 +142,7 @@ final class SimAccount implements Worker<Long, SimAccount.Message> {
     }
     var credit = new Credit(bank.nextId(), id, to, amount);
     mailbox()
+        .step()
         .enqueue(new Addressee(MailSim.ACCOUNTS.get(to).value(), ""), SimPorts.CODEC.pack(credit));
     facts.add(() -> audit.onSent(id, to, credit.id));
     return balance - amount;
@@ -149,7 +150,7 @@ final class SimAccount implements Worker<Long, SimAccount.Message> {
 
   private void schedule(String key, long dueMillis, long periodMillis, Message message)
       throws CodecException {
-    mailbox().schedule(key, dueMillis, periodMillis, SimPorts.CODEC.pack(message));
+    mailbox().timers().schedule(key, dueMillis, periodMillis, SimPorts.CODEC.pack(message));
     facts.add(() -> audit.onScheduled(id, key, dueMillis, periodMillis));
   }
 

@@ -31,18 +31,19 @@ class CauseTest extends MailboxFixture {
 
   @Test
   void a_tick_that_begins_a_chain_has_the_keys_of_the_third_release() {
-    mailbox.schedule("k", START, 0, TEXT);
+    mailbox.timers().schedule("k", START, 0, TEXT);
     commit();
     var _ = mailbox.takeDue();
-    mailbox.enqueue(OTHER, TEXT);
+    mailbox.step().enqueue(OTHER, TEXT);
 
-    assertThat(mailbox.nextJobKey("job.a")).hasToString("01a3185c-5000-7305-8731-996a6198da69");
+    assertThat(mailbox.step().nextJobKey("job.a"))
+        .hasToString("01a3185c-5000-7305-8731-996a6198da69");
   }
 
   @Test
   void a_send_of_an_earlier_release_has_the_same_keys_as_a_dead_letter() {
     admit(TEXT);
-    UUID key = mailbox.nextJobKey("job.a");
+    UUID key = mailbox.step().nextJobKey("job.a");
     mailbox.fail("thrown");
     host.now += 5_000;
     restart();
@@ -50,22 +51,22 @@ class CauseTest extends MailboxFixture {
     mailbox.onDecision(new Decision(address(), mailbox.mail().dead().getFirst().id(), true));
     var _ = mailbox.takeDue();
 
-    assertThat(mailbox.nextJobKey("job.a")).isEqualTo(key);
+    assertThat(mailbox.step().nextJobKey("job.a")).isEqualTo(key);
   }
 
   @Test
   void no_two_jobs_share_a_key_while_timers_repeat_and_set_themselves_again() {
     var keys = new ArrayList<UUID>();
     admit(TEXT.withCause(ID));
-    mailbox.schedule("every", START, 10, TEXT);
+    mailbox.timers().schedule("every", START, 10, TEXT);
     for (int i = 0; i < 100; i++, host.now += 10) {
-      keys.add(mailbox.nextJobKey("job.a"));
-      mailbox.enqueue(OTHER, TEXT);
-      keys.add(mailbox.nextJobKey("job.a"));
-      mailbox.enqueue(OTHER, TEXT);
-      keys.add(mailbox.nextJobKey("job.b"));
-      mailbox.enqueue(OTHER, TEXT);
-      mailbox.schedule("once", START + 500, 0, TEXT);
+      keys.add(mailbox.step().nextJobKey("job.a"));
+      mailbox.step().enqueue(OTHER, TEXT);
+      keys.add(mailbox.step().nextJobKey("job.a"));
+      mailbox.step().enqueue(OTHER, TEXT);
+      keys.add(mailbox.step().nextJobKey("job.b"));
+      mailbox.step().enqueue(OTHER, TEXT);
+      mailbox.timers().schedule("once", START + 500, 0, TEXT);
       commit();
       assertThat(mailbox.takeDue()).isPresent();
     }

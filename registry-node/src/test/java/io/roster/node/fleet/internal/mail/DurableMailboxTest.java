@@ -72,7 +72,7 @@ class DurableMailboxTest {
   }
 
   private Optional<String> send(Addressee to, int count) {
-    IntStream.range(0, count).forEach(_ -> mailbox.enqueue(to, TEXT));
+    IntStream.range(0, count).forEach(_ -> mailbox.step().enqueue(to, TEXT));
     return finish();
   }
 
@@ -178,7 +178,8 @@ class DurableMailboxTest {
 
   @Test
   void a_refused_timer_yields_but_no_timer_overtakes_it_to_the_same_receiver() {
-    List.of("first", "second", "quiet").forEach(key -> mailbox.schedule(key, START, 0, text(key)));
+    List.of("first", "second", "quiet")
+        .forEach(key -> mailbox.timers().schedule(key, START, 0, text(key)));
     assertThat(send(OTHER, OUTBOX_MAX)).isEmpty();
     mailbox.send();
 
@@ -207,8 +208,8 @@ class DurableMailboxTest {
   }
 
   private int ticksBeforeAnotherTimer(long outageMillis, long handlerMillis) {
-    mailbox.schedule("tick", START, 10, text("tick"));
-    mailbox.schedule("other", START + 995, 0, text("other"));
+    mailbox.timers().schedule("tick", START, 10, text("tick"));
+    mailbox.timers().schedule("other", START + 995, 0, text("other"));
     assertThat(finish()).isEmpty();
     host.now += outageMillis;
     int ticks = 0;
@@ -252,9 +253,11 @@ class DurableMailboxTest {
     long now = host.now += id;
     switch (kind) {
       case 0 ->
-          mailbox.schedule("t" + id, now + 1_000L * id, id % 2 * 5_000L, text("x".repeat(id / 2)));
-      case 1 -> mailbox.cancel("t" + id);
-      case 2 -> mailbox.enqueue(new Addressee("w" + id, ""), TEXT);
+          mailbox
+              .timers()
+              .schedule("t" + id, now + 1_000L * id, id % 2 * 5_000L, text("x".repeat(id / 2)));
+      case 1 -> mailbox.timers().cancel("t" + id);
+      case 2 -> mailbox.step().enqueue(new Addressee("w" + id, ""), TEXT);
       case 3 ->
           Optional.ofNullable(host.posts.poll()).ifPresent(it -> it.done().accept(Answer.DONE));
       case 4 -> mailbox.admit(post("other", id, now));
@@ -283,9 +286,9 @@ class DurableMailboxTest {
 
   @Test
   void one_handler_has_a_limit_of_sends() {
-    IntStream.range(0, DurableMailbox.SENDS_MAX).forEach(_ -> mailbox.enqueue(OTHER, TEXT));
+    IntStream.range(0, MailStep.SENDS_MAX).forEach(_ -> mailbox.step().enqueue(OTHER, TEXT));
 
-    assertThatIllegalStateException().isThrownBy(() -> mailbox.enqueue(OTHER, TEXT));
+    assertThatIllegalStateException().isThrownBy(() -> mailbox.step().enqueue(OTHER, TEXT));
   }
 
   @Test
@@ -304,11 +307,12 @@ class DurableMailboxTest {
   @Test
   void at_the_limit_of_timers_only_a_known_key_can_be_set() {
     var timer = new StoredTimer("known", 1, START, 0, TEXT, 0, 0, 0, Optional.empty());
-    mailbox.load(Mail.NONE.withTimers(Collections.nCopies(DurableMailbox.TIMERS_MAX, timer)));
+    mailbox.load(Mail.NONE.withTimers(Collections.nCopies(DraftTimers.COUNT_MAX, timer)));
 
-    mailbox.schedule("known", START + 1, 0, TEXT);
+    mailbox.timers().schedule("known", START + 1, 0, TEXT);
 
-    assertThatIllegalStateException().isThrownBy(() -> mailbox.schedule("new", START, 0, TEXT));
+    assertThatIllegalStateException()
+        .isThrownBy(() -> mailbox.timers().schedule("new", START, 0, TEXT));
   }
 
   @Test
@@ -366,8 +370,8 @@ class DurableMailboxTest {
     var future = new StoredTimer("future", 2, START + 900, 30, TEXT, 0, 0, 0, Optional.empty());
     mailbox.load(Mail.NONE.withTimers(List.of(running, future)));
 
-    mailbox.schedule("running", START - 100, 45, TEXT);
-    mailbox.schedule("future", START + 10, 30, TEXT);
+    mailbox.timers().schedule("running", START - 100, 45, TEXT);
+    mailbox.timers().schedule("future", START + 10, 30, TEXT);
 
     assertThat(finish()).isEmpty();
     assertThat(mailbox.mail().timers())

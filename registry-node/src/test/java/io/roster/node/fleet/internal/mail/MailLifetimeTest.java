@@ -15,12 +15,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MailLifetimeTest extends MailboxFixture {
 
   private void timer(String key, long due) {
-    mailbox.schedule(key, due, 0, TEXT);
+    mailbox.timers().schedule(key, due, 0, TEXT);
     commit();
   }
 
   private void send() {
-    mailbox.enqueue(OTHER, TEXT);
+    mailbox.step().enqueue(OTHER, TEXT);
     commit();
   }
 
@@ -119,7 +119,7 @@ class MailLifetimeTest extends MailboxFixture {
   @Test
   void only_a_step_that_adds_work_needs_room_and_a_chain_of_sends_can_always_drain() {
     Packed large = text("x".repeat(10_000));
-    mailbox.schedule("k", START, 0, large);
+    mailbox.timers().schedule("k", START, 0, large);
     assertThat(grownWork()).isBetween(10_000L, 10_500L);
     assertThat(relay(7, large)).isZero();
     assertThat(relay(8, large)).isBetween(30_000L, 31_500L);
@@ -133,7 +133,7 @@ class MailLifetimeTest extends MailboxFixture {
     assertThat(mailbox.admit(new Post(address(), origin, 1, 0, START, "other", message))).isTrue();
     assertThat(mailbox.receivedBytes()).isEqualTo(message.bytes());
     assertThat(mailbox.isSending()).isFalse();
-    mailbox.enqueue(OTHER, message);
+    mailbox.step().enqueue(OTHER, message);
     return grownWork();
   }
 
@@ -147,8 +147,8 @@ class MailLifetimeTest extends MailboxFixture {
   @Test
   void timers_sends_and_dead_letters_all_count_towards_the_size_of_the_mail() {
     Packed large = text("x".repeat(10_000));
-    mailbox.schedule("k", START + 1, 0, large);
-    mailbox.enqueue(OTHER, large);
+    mailbox.timers().schedule("k", START + 1, 0, large);
+    mailbox.step().enqueue(OTHER, large);
     commit();
     assertThat(mailbox.admit(new Post(address(), 1, 1, 0, START, "other", large))).isTrue();
     assertThat(mailbox.fail("thrown")).isTrue();

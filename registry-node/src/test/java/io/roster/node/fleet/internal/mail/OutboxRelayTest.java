@@ -20,7 +20,7 @@ class OutboxRelayTest extends MailboxFixture {
   private static final int WINDOW = 64;
 
   private void send(Addressee to, int count) {
-    IntStream.range(0, count).forEach(i -> mailbox.enqueue(to, text(String.valueOf(i))));
+    IntStream.range(0, count).forEach(i -> mailbox.step().enqueue(to, text(String.valueOf(i))));
     commit();
     assertThat(mailbox.hasSends()).isTrue();
     mailbox.send();
@@ -57,7 +57,7 @@ class OutboxRelayTest extends MailboxFixture {
   void only_so_many_jobs_of_a_type_are_created_at_a_time() {
     int max = JobStarts.OPEN_MAX;
     IntStream.range(0, 3 * max)
-        .forEach(i -> mailbox.enqueue(new Addressee("job.a/" + i, ""), TEXT));
+        .forEach(i -> mailbox.step().enqueue(new Addressee("job.a/" + i, ""), TEXT));
     send(new Addressee("job.b/0", ""), 1);
     assertThat(host.posts).hasSize(max + 1);
 
@@ -74,8 +74,8 @@ class OutboxRelayTest extends MailboxFixture {
 
   @Test
   void each_send_names_its_predecessor_to_the_same_receiver() {
-    mailbox.enqueue(OTHER, text("a"));
-    mailbox.enqueue(new Addressee("third", ""), text("b"));
+    mailbox.step().enqueue(OTHER, text("a"));
+    mailbox.step().enqueue(new Addressee("third", ""), text("b"));
     send(OTHER, 1);
 
     assertThat(posted()).containsExactly("a", "0", "b");
@@ -166,7 +166,7 @@ class OutboxRelayTest extends MailboxFixture {
     answer(1, new Answer(Answer.Kind.WAIT, 777));
     assertThat(host.tasks).isEmpty();
     answer(1, Answer.BUSY);
-    mailbox.enqueue(OTHER, text("new"));
+    mailbox.step().enqueue(OTHER, text("new"));
     commit();
     step();
     assertThat(host.posts).isEmpty();
@@ -269,7 +269,7 @@ class OutboxRelayTest extends MailboxFixture {
 
   @Test
   void large_sends_leave_a_few_at_a_time() {
-    IntStream.range(0, 20).forEach(_ -> mailbox.enqueue(OTHER, text("x".repeat(1 << 19))));
+    IntStream.range(0, 20).forEach(_ -> mailbox.step().enqueue(OTHER, text("x".repeat(1 << 19))));
 
     send(OTHER, 0);
 

@@ -177,11 +177,12 @@ class RememberedCallsTest extends MailboxFixture {
 
     assertThat(read(repeat(call(2, 1)), () -> {})).isEqualTo(DurableMailbox.Change.SOME);
     assertThat(read(keyed(3, "key", ""), () -> {})).isEqualTo(DurableMailbox.Change.GROWTH);
-    assertThat(read(call(4, 1), () -> mailbox.enqueue(OTHER, TEXT)))
+    assertThat(read(call(4, 1), () -> mailbox.step().enqueue(OTHER, TEXT)))
         .isEqualTo(DurableMailbox.Change.GROWTH);
-    assertThat(read(call(5, 1), () -> mailbox.schedule("k", START, 0, TEXT)))
+    assertThat(read(call(5, 1), () -> mailbox.timers().schedule("k", START, 0, TEXT)))
         .isEqualTo(DurableMailbox.Change.GROWTH);
-    assertThat(read(call(6, 1), () -> mailbox.cancel("k"))).isEqualTo(DurableMailbox.Change.SOME);
+    assertThat(read(call(6, 1), () -> mailbox.timers().cancel("k")))
+        .isEqualTo(DurableMailbox.Change.SOME);
     LongStream.rangeClosed(2, 6)
         .forEach(caller -> assertThat(answer(call(caller, 1))).isEqualTo("read"));
   }

@@ -25,12 +25,12 @@ class TicksTest extends MailboxFixture {
   }
 
   private void every(long first, long period) {
-    mailbox.schedule("k", START + first, period, TEXT);
+    mailbox.timers().schedule("k", START + first, period, TEXT);
     commit();
   }
 
   private void byCalendar(String expression) {
-    mailbox.scheduleCron("k", cron(expression, MissedTicks.ALL), TEXT);
+    mailbox.timers().scheduleCron("k", cron(expression, MissedTicks.ALL), TEXT);
     commit();
   }
 
@@ -96,8 +96,8 @@ class TicksTest extends MailboxFixture {
   void a_cancel_and_a_single_timer_forget_the_handled_time() {
     every(0, 10);
     assertThat(ticksUntil(10)).hasSize(2);
-    assertThat(mailbox.cancel("k")).isTrue();
-    assertThat(mailbox.cancel("k")).isFalse();
+    assertThat(mailbox.timers().cancel("k")).isTrue();
+    assertThat(mailbox.timers().cancel("k")).isFalse();
     every(0, 10);
     assertThat(ticksUntil(10)).containsExactly(0L, 10L);
 
@@ -109,7 +109,7 @@ class TicksTest extends MailboxFixture {
 
   @Test
   void a_timer_that_skips_missed_ticks_handles_the_latest_and_keeps_its_phase() {
-    mailbox.schedule("k", START + 3, 10, TickRule.ofPeriod(MissedTicks.LATEST), TEXT);
+    mailbox.timers().schedule("k", START + 3, 10, TickRule.ofPeriod(MissedTicks.LATEST), TEXT);
     commit();
 
     assertThat(ticksUntil(2)).isEmpty();
@@ -119,7 +119,7 @@ class TicksTest extends MailboxFixture {
 
   @Test
   void a_calendar_timer_that_skips_missed_ticks_handles_the_latest() {
-    mailbox.scheduleCron("k", cron("* * * * *", MissedTicks.LATEST), TEXT);
+    mailbox.timers().scheduleCron("k", cron("* * * * *", MissedTicks.LATEST), TEXT);
     commit();
 
     assertThat(ticksUntil(5 * MINUTE + 1)).containsExactly(5 * MINUTE);
@@ -197,7 +197,7 @@ class TicksTest extends MailboxFixture {
   }
 
   private void start(long first, long period, Packed message) {
-    mailbox.scheduleAtStart("k", START + first, period, Optional.empty(), message);
+    mailbox.timers().scheduleAtStart("k", START + first, period, Optional.empty(), message);
     commit();
   }
 
@@ -221,7 +221,7 @@ class TicksTest extends MailboxFixture {
   @Test
   void all_jobs_have_their_own_keys_and_a_repeated_tick_gives_the_same() {
     every(0, 10);
-    mailbox.schedule("twin", START, 10, TEXT);
+    mailbox.timers().schedule("twin", START, 10, TEXT);
     commit();
     Mail backup = mailbox.mail();
     host.now += 10;
@@ -246,8 +246,8 @@ class TicksTest extends MailboxFixture {
   private List<UUID> startThreeJobs() {
     var keys = new ArrayList<UUID>();
     for (int job = 0; job < 3; job++) {
-      keys.add(mailbox.nextJobKey("job.a"));
-      mailbox.enqueue(OTHER, TEXT);
+      keys.add(mailbox.step().nextJobKey("job.a"));
+      mailbox.step().enqueue(OTHER, TEXT);
     }
     commit();
     return keys;
@@ -265,8 +265,8 @@ class TicksTest extends MailboxFixture {
   void an_undone_handler_changes_no_timer() {
     every(0, 10);
     assertThat(mailbox.takeDue()).isPresent();
-    assertThat(mailbox.cancel("k")).isTrue();
-    mailbox.schedule("other", START + 5, 0, TEXT);
+    assertThat(mailbox.timers().cancel("k")).isTrue();
+    mailbox.timers().schedule("other", START + 5, 0, TEXT);
 
     assertThat(mailbox.refuse("full")).isTrue();
 
@@ -280,10 +280,10 @@ class TicksTest extends MailboxFixture {
     Packed changed = text("changed");
     Packed checked = new Packed(changed.type(), changed.value(), new byte[] {1});
     for (Packed message : List.of(TEXT, changed, checked)) {
-      mailbox.scheduleCron("k", rule, message);
+      mailbox.timers().scheduleCron("k", rule, message);
       commit();
 
-      assertThat(mailbox.timer("k").orElseThrow().message()).isEqualTo(message);
+      assertThat(mailbox.timers().timer("k").orElseThrow().message()).isEqualTo(message);
     }
   }
 
@@ -292,8 +292,10 @@ class TicksTest extends MailboxFixture {
     byCalendar("0 12 * * *");
     long noon = mailbox.handlerMillis();
 
-    mailbox.scheduleCron(
-        "k", TickRule.ofCron("0 12 * * *", ZoneOffset.ofHours(-1), MissedTicks.ALL), TEXT);
+    mailbox
+        .timers()
+        .scheduleCron(
+            "k", TickRule.ofCron("0 12 * * *", ZoneOffset.ofHours(-1), MissedTicks.ALL), TEXT);
     commit();
 
     assertThat(mailbox.handlerMillis()).isEqualTo(noon + 60 * MINUTE);

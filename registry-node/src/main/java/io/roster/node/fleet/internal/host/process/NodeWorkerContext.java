@@ -146,7 +146,7 @@ public record NodeWorkerContext(
         "expected a receiver with the default durability, got: %s with %s",
         type,
         type.durability());
-    mailbox.enqueue(to, pack(type, message).withTrace(self.system().tracing().current()));
+    mailbox.step().enqueue(to, pack(type, message).withTrace(self.system().tracing().current()));
   }
 
   @Override
@@ -167,11 +167,14 @@ public record NodeWorkerContext(
     var owner = new Addressee(name().value(), activation.isDeclared() ? ownType.alias() : "");
     try {
       byte[] encoded = services.types.codec().encodeValue(type.input(), input).toByteArray();
-      long life = type.policy().cancelsOnDelete() ? mailbox.life() : 0;
+      long life = type.policy().cancelsOnDelete() ? mailbox.step().life() : 0;
       var job = new StoredJob(owner, encoded, self.system().tracing().current(), life);
-      String key = mailbox.nextJobKey(type.name()).toString();
-      mailbox.enqueue(
-          new Addressee(keepers.nameOf(key).value(), ""), pack(keepers, new JobMessage.Begin(job)));
+      String key = mailbox.step().nextJobKey(type.name()).toString();
+      mailbox
+          .step()
+          .enqueue(
+              new Addressee(keepers.nameOf(key).value(), ""),
+              pack(keepers, new JobMessage.Begin(job)));
       return key;
     } catch (CodecException e) {
       throw new IllegalArgumentException("the input cannot be stored: " + e.getMessage(), e);
@@ -180,7 +183,7 @@ public record NodeWorkerContext(
 
   @Override
   public void schedule(String key, Instant time, Object message) {
-    mailbox("schedule").schedule(checked(key), millisOf(time), 0, pack(ownType, message));
+    mailbox("schedule").timers().schedule(checked(key), millisOf(time), 0, pack(ownType, message));
   }
 
   /** A timer starts its idle worker, and would never fire if that start put it off. */
@@ -210,10 +213,13 @@ public record NodeWorkerContext(
     Optional<TickRule> rule = TickRule.ofPeriod(missed);
     DurableMailbox mailbox = mailbox("schedule");
     if (handlers.isStarting()) {
-      mailbox.scheduleAtStart(
-          checked(key), firstMillis, periodMillis, rule, pack(ownType, message));
+      mailbox
+          .timers()
+          .scheduleAtStart(checked(key), firstMillis, periodMillis, rule, pack(ownType, message));
     } else {
-      mailbox.schedule(checked(key), firstMillis, periodMillis, rule, pack(ownType, message));
+      mailbox
+          .timers()
+          .schedule(checked(key), firstMillis, periodMillis, rule, pack(ownType, message));
     }
   }
 
@@ -232,6 +238,7 @@ public record NodeWorkerContext(
   public void scheduleCron(
       String key, String expression, ZoneId zone, MissedTicks missed, Object message) {
     mailbox("schedule")
+        .timers()
         .scheduleCron(
             checked(key), TickRule.ofCron(expression, zone, missed), pack(ownType, message));
   }
@@ -239,6 +246,7 @@ public record NodeWorkerContext(
   /** When the timer with this key and period is next due. One that does not repeat has zero. */
   private Optional<Instant> dueOf(String key, Duration period) {
     return mailbox("schedule")
+        .timers()
         .timer(key)
         .filter(known -> !known.isCron())
         .filter(known -> Duration.ofMillis(known.periodMillis()).equals(period.truncatedTo(MILLIS)))
@@ -247,7 +255,7 @@ public record NodeWorkerContext(
 
   @Override
   public boolean cancel(String key) {
-    return mailbox("cancel").cancel(key);
+    return mailbox("cancel").timers().cancel(key);
   }
 
   private DurableMailbox mailbox(String method) {
