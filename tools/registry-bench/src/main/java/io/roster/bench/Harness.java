@@ -6,8 +6,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.process.ProcessBody;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.server.ServerRef;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryType;
+import io.roster.testkit.internal.UsedHeap;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -135,9 +134,6 @@ public final class Harness {
    * buffers that threads have taken since, which G1 counts in regions of a megabyte or more.
    */
   public static long heapBytesAfterLastGc() {
-    return ManagementFactory.getMemoryPoolMXBeans().stream()
-        .filter(pool -> pool.getType() == MemoryType.HEAP)
-        .mapToLong(pool -> pool.getCollectionUsage().getUsed())
-        .sum();
+    return UsedHeap.afterLastGc();
   }
 }

@@ -1,7 +1,7 @@
 package io.roster.bench.load;
 
 import io.roster.bench.Harness;
-import java.time.Duration;
+import io.roster.testkit.drill.Poll;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -10,19 +10,16 @@ import java.util.function.IntPredicate;
 /** Waits for a state of the cluster that no event announces. */
 public final class Polling {
 
-  private static final Duration PAUSE = Duration.ofMillis(10);
+  private static final Poll POLL = Poll.everyMillis(10);
 
   private Polling() {}
 
   /** Waits until {@code condition} holds, and returns the seconds that it has waited. */
   public static double await(String expected, Callable<Boolean> condition) throws Exception {
     long begun = System.nanoTime();
-    while (!condition.call()) {
-      if (LoadCluster.since(begun).compareTo(Harness.TIMEOUT) > 0) {
-        throw new TimeoutException(
-            "expected %s within %d s".formatted(expected, Harness.TIMEOUT.toSeconds()));
-      }
-      Thread.sleep(PAUSE);
+    if (!POLL.until(Harness.TIMEOUT, condition::call)) {
+      throw new TimeoutException(
+          "expected %s within %d s".formatted(expected, Harness.TIMEOUT.toSeconds()));
     }
     return LoadCluster.secondsSince(begun);
   }

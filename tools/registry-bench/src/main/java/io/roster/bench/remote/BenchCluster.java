@@ -3,6 +3,7 @@ package io.roster.bench.remote;
 import static io.roster.bench.Harness.TIMEOUT;
 
 import io.roster.bench.JvmKind;
+import io.roster.bench.load.Polling;
 import io.roster.net.tls.CertificateAuthority;
 import io.roster.net.tls.CertificateAuthority.Role;
 import io.roster.node.RosterNode;
@@ -33,7 +34,12 @@ record BenchCluster(RosterNode node, JvmCluster others) implements AutoCloseable
       for (String name : OTHERS) {
         cluster.join(name, certificates);
       }
-      cluster.awaitLinks(OTHERS.size());
+      var _ =
+          Polling.await(
+              "linked peers",
+              () ->
+                  node.transport().peers().size() >= OTHERS.size()
+                      && node.awaitReady(Duration.ofSeconds(1)));
       return cluster;
     } catch (Exception e) {
       cluster.close();
@@ -50,16 +56,6 @@ record BenchCluster(RosterNode node, JvmCluster others) implements AutoCloseable
             JvmLaunch.of(name, BenchNode.class.getName(), arguments)
                 .withJvmOptions(JvmKind.NODE.withHeap(1_024)));
     var _ = joined.awaitReady(TIMEOUT);
-  }
-
-  private void awaitLinks(int peers) throws InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    while (node.transport().peers().size() < peers || !node.awaitReady(Duration.ofSeconds(1))) {
-      if (System.nanoTime() - deadline > 0) {
-        throw new IllegalStateException(
-            "expected %d linked peers within %s".formatted(peers, TIMEOUT));
-      }
-    }
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.roster.net.membership.internal.udp.GossipMembership;
 import io.roster.node.RosterNode;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
+import io.roster.testkit.internal.UsedHeap;
 import io.roster.worker.WorkerType;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -81,7 +82,7 @@ final class ScaleNode {
     server.on("threads", _ -> ManagementFactory.getThreadMXBean().getThreadCount());
     server.on(
         "cpu", _ -> ProcessHandle.current().info().totalCpuDuration().orElseThrow().toMillis());
-    server.on("heap", _ -> liveHeapBytes());
+    server.on("heap", _ -> UsedHeap.afterGc());
     serveAdding(server, "name", id -> register("name/" + id));
     serveAdding(server, "worker", id -> call(RUNNING, id));
     serveAdding(server, "id", id -> call(STORED, id));
@@ -108,12 +109,6 @@ final class ScaleNode {
           Thread.sleep(Duration.ofMillis(300));
           return condition.getAsBoolean();
         });
-  }
-
-  /** One collection is enough, because the JVM's options make it compact completely. */
-  private static long liveHeapBytes() {
-    System.gc();
-    return Harness.heapBytesAfterLastGc();
   }
 
   private void serveAdding(LoadServer server, String item, Consumer<String> action) {

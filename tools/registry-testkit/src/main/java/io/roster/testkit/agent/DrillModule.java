@@ -4,9 +4,8 @@ import io.roster.core.identity.NodeName;
 import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
 import io.roster.node.admin.internal.health.LiveView;
+import io.roster.testkit.internal.UsedHeap;
 import io.roster.worker.ModuleContext;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryType;
 import java.util.stream.Stream;
 
 /**
@@ -51,21 +50,13 @@ public final class DrillModule implements NodeModule {
         line -> {
           switch (line.verb()) {
             case "traffic" -> traffic.on(line);
-            case "heap" -> AgentLine.print("reply", line.word(0), liveHeapBytes());
+            case "heap" -> AgentLine.print("reply", line.word(0), UsedHeap.afterGc());
             case "hazelcast" ->
                 System.out.println(
                     AgentLine.of("reply", line.word(0)).plus(hazelcastMembers(node)));
             default -> agent.on(line);
           }
         });
-  }
-
-  private static long liveHeapBytes() {
-    System.gc();
-    return ManagementFactory.getMemoryPoolMXBeans().stream()
-        .filter(pool -> pool.getType() == MemoryType.HEAP)
-        .mapToLong(pool -> pool.getCollectionUsage().getUsed())
-        .sum();
   }
 
   /** The master comes first. Empty while copies are missing. */
