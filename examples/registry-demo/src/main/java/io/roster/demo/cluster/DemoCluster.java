@@ -1,5 +1,7 @@
 package io.roster.demo.cluster;
 
+import static io.roster.testkit.cluster.internal.LocalNodes.READY_TIMEOUT;
+
 import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
 import com.google.common.io.MoreFiles;
@@ -8,11 +10,11 @@ import io.roster.demo.chat.ChatRoom;
 import io.roster.net.client.RosterClient;
 import io.roster.node.cli.internal.network.RelayNetwork;
 import io.roster.node.config.HostPort;
-import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.SecretFile;
+import io.roster.testkit.cluster.internal.LocalNodes;
 import io.roster.testkit.internal.FreePorts;
 import io.roster.testkit.network.NetnsNetwork;
 import io.roster.testkit.network.PortRelay;
@@ -22,14 +24,9 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -42,24 +39,16 @@ public final class DemoCluster implements AutoCloseable {
 
   public static final List<String> NODES = List.of("a", "b", "c", "d");
 
-  private static final String CLUSTER = "roster-demo";
   static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
-  private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
 
   private final Closer resources = Closer.create();
   private final Optional<NetnsNetwork> network;
   private final int heapMegabytes;
-  private final JvmCluster jvms;
+  private final LocalNodes nodes;
   private final Path temporary;
-  private final SecretFile secret;
-  private final SecretFile clientSecret;
   private final String token;
-  private final Map<String, JvmNode> nodes = new HashMap<>();
   private final FreePorts ports = new FreePorts();
   private Optional<RelayNetwork> relay = Optional.empty();
-
-  /** The nodes that get connections. The threads of the forwarded ports read it. */
-  private final Map<String, ReadyLine> serving = new ConcurrentHashMap<>();
 
   /** Closing the cluster closes the network too. */
   public DemoCluster(Optional<NetnsNetwork> network, Path logs, int heapMegabytes)
@@ -75,14 +64,12 @@ public final class DemoCluster implements AutoCloseable {
     // own.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> deleteAtExit(folder)));
     temporary = folder;
-    secret = SecretFile.create(folder, "secret");
-    clientSecret = SecretFile.create(folder, "client-secret");
     // Half of a secret, so that the page's address fits on one line.
     var tokenFile = SecretFile.create(folder, "token");
     token = tokenFile.text().substring(tokenFile.text().length() / 2);
     Files.writeString(tokenFile.path(), token);
-    jvms = JvmCluster.open(logs, ReadyLine::is);
-    resources.register(jvms::close);
+    nodes = new LocalNodes("roster-demo", logs, folder);
+    resources.register(nodes::close);
   }
 
   /** Lets a cluster without namespaces be split. Call it before any node starts. */
@@ -106,24 +93,17 @@ public final class DemoCluster implements AutoCloseable {
    */
   public void start(List<String> names) throws InterruptedException {
     for (var name : names) {
-      nodes.put(name, jvms.start(launch(name)));
+      JvmNode node = nodes.start(launch(name), _ -> {});
       if (running() == 1) {
         // Nodes that start together form separate Hazelcast clusters, which are slow to merge.
-        var _ = node(name).awaitReady(READY_TIMEOUT);
+        var _ = node.awaitReady(READY_TIMEOUT);
       }
     }
-    var ready = new HashMap<String, ReadyLine>();
-    for (var name : names) {
-      ready.put(name, ReadyLine.parse(node(name).awaitReady(READY_TIMEOUT)));
-    }
-    serving.putAll(ready);
+    nodes.awaitReady(names);
   }
 
   private JvmLaunch launch(String name) {
-    var arguments = new ArrayList<>(List.of("--cluster=" + CLUSTER, "--unencrypted"));
-    arguments.add("--secret-file=" + secret.path());
-    arguments.add("--client-secret-file=" + clientSecret.path());
-    arguments.add("--client-owns=*");
+    var arguments = new ArrayList<>(List.of("--unencrypted", "--client-owns=*"));
     arguments.add("--token-file=" + temporary.resolve("token"));
     arguments.add("--ready-within=" + READY_TIMEOUT.toSeconds());
     arguments.add("--store=jdbc:sqlite:" + temporary.resolve("chat.db"));
@@ -131,13 +111,14 @@ public final class DemoCluster implements AutoCloseable {
     var options = List.of("-Xmx" + heapMegabytes + "m", "-Dorg.sqlite.tmpdir=" + temporary);
     if (network.isEmpty()) {
       arguments.add("--port=" + (relay.isPresent() ? ports.of(name) : 0));
-      return JvmLaunch.node(name, arguments)
+      return nodes
+          .launch(name, arguments)
           .withJvmOptions(options)
           .withJvmOptions(relay.map(it -> it.jvmOption(name)).stream().toList());
     }
     var address = network.get().address(host(name));
     arguments.addAll(List.of("--bind=" + address, "--port=" + NamespacedNode.GOSSIP_PORT));
-    var node = JvmLaunch.node(name, arguments).withJvmOptions(options);
+    var node = nodes.launch(name, arguments).withJvmOptions(options);
     return new JvmLaunch(
         name,
         NamespacedNode.class.getName(),
@@ -157,7 +138,8 @@ public final class DemoCluster implements AutoCloseable {
 
   /** Connects a client to the first of these nodes that runs. */
   public RosterClient client(String... names) {
-    return RosterClient.builder(CLUSTER, clientSecret.text())
+    return nodes
+        .client()
         .label("demo")
         .addresses(reach(ReadyLine::link, names))
         .withoutDiscovery() // outside the namespaces, the nodes' addresses may belong to other
@@ -168,7 +150,8 @@ public final class DemoCluster implements AutoCloseable {
 
   private String reach(Function<ReadyLine, HostPort> port, String... names) {
     Function<String, Stream<SocketAddress>> ifServing =
-        name -> Stream.ofNullable(serving.get(name)).map(port).map(it -> socket(name, it));
+        name ->
+            Stream.ofNullable(nodes.addresses().get(name)).map(port).map(it -> socket(name, it));
     var listener =
         PortRelay.listen(
             new InetSocketAddress(LOOPBACK, 0),
@@ -185,17 +168,12 @@ public final class DemoCluster implements AutoCloseable {
 
   /** Sends SIGKILL to all these nodes, waits until they have exited, and returns their pids. */
   public List<Long> kill(List<String> names) throws InterruptedException {
-    var pids = names.stream().map(name -> node(name).pid()).toList();
-    serving.keySet().removeAll(names);
-    names.stream()
-        .map(this::node)
-        .filter(JvmNode::isAlive)
-        .flatMap(node -> ProcessHandle.of(node.pid()).stream())
-        .forEach(ProcessHandle::destroyForcibly);
-    for (var name : names) {
-      node(name).kill();
+    List<JvmNode> victims = names.stream().map(nodes::remove).toList();
+    victims.forEach(JvmNode::startKill);
+    for (JvmNode victim : victims) {
+      victim.kill();
     }
-    return pids;
+    return victims.stream().map(JvmNode::pid).toList();
   }
 
   public boolean canSplit() {
@@ -216,15 +194,11 @@ public final class DemoCluster implements AutoCloseable {
   }
 
   public int started() {
-    return nodes.size();
+    return (int) nodes.jvms().nodes().stream().map(JvmNode::name).distinct().count();
   }
 
   public int running() {
-    return (int) nodes.values().stream().filter(JvmNode::isAlive).count();
-  }
-
-  private JvmNode node(String name) {
-    return Objects.requireNonNull(nodes.get(name), name);
+    return (int) nodes.all().stream().filter(JvmNode::isAlive).count();
   }
 
   private static int host(String name) {

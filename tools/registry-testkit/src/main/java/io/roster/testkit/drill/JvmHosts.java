@@ -3,11 +3,9 @@ package io.roster.testkit.drill;
 import com.google.common.collect.Lists;
 import io.roster.node.config.HostPort;
 import io.roster.testkit.agent.DrillModule;
-import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
-import io.roster.testkit.cluster.ReadyLine;
-import io.roster.testkit.cluster.SecretFile;
+import io.roster.testkit.cluster.internal.LocalNodes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
@@ -17,20 +15,11 @@ import java.util.stream.IntStream;
 public abstract class JvmHosts implements DrillHosts {
 
   private final int size;
-  private final JvmCluster jvms;
-  private final Path secret;
-  private final Path clientSecret;
+  private final LocalNodes nodes;
 
   protected JvmHosts(int size, Path logs) {
     this.size = size;
-    jvms = JvmCluster.open(logs, ReadyLine::is);
-    try {
-      secret = SecretFile.create(logs, "secret").path();
-      clientSecret = SecretFile.create(logs, "client-secret").path();
-    } catch (RuntimeException e) {
-      jvms.close();
-      throw e;
-    }
+    nodes = new LocalNodes("roster", logs);
   }
 
   /** The ports 100, 200, 300 and 400 above it are the host's too. */
@@ -40,11 +29,11 @@ public abstract class JvmHosts implements DrillHosts {
   protected abstract JvmLaunch onHost(int number, JvmLaunch launch);
 
   public Path secret() {
-    return secret;
+    return nodes.secret().path();
   }
 
   public Path clientSecret() {
-    return clientSecret;
+    return nodes.clientSecret().path();
   }
 
   @Override
@@ -55,7 +44,7 @@ public abstract class JvmHosts implements DrillHosts {
 
   /** Starts any JVM on a host. */
   public JvmNode start(int number, JvmLaunch launch, Consumer<String> lines) {
-    return jvms.start(onHost(number, launch), lines);
+    return nodes.jvms().start(onHost(number, launch), lines);
   }
 
   /**
@@ -69,18 +58,16 @@ public abstract class JvmHosts implements DrillHosts {
             "--bind=" + gossip(number).host(),
             "--port=" + gossip(number).port(),
             "--seeds=" + String.join(",", seeds),
-            "--secret-file=" + secret,
-            "--client-secret-file=" + clientSecret,
             "--unencrypted");
     arguments.addAll(more);
     if (more.stream().anyMatch(it -> it.startsWith("--quorum="))) {
-      arguments.add("--data-dir=" + jvms.dataDirectory("n" + number));
+      arguments.add("--data-dir=" + nodes.jvms().dataDirectory("n" + number));
     }
-    return JvmLaunch.node("n" + number, arguments);
+    return nodes.launch("n" + number, arguments);
   }
 
   @Override
   public void close() {
-    jvms.close();
+    nodes.close();
   }
 }

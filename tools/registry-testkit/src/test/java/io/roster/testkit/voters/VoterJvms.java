@@ -1,24 +1,19 @@
 package io.roster.testkit.voters;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 
 import io.roster.net.client.RosterClient;
-import io.roster.testkit.cluster.JvmCluster;
-import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
-import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.SecretFile;
+import io.roster.testkit.cluster.internal.LocalNodes;
 import io.roster.testkit.internal.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import org.awaitility.core.ConditionFactory;
 
@@ -31,19 +26,14 @@ final class VoterJvms implements AutoCloseable {
 
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  private final JvmCluster jvms;
-  private final SecretFile secret;
-  private final SecretFile clientSecret;
+  private final LocalNodes nodes;
   private final SecretFile adminToken;
   private final int heapMb;
   private final FreePorts ports = new FreePorts();
-  private final Map<String, JvmNode> nodes = new HashMap<>();
   private final List<RosterClient> clients = new ArrayList<>();
 
   VoterJvms(Path folder, int heapMb) {
-    jvms = JvmCluster.open(folder, ReadyLine::is);
-    secret = SecretFile.create(folder, "secret");
-    clientSecret = SecretFile.create(folder, "client-secret");
+    nodes = new LocalNodes("roster", folder);
     adminToken = SecretFile.create(folder, "admin-token");
     this.heapMb = heapMb;
   }
@@ -63,26 +53,22 @@ final class VoterJvms implements AutoCloseable {
               "--link-port=" + (ports.of(name) + 100),
               "--admin-port=" + (ports.of(name) + 200),
               "--seeds=" + seeds,
-              "--secret-file=" + secret.path(),
-              "--client-secret-file=" + clientSecret.path(),
               "--token-file=" + adminToken.path(),
               "--quorum=" + String.join(",", NAMES),
               "--ready-within=" + TIMEOUT.toSeconds(),
               "--client-owns=*");
-      nodes.put(name, jvms.start(JvmLaunch.node(name, flags).withSmallJvm(heapMb)));
+      nodes.start(nodes.launch(name, flags).withSmallJvm(heapMb), _ -> {});
     }
-    for (String name : names) {
-      node(name).awaitReady(TIMEOUT);
-    }
+    nodes.awaitReady(names);
   }
 
   JvmNode node(String name) {
-    return requireNonNull(nodes.get(name));
+    return nodes.node(name);
   }
 
   /** A client that uses only these nodes. */
   RosterClient client(List<String> names) {
-    var builder = RosterClient.builder("roster", clientSecret.text()).withoutDiscovery();
+    var builder = nodes.client().withoutDiscovery();
     names.forEach(it -> builder.address("127.0.0.1", ports.of(it) + 100));
     clients.add(builder.connect());
     return clients.getLast();
@@ -109,7 +95,7 @@ final class VoterJvms implements AutoCloseable {
 
   @Override
   public void close() {
-    try (jvms) {
+    try (nodes) {
       clients.forEach(RosterClient::close);
     }
   }

@@ -11,19 +11,16 @@ import io.roster.node.config.HostPort;
 import io.roster.testkit.agent.AgentEchoServer;
 import io.roster.testkit.agent.DrillModule;
 import io.roster.testkit.cluster.JvmCluster;
-import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.cluster.ReadyLine;
-import io.roster.testkit.cluster.SecretFile;
+import io.roster.testkit.cluster.internal.LocalNodes;
 import io.roster.testkit.drill.NodeReplies;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /** Three nodes on loopback, with or without certificates. */
 final class IntruderCluster implements AutoCloseable {
@@ -44,29 +41,23 @@ final class IntruderCluster implements AutoCloseable {
 
   private final Path folder;
   private final boolean encrypted;
-  private final JvmCluster jvms;
+  private final LocalNodes nodes;
   private final NodeReplies replies = new NodeReplies();
-  private final SecretFile clientSecret;
-  private final Map<String, JvmNode> nodes = new LinkedHashMap<>();
-  private final List<ReadyLine> addresses = new ArrayList<>();
-
   private final List<HostPort> httpPorts = new ArrayList<>();
 
   private IntruderCluster(Path folder, boolean encrypted) {
     this.folder = folder;
     this.encrypted = encrypted;
-    this.jvms = JvmCluster.open(folder, ReadyLine::is);
-    this.clientSecret = SecretFile.create(folder, "client-secret");
+    this.nodes = new LocalNodes(NAME, folder);
   }
 
   static IntruderCluster start(Path folder, boolean encrypted)
       throws IOException, InterruptedException {
     var cluster = new IntruderCluster(folder, encrypted);
     try {
-      var secret = SecretFile.create(folder, "secret");
       Files.writeString(cluster.tokensFile(), "");
       for (var name : NODES) {
-        cluster.launch(name, secret);
+        cluster.launch(name);
       }
       return cluster;
     } catch (IOException | InterruptedException | RuntimeException e) {
@@ -75,30 +66,17 @@ final class IntruderCluster implements AutoCloseable {
     }
   }
 
-  private void launch(String name, SecretFile secret) throws IOException, InterruptedException {
-    var arguments =
-        new ArrayList<>(
-            List.of(
-                "--cluster=" + NAME,
-                "--port=0",
-                "--http-port=0",
-                "--http-tokens-file=" + tokensFile(),
-                "--secret-file=" + secret.path(),
-                "--client-secret-file=" + clientSecret.path()));
+  private void launch(String name) throws IOException, InterruptedException {
+    var flags = new ArrayList<>(nodes.seeds());
+    flags.addAll(List.of("--port=0", "--http-port=0", "--http-tokens-file=" + tokensFile()));
     if (encrypted) {
-      arguments.add("--certs=" + issue("authority", name, Role.NODE));
+      flags.add("--certs=" + issue("authority", name, Role.NODE));
     }
-    addresses.forEach(ready -> arguments.add("--seeds=" + ready.gossip()));
+    var launch = nodes.launch(name, flags).withJvmOptions(JVM_OPTIONS);
     var node =
-        jvms.start(
-            JvmLaunch.node(name, arguments)
-                .withJvmOptions(JVM_OPTIONS)
-                .withJvmOptions(List.of(PatientTests.jvmOption())),
-            replies::onOutput);
-    nodes.put(name, node);
-    String ready = node.awaitReady(READY_WITHIN);
-    addresses.add(ReadyLine.parse(ready));
-    httpPorts.add(ReadyLine.address(ready, "http"));
+        nodes.start(launch.withJvmOptions(List.of(PatientTests.jvmOption())), replies::onOutput);
+    httpPorts.add(ReadyLine.address(node.awaitReady(READY_WITHIN), "http"));
+    nodes.awaitReady(List.of(name));
   }
 
   Path tokensFile() {
@@ -116,15 +94,15 @@ final class IntruderCluster implements AutoCloseable {
 
   /** The node that is attacked. */
   ReadyLine target() {
-    return addresses.getFirst();
+    return addresses().getFirst();
   }
 
   List<ReadyLine> addresses() {
-    return List.copyOf(addresses);
+    return List.copyOf(nodes.addresses().values());
   }
 
   JvmCluster jvms() {
-    return jvms;
+    return nodes.jvms();
   }
 
   /** Issues a certificate and returns its folder. Creates the authority if necessary. */
@@ -137,30 +115,28 @@ final class IntruderCluster implements AutoCloseable {
   LinkOptions clientOptions() throws IOException {
     return encrypted
         ? LinkOptions.of(NAME, Certificates.in(issue("authority", "client", Role.CLIENT)))
-        : LinkOptions.of(NAME, Cookie.of(clientSecret.text()));
+        : LinkOptions.of(NAME, Cookie.of(nodes.clientSecret().text()));
   }
 
   RosterClient client() throws IOException {
     var builder = RosterClient.builder(clientOptions()).types(AgentEchoServer.types());
-    addresses.forEach(ready -> builder.address(ready.link().host(), ready.link().port()));
+    addresses().forEach(ready -> builder.address(ready.link().host(), ready.link().port()));
     return builder.open();
   }
 
   /** The names of the nodes that have exited. */
   List<String> exited() {
-    return nodes.values().stream().filter(node -> !node.isAlive()).map(JvmNode::name).toList();
+    return nodes.all().stream().filter(node -> !node.isAlive()).map(JvmNode::name).toList();
   }
 
   long liveHeapBytes(String name) throws InterruptedException {
-    var node = nodes.get(name);
-    if (node == null || !node.isAlive()) {
-      throw new IllegalStateException("node " + name + ": has exited");
-    }
+    var node = nodes.node(name);
+    node.requireAlive();
     return replies.ask(node, "heap").await(READY_WITHIN, "node " + name).longNumber(1);
   }
 
   @Override
   public void close() {
-    jvms.close();
+    nodes.close();
   }
 }

@@ -2,7 +2,6 @@ package io.roster.testkit.drill.internal.workers;
 
 import com.google.common.base.Joiner;
 import io.roster.net.client.RosterClient;
-import io.roster.node.config.HostPort;
 import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.agent.ClientAgent;
 import io.roster.testkit.cluster.JvmCluster;
@@ -10,7 +9,8 @@ import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.cluster.Place;
 import io.roster.testkit.cluster.ReadyLine;
-import io.roster.testkit.cluster.SecretFile;
+import io.roster.testkit.cluster.internal.LocalNodes;
+import io.roster.testkit.drill.NetnsHosts;
 import io.roster.testkit.drill.NodeReplies;
 import io.roster.testkit.journal.Filler;
 import io.roster.testkit.journal.Journal;
@@ -31,12 +31,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** The node JVMs of a drill, on loopback or in network namespaces. Not thread-safe. */
 public final class WorkerCluster implements AutoCloseable {
 
-  private static final Duration READY_TIMEOUT = Duration.ofMinutes(3);
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(100);
@@ -47,20 +45,15 @@ public final class WorkerCluster implements AutoCloseable {
   /** New for each drill, because a database keeps the workers of earlier ones. */
   private final String clusterName = "drill-" + HexFormat.of().toHexDigits(new Random().nextLong());
 
-  private final JvmCluster jvms;
+  private final LocalNodes nodes;
   private final JvmCluster clients;
   private final List<String> journals;
   private final List<String> properties;
   private final Optional<NetnsNetwork> network;
   private final Optional<String> store;
-  private final SecretFile secret;
-  private final SecretFile clientSecret;
   private final NodeReplies replies = new NodeReplies();
-  private final Map<Integer, JvmNode> running = new TreeMap<>();
 
   private final List<WriterEntries> kept = new CopyOnWriteArrayList<>();
-
-  private final Map<Integer, ReadyLine> addresses = new TreeMap<>();
 
   /** The addresses that each node had last, also if it is not running. */
   private final Map<Integer, ReadyLine> lastAddresses = new TreeMap<>();
@@ -83,11 +76,9 @@ public final class WorkerCluster implements AutoCloseable {
     this.store = store;
     this.journals = contents.journals();
     this.properties = contents.properties();
-    this.jvms = JvmCluster.open(folder, ReadyLine::is);
+    this.nodes = new LocalNodes(clusterName, folder);
     this.clients = JvmCluster.open(folder, ClientAgent::isReadyLine);
     this.network = network;
-    this.secret = SecretFile.create(folder, "secret");
-    this.clientSecret = SecretFile.create(folder, "client-secret");
   }
 
   /** One node's count of live nodes and running journals, and its own journal processes. */
@@ -101,34 +92,22 @@ public final class WorkerCluster implements AutoCloseable {
   /** Returns without waiting for the node. */
   public void start(int number) {
     var address = network.map(hosts -> hosts.address(number)).orElse("127.0.0.1");
-    var arguments =
-        new ArrayList<>(
-            List.of(
-                "--cluster=" + clusterName,
-                "--bind=" + address,
-                "--port=0",
-                "--unencrypted",
-                "--secret-file=" + secret.path(),
-                "--client-secret-file=" + clientSecret.path()));
+    var arguments = new ArrayList<>(List.of("--bind=" + address, "--port=0", "--unencrypted"));
     if (store.isPresent()) {
       // The nodes find each other through the database.
       arguments.add("--store=" + store.get());
       arguments.addAll(lastPorts(number));
-    } else if (!addresses.isEmpty()) {
-      arguments.add("--seeds=" + joined(ReadyLine::gossip));
+    } else {
+      arguments.addAll(nodes.seeds());
     }
     var launch =
-        JvmLaunch.node("n" + number, arguments)
+        nodes
+            .launch("n" + number, arguments)
             .withLowLatency()
             .withJvmOptions(JVM_OPTIONS)
             .withJvmOptions(properties)
             .withPlace(place(number));
-    running.put(number, jvms.start(launch, line -> AgentLine.parse(line).ifPresent(this::on)));
-  }
-
-  /** One address of each ready node, separated by commas. */
-  private String joined(Function<ReadyLine, HostPort> port) {
-    return Joiner.on(',').join(addresses.values().stream().map(port).toList());
+    nodes.start(launch, line -> AgentLine.parse(line).ifPresent(this::on));
   }
 
   /** After all nodes were killed, clients know only their earlier addresses. */
@@ -154,9 +133,12 @@ public final class WorkerCluster implements AutoCloseable {
   }
 
   public void awaitReady(int number) throws InterruptedException {
-    var ready = ReadyLine.parse(node(number).awaitReady(READY_TIMEOUT));
-    addresses.put(number, ready);
-    lastAddresses.put(number, ready);
+    nodes.awaitReady(List.of("n" + number));
+    lastAddresses.put(number, addresses(number));
+  }
+
+  private ReadyLine addresses(int number) {
+    return Objects.requireNonNull(nodes.addresses().get("n" + number));
   }
 
   public String name() {
@@ -168,28 +150,21 @@ public final class WorkerCluster implements AutoCloseable {
   }
 
   public List<Integer> running() {
-    return List.copyOf(running.keySet());
+    return nodes.all().stream().map(it -> NetnsHosts.number(it.name())).sorted().toList();
   }
 
   public JvmNode node(int number) {
-    return Objects.requireNonNull(running.get(number), "the node is not running");
+    return nodes.node("n" + number);
   }
 
   public void kill(int number) throws InterruptedException {
-    forget(number).kill();
+    nodes.remove("n" + number).kill();
   }
 
   /** Sends SIGTERM and returns at once. */
   public JvmNode leave(int number) {
-    var node = forget(number);
+    var node = nodes.remove("n" + number);
     node.askToEnd();
-    return node;
-  }
-
-  private JvmNode forget(int number) {
-    var node = node(number);
-    running.remove(number);
-    addresses.remove(number);
     return node;
   }
 
@@ -245,7 +220,7 @@ public final class WorkerCluster implements AutoCloseable {
     var views = views();
     views.forEach(
         (number, view) -> {
-          requireSeen(number, view.nodes(), running.size(), "nodes");
+          requireSeen(number, view.nodes(), views.size(), "nodes");
           requireSeen(number, view.journalsRunning(), journals.size(), "journals");
         });
     for (var journal : processes(views.values()).entrySet()) {
@@ -315,8 +290,7 @@ public final class WorkerCluster implements AutoCloseable {
 
   /** A client in this JVM that enters through one node. */
   public RosterClient.Builder client(int number) {
-    return RosterClient.builder(clusterName, clientSecret.text())
-        .addresses(Objects.requireNonNull(addresses.get(number)).link().toString());
+    return nodes.client().addresses(addresses(number).link().toString());
   }
 
   /** Runs a step of the node's {@link Filler}, and returns its count. */
@@ -345,7 +319,7 @@ public final class WorkerCluster implements AutoCloseable {
   }
 
   public void requireAllAlive() {
-    for (var node : running.values()) {
+    for (var node : nodes.all()) {
       if (!node.isAlive()) {
         throw new IllegalStateException("%s has died: see %s".formatted(node.name(), node.log()));
       }
@@ -368,8 +342,8 @@ public final class WorkerCluster implements AutoCloseable {
         List.of(
             name,
             clusterName,
-            clientSecret.path().toString(),
-            joined(ReadyLine::link),
+            nodes.clientSecret().path().toString(),
+            Joiner.on(',').join(nodes.addresses().values().stream().map(ReadyLine::link).toList()),
             String.valueOf(journals.size()));
     var launch =
         JvmLaunch.of(name, main.getName(), arguments)
@@ -379,7 +353,7 @@ public final class WorkerCluster implements AutoCloseable {
             .withJvmOptions(JvmLaunch.classCache())
             .withPlace(place(host));
     var client = clients.start(launch, line -> AgentLine.parse(line).ifPresent(output));
-    var _ = client.awaitReady(READY_TIMEOUT);
+    var _ = client.awaitReady(LocalNodes.READY_TIMEOUT);
     return client;
   }
 
@@ -394,6 +368,6 @@ public final class WorkerCluster implements AutoCloseable {
   @Override
   public void close() {
     clients.close();
-    jvms.close();
+    nodes.close();
   }
 }
