@@ -2,6 +2,7 @@ package io.roster.testkit.command;
 
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
+import io.roster.testkit.drill.internal.LeaseStage;
 import io.roster.testkit.network.NetnsSupport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -30,7 +31,13 @@ final class DrillRunner {
 
   private final long startNanos = System.nanoTime();
 
-  record Result(boolean isPass, String json) {}
+  record Result(boolean isPass, String json) {
+    /** Prints the summary. */
+    static Result of(LeaseStage.Verdict verdict, PrintWriter out) {
+      out.println(verdict.summary());
+      return new Result(verdict.isPass(), verdict.toJson());
+    }
+  }
 
   @FunctionalInterface
   interface Drill {

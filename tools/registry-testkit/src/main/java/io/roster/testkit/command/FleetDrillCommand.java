@@ -41,11 +41,6 @@ final class FleetDrillCommand implements RosterCommand {
   @Override
   public Integer call() throws InterruptedException, IOException {
     var drill = new FleetDrill(leases, faults, !noQuorum);
-    return runner.run(
-        (logs, out) -> {
-          var verdict = drill.run(logs, runner::progress);
-          out.println(verdict.summary());
-          return new DrillRunner.Result(verdict.isPass(), verdict.toJson());
-        });
+    return runner.run((logs, out) -> DrillRunner.Result.of(drill.run(logs, runner::progress), out));
   }
 }

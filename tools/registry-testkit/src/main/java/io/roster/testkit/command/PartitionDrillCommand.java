@@ -212,11 +212,9 @@ public final class PartitionDrillCommand implements RosterCommand {
 
   private int run(LeaseDrill drill) throws IOException, InterruptedException {
     return runner.run(
-        (logs, out) -> {
-          var verdict = drill.run(logs, size -> hosts(size, logs), runner::progress);
-          out.println(verdict.summary());
-          return new DrillRunner.Result(verdict.isPass(), verdict.toJson());
-        });
+        (logs, out) ->
+            DrillRunner.Result.of(
+                drill.run(logs, size -> hosts(size, logs), runner::progress), out));
   }
 
   private int run(SickDrill.Plan plan) throws IOException, InterruptedException {
@@ -234,9 +232,7 @@ public final class PartitionDrillCommand implements RosterCommand {
               needsNamespaces
                   ? new NetnsHosts(plan.hosts(), logs, ipv6.isOn())
                   : hosts(plan.hosts(), logs)) {
-            var verdict = new SickDrill(plan, hosts, runner::progress).run();
-            out.println(verdict.summary());
-            return new DrillRunner.Result(verdict.isPass(), verdict.toJson());
+            return DrillRunner.Result.of(new SickDrill(plan, hosts, runner::progress).run(), out);
           }
         });
   }

@@ -15,23 +15,38 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Hosts on free ports of 127.0.0.1, whose traffic this JVM relays. Needs no root and no tools. */
+/**
+ * Hosts on free ports of 127.0.0.1, whose traffic this JVM can relay. Needs no root and no tools.
+ */
 public final class LoopbackHosts extends JvmHosts {
 
   /** The threads of the network grow with the square of this. */
   private static final int HOSTS_MAX = 20;
 
   private final FreePorts ports = new FreePorts();
-  private final RelayNetwork network;
+  private final Optional<RelayNetwork> network;
+
+  /** Hosts whose traffic costs this JVM nothing, and cannot be cut. */
+  public static LoopbackHosts withoutRelay(int size, Path logs) {
+    return new LoopbackHosts(size, logs, false);
+  }
 
   public LoopbackHosts(int size, Path logs) {
+    this(size, logs, true);
+  }
+
+  private LoopbackHosts(int size, Path logs, boolean isRelayed) {
     super(checkSize(size), logs);
     var names = IntStream.rangeClosed(1, size).mapToObj(number -> "n" + number).toList();
     try {
-      network = RelayNetwork.open(Maps.toMap(names, ports::of));
+      network =
+          isRelayed
+              ? Optional.of(RelayNetwork.open(Maps.toMap(names, ports::of)))
+              : Optional.empty();
     } catch (IOException | IllegalStateException e) {
       super.close();
       throw new IllegalStateException("cannot open a network on loopback: " + e.getMessage(), e);
@@ -69,23 +84,25 @@ public final class LoopbackHosts extends JvmHosts {
 
   @Override
   protected JvmLaunch onHost(int number, JvmLaunch launch) {
-    return launch.withJvmOptions(List.of(network.jvmOption("n" + number)));
+    return launch.withJvmOptions(network.map(it -> it.jvmOption("n" + number)).stream().toList());
   }
 
   @Override
   public void split(Split split) {
     var dropped = Set.copyOf(split.dropped());
-    network.cut((from, to) -> dropped.contains(new Direction(number(from), number(to))));
+    network
+        .orElseThrow()
+        .cut((from, to) -> dropped.contains(new Direction(number(from), number(to))));
   }
 
   @Override
   public void heal() {
-    network.heal();
+    network.ifPresent(RelayNetwork::heal);
   }
 
   @Override
   public void close() {
     super.close();
-    network.close();
+    network.ifPresent(RelayNetwork::close);
   }
 }

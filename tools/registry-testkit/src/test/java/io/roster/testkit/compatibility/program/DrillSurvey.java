@@ -46,7 +46,8 @@ public final class DrillSurvey {
   }
 
   private static void print(String drill, Object verdict) throws ReflectiveOperationException {
-    var json = JsonParser.parseString(NameSurvey.invoke(verdict, "toJson").toString());
+    var json =
+        JsonParser.parseString(verdict.getClass().getMethod("toJson").invoke(verdict).toString());
     JsonKeys.of("roster drill " + drill, json).forEach(System.out::println);
   }
 

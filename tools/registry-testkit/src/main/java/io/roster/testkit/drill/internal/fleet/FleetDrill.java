@@ -1,11 +1,21 @@
 package io.roster.testkit.drill.internal.fleet;
 
 import static com.google.common.base.Preconditions.checkArgument;
+import static io.roster.testkit.cluster.internal.LocalNodes.READY_TIMEOUT;
 
+import com.google.common.collect.Lists;
+import io.roster.net.client.RosterClient;
+import io.roster.testkit.agent.DrillModule;
+import io.roster.testkit.drill.internal.LeaseStage;
+import io.roster.testkit.drill.internal.LoopbackHosts;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
  * Takes a fleet of leases, each with a name, a lock and a watch, through restarts, kills and pauses
@@ -25,6 +35,16 @@ public record FleetDrill(int leases, int faults, boolean hasQuorum) {
   private static final Duration PAUSE = Duration.ofSeconds(6);
 
   private static final Duration CALM = Duration.ofSeconds(3);
+  private static final Duration SETTLING = Duration.ofSeconds(5);
+  private static final int NODES = 3;
+
+  private static final List<String> JVM_OPTIONS =
+      List.of(
+          "-Xms512m",
+          "-Xmx512m",
+          "-XX:+ExitOnOutOfMemoryError",
+          "-XX:MarkSweepDeadRatio=0", // or a full collection leaves garbage behind
+          DrillModule.ENABLE);
 
   public FleetDrill {
     checkArgument(
@@ -36,17 +56,25 @@ public record FleetDrill(int leases, int faults, boolean hasQuorum) {
         faults > EARLY_FAULT, "expected more than %s faults, got: %s", EARLY_FAULT, faults);
   }
 
-  public FleetVerdict run(Path logs, Consumer<String> progress) throws InterruptedException {
-    try (var nodes = new FleetNodes(logs, hasQuorum)) {
+  public FleetVerdict run(Path logs, Consumer<String> progress)
+      throws IOException, InterruptedException {
+    try (var hosts = LoopbackHosts.withoutRelay(NODES, logs)) {
       progress.accept(hasQuorum ? "starting 3 voters" : "starting 3 nodes without voters");
-      nodes.start(FleetNodes.NAMES);
-      try (var users = new FleetUsers(nodes.linkAddresses(), leases, progress)) {
+      Path data = logs.resolve("data-" + UUID.randomUUID());
+      var stage =
+          new LeaseStage(
+              hosts, hasQuorum ? NODES : 0, node -> flags(data.resolve("n" + node)), JVM_OPTIONS);
+      stage.start(NODES);
+      String secret = Files.readString(hosts.clientSecret()).strip();
+      IntFunction<RosterClient> connect =
+          i -> LeaseStage.client(hosts.gossip(i % NODES + 1), secret).connect();
+      try (var users = new FleetUsers(connect, leases, progress)) {
         progress.accept("opening %d leases, locks and watches".formatted(leases));
         users.start();
         long earlyHeap = 0;
         for (int fault = 1; fault <= faults; fault++) {
           users.fill();
-          String done = inject(fault, nodes, users);
+          String done = inject(fault, stage, users);
           Thread.sleep(CALM);
           users.awaitRenewals();
           int lost = users.count(FleetSeat.Problem.LEASE_LOST);
@@ -54,35 +82,62 @@ public record FleetDrill(int leases, int faults, boolean hasQuorum) {
               "fault %2d of %d: %-12s  least time left %5d ms, %d leases lost so far"
                   .formatted(fault, faults, done, users.takeLeastMillis(), lost));
           if (fault == EARLY_FAULT) {
-            earlyHeap = nodes.settledHeapBytes();
+            earlyHeap = settledHeapBytes(stage);
           }
         }
-        long lastHeap = nodes.settledHeapBytes();
+        long lastHeap = settledHeapBytes(stage);
         FleetVerdict.Harm harm = users.finish();
         return new FleetVerdict(leases, faults, users.replaced(), harm, earlyHeap, lastHeap);
       }
     }
   }
 
+  private List<String> flags(Path data) {
+    var flags = Lists.newArrayList("--preset=lan", "--ready-within=" + READY_TIMEOUT.toSeconds());
+    if (!hasQuorum) {
+      flags.add("--data-dir=" + data); // a voter gets one from its host
+    }
+    return flags;
+  }
+
   /** Returns what it did, once the node runs again. */
-  private static String inject(int fault, FleetNodes nodes, FleetUsers users)
+  private static String inject(int fault, LeaseStage stage, FleetUsers users)
       throws InterruptedException {
     if (fault % 3 == 0) {
-      String name = FleetNodes.NAMES.getLast();
-      nodes.node(name).pause();
-      Thread.sleep(PAUSE);
-      nodes.node(name).resume();
-      return "paused " + name;
+      stage.pause(NODES, PAUSE);
+      return "paused n" + NODES;
     }
-    String name = FleetNodes.NAMES.get(fault % 2);
+    int node = fault % 2 + 1;
     boolean isKill = fault % 3 == 2;
     if (isKill) {
-      nodes.node(name).kill();
-    } else if (!nodes.node(name).stop(FleetNodes.TIMEOUT)) {
-      throw new IllegalStateException("node " + name + ": did not stop after SIGTERM");
+      stage.node(node).kill();
+    } else if (!stage.node(node).stop(READY_TIMEOUT)) {
+      throw new IllegalStateException("node n" + node + ": did not stop after SIGTERM");
     }
     users.awaitRenewals(); // the two others must do without it
-    nodes.start(List.of(name));
-    return (isKill ? "killed " : "restarted ") + name;
+    stage.restart(node);
+    return (isKill ? "killed n" : "restarted n") + node;
+  }
+
+  /** A recovery holds further copies for a while, so this waits until the heap stops shrinking. */
+  private static long settledHeapBytes(LeaseStage stage) throws InterruptedException {
+    var _ = stage.awaitHazelcast();
+    long before;
+    long bytes = Long.MAX_VALUE;
+    do {
+      before = bytes;
+      Thread.sleep(SETTLING);
+      bytes = liveHeapBytes(stage);
+    } while (bytes < before - before / 100);
+    return bytes;
+  }
+
+  /** The sum over all nodes, because leases and watches move between them. */
+  private static long liveHeapBytes(LeaseStage stage) throws InterruptedException {
+    long sum = 0;
+    for (int node : stage.numbers()) {
+      sum += stage.ask(stage.node(node), "heap").longNumber(1);
+    }
+    return sum;
   }
 }

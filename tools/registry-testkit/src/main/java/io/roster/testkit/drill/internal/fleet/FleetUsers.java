@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /** The clients of a fleet. Half of the seats are replaced in turn, and the others grow old. */
@@ -37,12 +38,9 @@ final class FleetUsers implements AutoCloseable {
       new LongAccumulator(Math::min, FleetSeat.TTL.toMillis());
   private volatile boolean isClosed;
 
-  FleetUsers(List<String> addresses, int leases, Consumer<String> progress) {
+  FleetUsers(IntFunction<RosterClient> connect, int leases, Consumer<String> progress) {
     this.progress = progress;
-    clients =
-        IntStream.range(0, CLIENTS)
-            .mapToObj(i -> RosterClient.connect(addresses.get(i % addresses.size())))
-            .toList();
+    clients = IntStream.range(0, CLIENTS).mapToObj(connect).toList();
     seats = IntStream.range(0, leases).mapToObj(i -> new FleetSeat(i, this::report)).toList();
   }
 

@@ -1,7 +1,6 @@
 package io.roster.testkit.drill.internal.fleet;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonObject;
+import io.roster.testkit.drill.internal.LeaseStage;
 
 /**
  * The result of a {@link FleetDrill}. Record components are JSON keys.
@@ -9,7 +8,8 @@ import com.google.gson.JsonObject;
  * @param earlyHeapBytes the live heap of all nodes after the fifth fault
  */
 public record FleetVerdict(
-    int leases, int faults, int replaced, Harm harm, long earlyHeapBytes, long lastHeapBytes) {
+    int leases, int faults, int replaced, Harm harm, long earlyHeapBytes, long lastHeapBytes)
+    implements LeaseStage.Verdict {
   private static final int HEAP_GROWTH_PERCENT_MAX = 20;
 
   /** What must not happen to healthy holders. */
@@ -18,17 +18,13 @@ public record FleetVerdict(
     static final Harm NONE = new Harm(0, 0, 0, 0, 0);
   }
 
+  @Override
   public boolean isPass() {
     return harm.equals(Harm.NONE)
         && lastHeapBytes * 100 <= earlyHeapBytes * (100 + HEAP_GROWTH_PERCENT_MAX);
   }
 
-  public String toJson() {
-    JsonObject json = new Gson().toJsonTree(this).getAsJsonObject();
-    json.addProperty("verdict", isPass() ? "pass" : "fail");
-    return json.toString();
-  }
-
+  @Override
   public String summary() {
     return ("%d leases through %d faults, %d replaced on purpose%n"
             + "%d lost, %d failed requests, %d stale tokens, %d false absences, %d wrong watches%n"

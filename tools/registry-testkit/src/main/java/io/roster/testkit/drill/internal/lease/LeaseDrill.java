@@ -1,23 +1,19 @@
 package io.roster.testkit.drill.internal.lease;
 
+import io.roster.node.config.HostPort;
 import io.roster.node.http.internal.HttpToken.Verb;
 import io.roster.node.http.internal.HttpTokens;
-import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.JvmNode;
 import io.roster.testkit.drill.JvmHosts;
-import io.roster.testkit.drill.NetnsHosts;
-import io.roster.testkit.drill.Poll;
 import io.roster.testkit.drill.Split;
+import io.roster.testkit.drill.internal.LeaseStage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 
 /**
  * Kills, pauses or cuts off nodes while healthy programs outside the cluster hold leases.
@@ -32,8 +28,6 @@ import java.util.stream.IntStream;
  * @param hold how long the fault lasts. A killed node is started again then
  */
 public record LeaseDrill(Fault fault, Split split, int voters, Duration hold) {
-  private static final Duration TIMEOUT = Duration.ofMinutes(3);
-
   /** A lease that the end of the fault has harmed is lost by then. */
   private static final Duration AFTERMATH = LeaseUsers.TTL.plusSeconds(2);
 
@@ -55,47 +49,28 @@ public record LeaseDrill(Fault fault, Split split, int voters, Duration hold) {
           token,
           HttpTokens.issue(tokens, "drill", List.of(Verb.values()), List.of("*"), List.of()));
       progress.accept("starting %d nodes".formatted(last));
-      var nodes =
-          IntStream.rangeClosed(1, last).mapToObj(node -> start(hosts, node, tokens)).toList();
-      for (JvmNode node : nodes) {
-        node.awaitReady(TIMEOUT);
-      }
+      var stage =
+          new LeaseStage(hosts, voters, node -> httpFlags(hosts.gossip(node), tokens), List.of());
+      stage.start(last);
       progress.accept("opening leases");
-      var holding = new CompletableFuture<String>();
-      var verdict = new CompletableFuture<String>();
       JvmNode users =
-          hosts.start(
-              last + 1,
-              users(hosts, token),
-              line -> {
-                if (line.equals(LeaseUsers.HOLDING)) {
-                  holding.complete(line);
-                } else if (line.startsWith(LeaseUsers.VERDICT)) {
-                  verdict.complete(line.substring(LeaseUsers.VERDICT.length()));
-                }
-              });
-      await(users, holding);
+          stage.startUsers("users", LeaseUsers.class, stage.numbers(), token.toString());
       progress.accept("beginning the fault");
-      inject(hosts, nodes.getLast(), tokens);
+      inject(hosts, stage, last);
       progress.accept("the fault is over");
       Thread.sleep(AFTERMATH);
-      users.writeLine("stop");
-      return LeaseVerdict.parse(await(users, verdict));
+      return LeaseVerdict.parse(stage.ask(users, "verdict").word(1));
     }
   }
 
-  private void inject(JvmHosts hosts, JvmNode victim, Path tokens) throws InterruptedException {
+  private void inject(JvmHosts hosts, LeaseStage stage, int victim) throws InterruptedException {
     switch (fault) {
       case KILL -> {
-        victim.kill();
+        stage.node(victim).kill();
         Thread.sleep(hold);
-        start(hosts, split.nodes(), tokens).awaitReady(TIMEOUT);
+        stage.restart(victim);
       }
-      case PAUSE -> {
-        victim.pause();
-        Thread.sleep(hold);
-        victim.resume();
-      }
+      case PAUSE -> stage.pause(victim, hold);
       case SPLIT -> {
         hosts.split(split);
         Thread.sleep(hold);
@@ -104,34 +79,10 @@ public record LeaseDrill(Fault fault, Split split, int voters, Duration hold) {
     }
   }
 
-  private JvmNode start(JvmHosts hosts, int node, Path tokens) {
-    var arguments =
-        new ArrayList<>(
-            List.of(
-                "--client-owns=*",
-                "--http-bind=" + hosts.gossip(node).host(),
-                "--http-port=" + PortCaller.httpOf(hosts.gossip(node)).port(),
-                "--http-tokens-file=" + tokens));
-    if (voters > 0) {
-      arguments.add("--quorum=" + NetnsHosts.firstNames(voters));
-    }
-    return hosts.start(node, hosts.launch(node, arguments), _ -> {});
-  }
-
-  private JvmLaunch users(JvmHosts hosts, Path token) {
-    var arguments = new ArrayList<>(List.of(hosts.clientSecret().toString(), token.toString()));
-    IntStream.rangeClosed(1, split.nodes())
-        .forEach(node -> arguments.add(hosts.gossip(node).toString()));
-    return JvmLaunch.of("users", LeaseUsers.class.getName(), arguments)
-        .withSmallJvm(256)
-        .withJvmOptions(List.of(JvmLaunch.NODE_LOGGING));
-  }
-
-  private static String await(JvmNode users, CompletableFuture<String> line)
-      throws InterruptedException {
-    if (!Poll.everyMillis(50).until(TIMEOUT, line::isDone)) {
-      throw new IllegalStateException("the holders do not reply%n%s".formatted(users.logTail()));
-    }
-    return line.join();
+  private static List<String> httpFlags(HostPort gossip, Path tokens) {
+    return List.of(
+        "--http-bind=" + gossip.host(),
+        "--http-port=" + PortCaller.httpOf(gossip).port(),
+        "--http-tokens-file=" + tokens);
   }
 }

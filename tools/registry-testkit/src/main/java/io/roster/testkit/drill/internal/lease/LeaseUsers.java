@@ -5,6 +5,9 @@ import io.roster.net.client.NameEntry;
 import io.roster.net.client.NameWatch;
 import io.roster.net.client.RosterClient;
 import io.roster.node.config.HostPort;
+import io.roster.testkit.agent.AgentInput;
+import io.roster.testkit.agent.AgentLine;
+import io.roster.testkit.drill.internal.LeaseStage;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
@@ -22,9 +25,6 @@ import java.util.stream.Stream;
  */
 public final class LeaseUsers {
   static final Duration TTL = Duration.ofSeconds(10);
-  static final String HOLDING = "holding";
-  static final String VERDICT = "verdict ";
-
   private static final Duration STEP = Duration.ofMillis(20);
 
   private final LeaseTally tally = new LeaseTally();
@@ -43,7 +43,7 @@ public final class LeaseUsers {
 
   /**
    * The arguments are the files of the client secret and the HTTP token, and the nodes' gossip
-   * addresses.
+   * addresses. Once all leases are open, it replies to each command with the verdict so far.
    */
   public static void main(String[] args) throws IOException, InterruptedException {
     var hosts = Stream.of(args).skip(2).map(HostPort::parse).toList();
@@ -51,9 +51,10 @@ public final class LeaseUsers {
         new PortCaller(HttpClient.newHttpClient(), hosts, Files.readString(Path.of(args[1])));
     var users = new LeaseUsers(port, Files.readString(Path.of(args[0])).strip());
     users.start();
-    IO.println(HOLDING);
-    var _ = IO.readln();
-    IO.println(VERDICT + users.tally.verdict(users.names.size()).toJson());
+    AgentInput.readAll(
+        line ->
+            AgentLine.print(
+                "reply", line.word(0), users.tally.verdict(users.names.size()).toJson()));
     Runtime.getRuntime().halt(0);
   }
 
@@ -94,10 +95,7 @@ public final class LeaseUsers {
   }
 
   private RosterClient connect(int node) {
-    var gossip = port.hosts().get(node);
-    return RosterClient.builder("roster", secret)
-        .address(gossip.host(), gossip.port() + 100)
-        .open();
+    return LeaseStage.client(port.hosts().get(node), secret).open();
   }
 
   private void hold(RosterClient client, String name, String lock, Runnable onRegistered)

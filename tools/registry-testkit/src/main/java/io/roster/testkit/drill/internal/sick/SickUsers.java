@@ -10,6 +10,7 @@ import io.roster.node.config.HostPort;
 import io.roster.testkit.agent.AgentEchoServer;
 import io.roster.testkit.agent.AgentInput;
 import io.roster.testkit.agent.AgentLine;
+import io.roster.testkit.drill.internal.LeaseStage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,8 +71,7 @@ public final class SickUsers {
 
   private void connect(HostPort gossip, String secret) {
     RosterClient client =
-        RosterClient.builder("roster", secret)
-            .address(gossip.host(), gossip.port() + 100)
+        LeaseStage.client(gossip, secret)
             .withoutDiscovery()
             .types(AgentEchoServer.types())
             .connect();

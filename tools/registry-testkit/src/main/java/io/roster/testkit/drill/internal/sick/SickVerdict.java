@@ -3,13 +3,13 @@ package io.roster.testkit.drill.internal.sick;
 import com.google.common.math.Quantiles;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
+import io.roster.testkit.drill.internal.LeaseStage;
+import io.roster.testkit.report.ReportTable;
 import java.util.List;
-import java.util.StringJoiner;
 
 /** The result of a {@link SickDrill}. Record components are JSON keys, except {@code failed}. */
-public record SickVerdict(List<Round> rounds) {
+public record SickVerdict(List<Round> rounds) implements LeaseStage.Verdict {
   private static final Gson JSON = new Gson();
-  private static final String ROW = "%-12s %8s %5s %9s %7s %10s %11s %9s";
 
   record Sample(long millis, boolean hasFailed) {
     boolean isLate() {
@@ -51,22 +51,23 @@ public record SickVerdict(List<Round> rounds) {
     }
   }
 
+  @Override
   public boolean isPass() {
     return rounds.stream().allMatch(Round::isPass);
   }
 
-  public String toJson() {
-    JsonObject json = JSON.toJsonTree(this).getAsJsonObject();
+  @Override
+  public JsonObject figures() {
+    JsonObject json = LeaseStage.Verdict.super.figures();
     json.getAsJsonArray("rounds")
         .forEach(it -> it.getAsJsonObject().getAsJsonObject("requests").remove("failed"));
-    json.addProperty("verdict", isPass() ? "pass" : "fail");
-    return json.toString();
+    return json;
   }
 
+  @Override
   public String summary() {
-    var table = new StringJoiner(System.lineSeparator());
-    table.add(
-        ROW.formatted(
+    var header =
+        List.of(
             "sick node",
             "requests",
             "late",
@@ -74,20 +75,20 @@ public record SickVerdict(List<Round> rounds) {
             "99 % ms",
             "slowest ms",
             "leases lost",
-            "return ms"));
-    for (Round round : rounds) {
-      Times times = round.requests();
-      table.add(
-          ROW.formatted(
-              round.sick() + (round.master() ? " (master)" : ""),
-              times.count(),
-              times.late(),
-              times.medianMs(),
-              times.p99Ms(),
-              times.slowestMs(),
-              round.leasesLost(),
-              round.returnMs()));
-    }
-    return table.toString();
+            "return ms");
+    return new ReportTable(header, rounds.stream().map(SickVerdict::cells).toList()).text().strip();
+  }
+
+  private static List<String> cells(Round round) {
+    Times times = round.requests();
+    return List.of(
+        round.sick() + (round.master() ? " (master)" : ""),
+        "" + times.count(),
+        "" + times.late(),
+        "" + times.medianMs(),
+        "" + times.p99Ms(),
+        "" + times.slowestMs(),
+        "" + round.leasesLost(),
+        "" + round.returnMs());
   }
 }
