@@ -4,7 +4,6 @@ import io.roster.node.cli.Main;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -107,32 +106,5 @@ public record JvmLaunch(
 
   public JvmLaunch withPlace(Place elsewhere) {
     return new JvmLaunch(name, mainClass, arguments, jvmOptions, elsewhere);
-  }
-
-  List<String> command() {
-    var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(JvmLaunch::isModuleFlag)
-        .forEach(command::add);
-    // Before the options, so that a class path among them replaces it.
-    command.add("-cp");
-    command.add(System.getProperty("java.class.path"));
-    command.addAll(jvmOptions);
-    // The launch scripts name the user's collector, and a JVM does not start with two.
-    String collector = System.getProperty("roster.collector");
-    if (collector != null) {
-      command.removeIf(option -> option.matches("-XX:[+-]Use(Serial|G1)GC"));
-      command.add("-XX:+Use" + collector + "GC");
-    }
-    command.add(mainClass);
-    command.addAll(arguments);
-    return place.command(command);
-  }
-
-  private static boolean isModuleFlag(String argument) {
-    return argument.startsWith("--add-")
-        || argument.startsWith("--enable-native-access")
-        || argument.startsWith("--sun-misc-unsafe-memory-access");
   }
 }

@@ -1,5 +1,6 @@
 package io.roster.testkit.cluster;
 
+import io.roster.testkit.internal.JvmCommand;
 import io.roster.testkit.internal.Signals;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -8,13 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 
 /**
  * A child JVM. Its standard error goes to {@code NAME.log}, and its standard output to {@code
@@ -23,11 +24,6 @@ import java.util.regex.Pattern;
 public final class JvmNode implements NodeHandle {
 
   private static final int LOG_TAIL_LINES = 25;
-
-  /** Times, limits, and the login for a database that is given with {@code --store}. */
-  private static final Pattern INHERITED =
-      Pattern.compile(
-          "ROSTER_(TRACE|CLUSTER_PRESET|STOP_.+|.+_(MAX|AFTER)|STORE_(SHARDS|USER|PASSWORD.*))");
 
   private final String name;
   private final Path log;
@@ -49,10 +45,10 @@ public final class JvmNode implements NodeHandle {
       Predicate<String> isReadyLine,
       Consumer<String> listener)
       throws IOException {
-    // A killed node leaves its admin token behind, so keep it out of the user's home.
-    var home = "-Duser.home=" + log.toAbsolutePath().getParent();
-    var builder = new ProcessBuilder(launch.withJvmOptions(List.of(home)).command());
-    builder.environment().keySet().removeIf(JvmNode::isSettingOfAnotherNode);
+    Path home = Objects.requireNonNull(log.toAbsolutePath().getParent());
+    var builder =
+        JvmCommand.builder(launch.jvmOptions(), launch.mainClass(), launch.arguments(), home);
+    builder.command(launch.place().command(builder.command()));
     builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
     var node = new JvmNode(launch.name(), log, children.start(builder));
     var outLog = log.resolveSibling(launch.name() + ".out");
@@ -61,11 +57,6 @@ public final class JvmNode implements NodeHandle {
         .name("stdout@" + launch.name())
         .start(() -> node.readOutput(outLog, isReadyLine, listener));
     return node;
-  }
-
-  /** An operator's shell can name the seeds, database and data directory of a real node. */
-  static boolean isSettingOfAnotherNode(String variable) {
-    return variable.startsWith("ROSTER_") && !INHERITED.matcher(variable).matches();
   }
 
   @Override

@@ -7,7 +7,8 @@ import java.net.ServerSocket;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /** Ports below the ephemeral range, so that no connection takes one while its node restarts. */
 public final class FreePorts {
@@ -18,22 +19,30 @@ public final class FreePorts {
 
   /** Always the same port for a name. Those 100, 200, 300 and 400 above it are the node's too. */
   public int of(String node) {
-    for (int tries = 0; !ports.containsKey(node); tries++) {
-      if (tries == TRIES) {
-        throw new IllegalStateException("expected free ports for node " + node + ", got: none");
-      }
-      int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-      if (ports.values().stream().allMatch(other -> other % 100 != port % 100)
-          && areFreeFrom(port)) {
-        ports.put(node, port);
-      }
-    }
-    return ports.get(node);
+    return ports.computeIfAbsent(node, _ -> find(port -> isUnassigned(port) && areFree(port, 1)));
   }
 
-  /** Whether all ports of a node with this gossip port are free. */
-  public static boolean areFreeFrom(int port) {
-    return Stream.of(0, 100, 200, 300, 400).allMatch(offset -> isFree(port + offset));
+  private boolean isUnassigned(int port) {
+    return ports.values().stream().allMatch(other -> other % 100 != port % 100);
+  }
+
+  /** The first of consecutive gossip ports for so many nodes. */
+  public static int firstOf(int nodes) {
+    return find(port -> areFree(port, nodes));
+  }
+
+  private static int find(IntPredicate fits) {
+    return ThreadLocalRandom.current()
+        .ints(TRIES, 20_000, 32_000)
+        .filter(fits)
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("expected free ports for a node, got: none"));
+  }
+
+  /** Whether all ports of nodes with consecutive gossip ports are free. */
+  public static boolean areFree(int first, int nodes) {
+    return IntStream.range(first, first + nodes)
+        .allMatch(port -> IntStream.of(0, 100, 200, 300, 400).allMatch(it -> isFree(port + it)));
   }
 
   private static boolean isFree(int port) {

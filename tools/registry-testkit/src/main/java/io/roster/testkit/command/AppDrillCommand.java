@@ -3,10 +3,10 @@ package io.roster.testkit.command;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.base.Strings;
-import com.google.common.collect.Maps;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.internal.console.AdminConsole;
+import io.roster.node.cli.internal.launch.ClusterLayout;
 import io.roster.node.cli.internal.launch.EmbeddedLaunch;
 import io.roster.node.cli.internal.registry.ChildCommand;
 import io.roster.node.config.internal.ModulePath;
@@ -22,9 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -191,9 +189,9 @@ final class AppDrillCommand implements RosterCommand {
     return words;
   }
 
-  private Map<String, Integer> ports(List<String> names) {
+  private int firstPort() {
     if (port == null) {
-      return Maps.toMap(names, new FreePorts()::of);
+      return FreePorts.firstOf(nodes);
     }
     int first = port;
     checkArgument(
@@ -202,11 +200,11 @@ final class AppDrillCommand implements RosterCommand {
         PORT_MAX,
         first);
     // The nodes would join a cluster that has these ports.
-    if (!IntStream.range(first, first + nodes).allMatch(FreePorts::areFreeFrom)) {
+    if (!FreePorts.areFree(first, nodes)) {
       throw CommandFailure.failed(
           "option --port: expected free ports from " + first + ", got: one that is in use");
     }
-    return Maps.toMap(names, name -> first + names.indexOf(name));
+    return first;
   }
 
   private AppPlan plan() {
@@ -240,11 +238,11 @@ final class AppDrillCommand implements RosterCommand {
     if (store != null) {
       var _ = AdminConsole.option("--store", () -> StoreUrl.parse(url));
     }
-    var names = IntStream.range(0, nodes).mapToObj(i -> Character.toString('a' + i)).toList();
+    var layout = new ClusterLayout(nodes, firstPort(), !noQuorum);
     return new AppPlan(
-        new AppPlan.Nodes(ports(names), modules, Strings.nullToEmpty(nodeCommand), url, !noQuorum),
+        new AppPlan.Nodes(layout, modules, Strings.nullToEmpty(nodeCommand), url),
         seed,
-        AppFault.schedule(kinds, names, count, seed),
+        AppFault.schedule(kinds, layout.names(), count, seed),
         new AppPlan.Demands(keep, Strings.nullToEmpty(check), isStrict),
         new AppPlan.Times(warmUp, hold, recovery));
   }

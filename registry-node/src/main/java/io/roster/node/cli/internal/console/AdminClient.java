@@ -32,6 +32,7 @@ import javax.net.ssl.SSLHandshakeException;
 public record AdminClient(AdminAddress address, String token, Optional<Certificates> certificates) {
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration GET_TIMEOUT = Duration.ofSeconds(10);
   private static final String TOKEN_HINT =
       " (run the command as the node's user on its machine, or see --token-file)";
 
@@ -48,7 +49,7 @@ public record AdminClient(AdminAddress address, String token, Optional<Certifica
   }
 
   Response getPage(String path) {
-    return exchange("GET", path, "", Duration.ofSeconds(10));
+    return exchange("GET", path, "", GET_TIMEOUT);
   }
 
   public <T> List<T> rows(String path, Class<T> type) {
@@ -57,6 +58,18 @@ public record AdminClient(AdminAddress address, String token, Optional<Certifica
 
   public <T> T value(String path, Class<T> type) {
     return Json.read(get(path), type);
+  }
+
+  /** Empty if the node has no such route. */
+  public <T> Optional<T> find(String path, Class<T> type) {
+    return connect(
+        "GET",
+        path,
+        GET_TIMEOUT,
+        connection ->
+            connection.getResponseCode() == HttpURLConnection.HTTP_NOT_FOUND
+                ? Optional.empty()
+                : Optional.of(Json.read(read(connection), type)));
   }
 
   public JsonElement request(String method, String path, String body, Duration timeout) {

@@ -38,6 +38,9 @@ import java.util.function.Consumer;
  */
 public record ChildNode(Process process, Path log, long logStart, Optional<ChildGroup> group) {
 
+  /** The arguments before the flags. */
+  public static final List<String> COMMAND = List.of("node", "--json", "--ready-within=0");
+
   /** The launch scripts set it to a file with the JVM options of a node. */
   private static final String NODE_ARGS = "roster.node.args";
 
@@ -76,11 +79,17 @@ public record ChildNode(Process process, Path log, long logStart, Optional<Child
   static ChildNode start(String jvmOption, List<String> flags, Path log) throws IOException {
     List<String> command = java();
     command.add(jvmOption);
-    Collections.addAll(command, ChildNode.class.getName(), "node", "--json", "--ready-within=0");
+    command.add(ChildNode.class.getName());
+    command.addAll(COMMAND);
     command.addAll(flags);
-    var builder =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    var builder = new ProcessBuilder(command);
     withheldVariables().forEach(builder.environment()::remove);
+    return start(builder, log);
+  }
+
+  /** Starts a JVM whose main class is this one. */
+  public static ChildNode start(ProcessBuilder builder, Path log) throws IOException {
+    builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
     long logStart = log.toFile().length();
     return new ChildNode(builder.start(), log, logStart, Optional.empty());
   }

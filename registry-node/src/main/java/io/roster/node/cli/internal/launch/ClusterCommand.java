@@ -2,7 +2,6 @@ package io.roster.node.cli.internal.launch;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import com.google.common.collect.Maps;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 import io.roster.net.internal.input.Quantities;
@@ -102,8 +101,7 @@ public final class ClusterCommand implements RosterCommand {
     var all = List.of("*");
     String token =
         HttpTokens.issue(folder.resolve(TOKENS), "cluster", List.of(Verb.values()), all, all);
-    try (var network =
-        RelayNetwork.open(Maps.toMap(layout.names(), it -> layout.node(it).basePort()))) {
+    try (var network = layout.openNetwork()) {
       var runner =
           new ClusterRunner(
               layout, node -> start(layout, node, folder, network), network, delay, output);
@@ -163,13 +161,7 @@ public final class ClusterCommand implements RosterCommand {
 
   private ChildNode start(ClusterLayout layout, Node node, Path folder, RelayNetwork network)
       throws IOException {
-    var flags = new ArrayList<>(layout.flagsOf(node));
-    flags.add("--client-owns=*");
-    flags.add("--http-tokens-file=" + folder.resolve(TOKENS));
-    if (layout.hasQuorum()) {
-      flags.add("--data-dir=" + folder.resolve(node.name()));
-    }
-    modules.forEach(jar -> flags.add("--module=" + jar.toAbsolutePath()));
+    var flags = layout.flagsOf(node, folder.resolve(TOKENS), folder, modules);
     Path log = folder.resolve(node.name() + ".log");
     return nodeCommand == null
         ? ChildNode.start(network.jvmOption(node.name()), flags, log)

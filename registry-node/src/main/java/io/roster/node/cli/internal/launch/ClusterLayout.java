@@ -3,26 +3,30 @@ package io.roster.node.cli.internal.launch;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import io.roster.net.internal.detour.Detour;
 import io.roster.node.admin.TokenFile;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.internal.console.AdminAddress;
 import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.cli.internal.console.DefaultCluster;
+import io.roster.node.cli.internal.network.RelayNetwork;
 import io.roster.node.config.HostPort;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** The names and ports of the nodes of {@code roster cluster}. */
-record ClusterLayout(int size, int firstPort, boolean hasQuorum) {
+/** The names and ports of the nodes of {@code roster cluster} and {@code roster drill app}. */
+public record ClusterLayout(int size, int firstPort, boolean hasQuorum) {
 
   static final String HOST = "127.0.0.1";
   static final int DEFAULT_PORT = DefaultCluster.PORT;
   static final int NODES_MAX = 9;
 
   /** The ports of a node are 100 apart, in this order. */
-  enum Port {
+  public enum Port {
     GOSSIP(0),
     LINK(100),
     ADMIN(200),
@@ -36,17 +40,17 @@ record ClusterLayout(int size, int firstPort, boolean hasQuorum) {
     }
   }
 
-  record Node(String name, int basePort) {
-    int port(Port port) {
+  public record Node(String name, int basePort) {
+    public int port(Port port) {
       return basePort + port.offset;
     }
 
-    String address(Port port) {
+    public String address(Port port) {
       return HOST + ":" + port(port);
     }
   }
 
-  ClusterLayout {
+  public ClusterLayout {
     if (size < 1 || size > NODES_MAX) {
       throw CommandFailure.usage("option --nodes: expected 1 to " + NODES_MAX + ", got: " + size);
     }
@@ -60,11 +64,11 @@ record ClusterLayout(int size, int firstPort, boolean hasQuorum) {
     return IntStream.range(0, size).mapToObj(i -> Character.toString('a' + i)).toList();
   }
 
-  List<String> names() {
+  public List<String> names() {
     return names(size);
   }
 
-  Node node(String name) {
+  public Node node(String name) {
     return new Node(name, firstPort + names().indexOf(name));
   }
 
@@ -72,28 +76,36 @@ record ClusterLayout(int size, int firstPort, boolean hasQuorum) {
     return names().stream().map(this::node).toList();
   }
 
-  static AdminClient client(int port) {
+  public static AdminClient client(int port) {
     // An application may give its node a secret.
     String token = TokenFile.find(Detour.local(port)).orElse("");
     return new AdminClient(
         new AdminAddress(false, new HostPort(HOST, port)), token, Optional.empty());
   }
 
-  String addresses(Port port) {
+  public String addresses(Port port) {
     return nodes().stream().map(node -> node.address(port)).collect(joining(","));
   }
 
   /** The flags of {@code roster node} that make it a member of this cluster. */
-  List<String> flagsOf(Node node) {
+  public List<String> flagsOf(Node node, Path tokens, Path data, List<Path> modules) {
     var flags =
         Lists.newArrayList(
             "--name=" + node.name(),
             "--port=" + node.basePort(),
             "--http-port=" + node.port(Port.HTTP),
+            "--http-tokens-file=" + tokens,
+            "--client-owns=*",
             "--seeds=" + addresses(Port.GOSSIP));
     if (hasQuorum) {
       flags.add("--quorum=" + String.join(",", names()));
+      flags.add("--data-dir=" + data.resolve(node.name()));
     }
+    modules.forEach(jar -> flags.add("--module=" + jar));
     return flags;
+  }
+
+  public RelayNetwork openNetwork() throws IOException {
+    return RelayNetwork.open(Maps.toMap(names(), it -> node(it).basePort()));
   }
 }

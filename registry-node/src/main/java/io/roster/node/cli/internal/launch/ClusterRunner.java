@@ -227,16 +227,12 @@ final class ClusterRunner {
       child.follow(onReady, line -> output.note(node.name() + ": " + line));
       return;
     }
-    var probe = new ProbeReader(node.port(ClusterLayout.Port.ADMIN));
-    var watch = new StartWatch();
+    var probe = ProbeReader.of(node, child, hasFormed);
     try {
       while (!child.process().waitFor(READY_POLL)) {
         if (probe.read().filter(it -> it.obstacle().isEmpty()).isPresent()) {
           onReady.run();
           return;
-        }
-        if (!hasFormed && !probe.hasReplied()) {
-          watch.check(node.name(), child);
         }
       }
     } catch (IllegalStateException | InterruptedException e) {

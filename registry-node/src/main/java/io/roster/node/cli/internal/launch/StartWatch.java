@@ -21,7 +21,7 @@ public final class StartWatch {
   private Duration cpuThen = Duration.ZERO;
 
   /** Call it until the port replies. Throws {@link IllegalStateException} to end the wait. */
-  public void check(String node, ChildNode child) {
+  void check(String node, ChildNode child) {
     Duration now = age.elapsed();
     Duration cpu =
         Stream.concat(Stream.of(child.process().toHandle()), child.process().descendants())

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.node.RosterNode;
-import io.roster.node.cli.internal.launch.ProbeReader;
+import io.roster.node.cli.internal.launch.ClusterLayout;
 import io.roster.node.config.NodeOptions;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerContext;
@@ -71,8 +71,7 @@ class NodeProbeIT {
   }
 
   private static List<String> deadLetters(RosterNode node, long sinceMs) {
-    return new ProbeReader(node.adminAddress().getPort())
-        .admin()
+    return ClusterLayout.client(node.adminAddress().getPort())
         .value(NodeProbe.STORED + "?since=" + sinceMs, NodeProbe.Stored.class)
         .deadLetters();
   }

@@ -5,16 +5,18 @@ import static com.google.common.base.Preconditions.checkState;
 import com.google.common.base.Splitter;
 import io.roster.node.admin.internal.probe.NodeProbe;
 import io.roster.node.cli.internal.console.AdminClient;
+import io.roster.node.cli.internal.launch.ChildNode;
+import io.roster.node.cli.internal.launch.ClusterLayout;
+import io.roster.node.cli.internal.launch.ClusterLayout.Port;
 import io.roster.node.cli.internal.launch.EmbeddedLaunch;
 import io.roster.node.cli.internal.launch.ProbeReader;
-import io.roster.node.cli.internal.launch.StartWatch;
 import io.roster.node.cli.internal.network.RelayNetwork;
 import io.roster.node.http.internal.HttpToken.Verb;
 import io.roster.node.http.internal.HttpTokens;
-import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
-import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.drill.Poll;
+import io.roster.testkit.internal.JvmCommand;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.UUID;
 
 /**
  * Nodes with a user's application on loopback, set up like those of {@code roster cluster}, so that
@@ -32,20 +34,19 @@ import java.util.stream.Collectors;
  */
 final class AppCluster implements AutoCloseable {
   private static final Duration REPLY_TIMEOUT = Duration.ofMinutes(1);
-  private static final int LINK = 100;
-  private static final int ADMIN = 200;
-  private static final int HTTP = 400;
 
-  private record Running(AppNode process, ProbeReader probe, StartWatch watch) {}
+  private record Running(ChildNode child, ProbeReader probe) {}
 
   private final AppPlan.Nodes nodes;
+  private final ClusterLayout layout;
   private final Path tokens;
   private final String token;
   private final RelayNetwork network;
-  private final JvmCluster jvms;
+  private final Path logs;
+  private final Path data;
   private final Map<String, Running> running = new TreeMap<>();
   private List<String> silent = List.of();
-  private AppNode.Resumption resumption = () -> {};
+  private Closeable pause = () -> {};
   private boolean hasFormed;
 
   /** Why each node has not been ready since its start. */
@@ -53,30 +54,32 @@ final class AppCluster implements AutoCloseable {
 
   AppCluster(AppPlan.Nodes nodes, Path logs) throws IOException {
     this.nodes = nodes;
-    tokens = Files.createDirectories(logs).toAbsolutePath().resolve("http-tokens.jsonl");
+    this.logs = Files.createDirectories(logs).toAbsolutePath();
+    layout = nodes.layout();
+    data = this.logs.resolve("data-" + UUID.randomUUID());
+    tokens = this.logs.resolve("http-tokens.jsonl");
     Files.deleteIfExists(tokens);
     token = HttpTokens.issue(tokens, "drill", List.of(Verb.values()), List.of("*"), List.of("*"));
-    network = RelayNetwork.open(nodes.ports());
-    jvms = JvmCluster.open(logs.toAbsolutePath(), ReadyLine::is);
+    network = layout.openNetwork();
   }
 
   /** How a command finds the nodes. */
   Map<String, String> variables() {
     return Map.of(
-        "ROSTER_CONNECT", addresses(LINK),
-        "ROSTER_ADMIN", address(nodes.names().getFirst(), ADMIN),
-        "ROSTER_HTTP", addresses(HTTP),
+        "ROSTER_CONNECT", layout.addresses(Port.LINK),
+        "ROSTER_ADMIN", layout.node("a").address(Port.ADMIN),
+        "ROSTER_HTTP", layout.addresses(Port.HTTP),
         "ROSTER_HTTP_TOKEN", token);
   }
 
   /** Does not wait until they are ready. */
-  void start(List<String> names) {
+  void start(List<String> names) throws IOException {
     for (String name : names) {
-      running.put(
-          name, new Running(launch(name), new ProbeReader(port(name) + ADMIN), new StartWatch()));
+      ChildNode child = launch(name);
+      running.put(name, new Running(child, ProbeReader.of(layout.node(name), child, hasFormed)));
+      int admin = layout.node(name).port(Port.ADMIN);
       starting.put(
-          name,
-          "no node listens on its admin port %d; see %s".formatted(port(name) + ADMIN, log(name)));
+          name, "no node listens on its admin port %d; see %s".formatted(admin, child.log()));
     }
   }
 
@@ -87,22 +90,22 @@ final class AppCluster implements AutoCloseable {
         .toList();
   }
 
-  void apply(AppFault fault) throws IOException, InterruptedException {
+  void apply(AppFault fault) throws IOException {
     List<String> struck = fault.nodes();
     silent = fault.kind() == AppFault.Kind.SPLIT ? List.of() : struck;
     switch (fault.kind()) {
       case SPLIT -> network.cut((from, to) -> struck.contains(from) != struck.contains(to));
-      case KILL -> node(struck.getFirst()).process().kill();
-      case PAUSE -> resumption = node(struck.getFirst()).process().pause();
+      case KILL -> node(struck.getFirst()).child().kill();
+      case PAUSE -> pause = node(struck.getFirst()).child().pause();
     }
   }
 
-  void undo(AppFault fault) throws IOException, InterruptedException {
+  void undo(AppFault fault) throws IOException {
     silent = List.of();
     switch (fault.kind()) {
       case SPLIT -> network.heal();
       case KILL -> start(fault.nodes());
-      case PAUSE -> resumption.run();
+      case PAUSE -> pause.close();
     }
   }
 
@@ -119,7 +122,7 @@ final class AppCluster implements AutoCloseable {
               .until(
                   REPLY_TIMEOUT,
                   () -> {
-                    node.process().requireAlive();
+                    requireAlive(name, node.child());
                     node.probe()
                         .read()
                         .ifPresent(
@@ -127,11 +130,6 @@ final class AppCluster implements AutoCloseable {
                     return views.containsKey(name) || starting.containsKey(name);
                   });
       checkState(isDone, "node %s: no reply within %s s", name, REPLY_TIMEOUT.toSeconds());
-      if (!hasFormed
-          && !node.probe().hasReplied()
-          && node.process() instanceof AppNode.OfCommand command) {
-        node.watch().check(name, command.child());
-      }
     }
     views.forEach((name, view) -> starting.replace(name, view.status().obstacle()));
     starting.values().removeIf(String::isEmpty);
@@ -148,35 +146,30 @@ final class AppCluster implements AutoCloseable {
     return nodes.names().stream().filter(name -> !silent.contains(name)).toList();
   }
 
-  private AppNode launch(String name) {
-    var flags =
-        new ArrayList<>(
-            List.of(
-                "--port=" + port(name),
-                "--seeds=" + addresses(0),
-                "--client-owns=*",
-                "--http-port=" + (port(name) + HTTP),
-                "--http-tokens-file=" + tokens));
-    if (nodes.hasQuorum()) {
-      flags.add("--quorum=" + String.join(",", nodes.names()));
-      flags.add("--data-dir=" + jvms.dataDirectory(name));
+  private static void requireAlive(String name, ChildNode child) {
+    if (!child.process().isAlive()) {
+      String what = child.group().isPresent() ? "the --node-command of node " : "node ";
+      throw new IllegalStateException(what + name + " has exited: " + child.cause());
     }
+  }
+
+  private ChildNode launch(String name) throws IOException {
+    var flags = new ArrayList<>(layout.flagsOf(layout.node(name), tokens, data, nodes.modules()));
     if (!nodes.store().isEmpty()) {
       flags.add("--store=" + nodes.store());
     }
+    Path log = logs.resolve(name + ".log");
     if (!nodes.command().isEmpty()) {
-      flags.add("--name=" + name);
-      return new AppNode.OfCommand(
-          name, EmbeddedLaunch.start(nodes.command(), flags, network.detourOf(name), log(name)));
+      return EmbeddedLaunch.start(nodes.command(), flags, network.detourOf(name), log);
     }
-    flags.add("--ready-within=0");
-    nodes.modules().forEach(module -> flags.add("--module=" + module));
-    return new AppNode.OfModules(jvms.start(jvm(name, flags)));
+    flags.addAll(0, ChildNode.COMMAND);
+    var builder = JvmCommand.builder(jvmOptions(name), ChildNode.class.getName(), flags, logs);
+    return ChildNode.start(builder.redirectOutput(logs.resolve(name + ".out").toFile()), log);
   }
 
-  private JvmLaunch jvm(String name, List<String> flags) {
+  private List<String> jvmOptions(String name) {
     String usersOptions = System.getenv().getOrDefault("ROSTER_JAVA_OPTS", "");
-    return JvmLaunch.node(name, flags)
+    return JvmLaunch.node(name, List.of())
         .withJvmOptions(
             List.of(
                 "-Xmx512m",
@@ -188,39 +181,18 @@ final class AppCluster implements AutoCloseable {
             Splitter.onPattern("\\s+")
                 .splitToStream(usersOptions)
                 .filter(it -> it.matches("-(D|Xm|Xss).+"))
-                .toList());
+                .toList())
+        .jvmOptions();
   }
 
   private Running node(String name) {
     return Objects.requireNonNull(running.get(name));
   }
 
-  private Path log(String name) {
-    return jvms.folder().resolve(name + ".log");
-  }
-
-  private int port(String name) {
-    return Objects.requireNonNull(nodes.ports().get(name));
-  }
-
-  private String address(String name, int offset) {
-    return "127.0.0.1:" + (port(name) + offset);
-  }
-
-  private String addresses(int offset) {
-    return nodes.names().stream()
-        .map(name -> address(name, offset))
-        .collect(Collectors.joining(","));
-  }
-
   @Override
-  public void close() {
-    for (Running node : running.values()) {
-      if (node.process() instanceof AppNode.OfCommand command) {
-        command.kill();
-      }
-    }
-    jvms.close();
+  public void close() throws IOException {
+    running.values().forEach(node -> node.child().kill());
     network.close();
+    pause.close();
   }
 }

@@ -119,6 +119,7 @@ public final class AppDrill {
     try {
       if (!plan.demands().check().isEmpty()) {
         check(log);
+        inquiry.readStore(Duration.ZERO); // the check may have caused dead letters
       }
       require("at the end", AppCensus::downSupervisors);
     } catch (IllegalStateException e) {

@@ -2,6 +2,7 @@ package io.roster.testkit.drill.internal.app;
 
 import io.roster.core.internal.supervisor.DownChildren;
 import io.roster.node.admin.internal.probe.NodeProbe;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -14,6 +15,7 @@ final class AppFindings {
   final AppReasons reasons = new AppReasons();
   private final Set<String> complaints = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
+  private final Set<String> reported = new HashSet<>();
 
   static String withoutPasswords(String text) {
     return text.replaceAll("(?i)(password=)[^&\\s]+", "$1...");
@@ -43,7 +45,9 @@ final class AppFindings {
     stored.losses().forEach(it -> warn("lost states: " + it));
   }
 
-  private void warnOf(List<String> names, String what, String remedy) {
+  /** Omits the names that an earlier warning of this kind has counted. */
+  private void warnOf(List<String> found, String what, String remedy) {
+    List<String> names = found.stream().filter(it -> reported.add(what + " " + it)).toList();
     if (!names.isEmpty()) {
       warn(
           "%s (%d): %s; %s"

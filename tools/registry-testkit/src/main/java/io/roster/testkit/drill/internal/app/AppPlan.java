@@ -1,33 +1,25 @@
 package io.roster.testkit.drill.internal.app;
 
+import io.roster.node.cli.internal.launch.ClusterLayout;
 import io.roster.node.config.internal.StoreUrl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /** What a drill of an application does and demands. */
 public record AppPlan(Nodes nodes, long seed, List<AppFault> faults, Demands demands, Times times) {
 
-  /**
-   * The cluster. {@code ports} has the gossip port of each node. {@code command} and {@code store}
-   * may be empty.
-   */
-  public record Nodes(
-      Map<String, Integer> ports,
-      List<Path> modules,
-      String command,
-      String store,
-      boolean hasQuorum) {
+  /** The cluster. {@code command} and {@code store} may be empty. */
+  public record Nodes(ClusterLayout layout, List<Path> modules, String command, String store) {
     List<String> names() {
-      return ports.keySet().stream().sorted().toList();
+      return layout.names();
     }
 
     String describe() {
       return "%d nodes %s a quorum%s"
           .formatted(
-              ports.size(),
-              hasQuorum ? "with" : "without",
+              layout.size(),
+              layout.hasQuorum() ? "with" : "without",
               store.isEmpty() ? "" : " on " + StoreUrl.parse(store).location());
     }
   }

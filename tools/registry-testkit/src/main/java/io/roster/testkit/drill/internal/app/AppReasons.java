@@ -42,10 +42,20 @@ final class AppReasons {
     }
   }
 
-  /** By name, why its last owner has ended, and the remedy. */
-  Map<String, String> last() {
+  /**
+   * By name, why its last owner has ended, and the remedy. {@code faults} has one for each round.
+   */
+  Map<String, String> of(List<AppChecker.Lost> lost, List<AppFault> faults) {
     var reasons = new HashMap<String, String>();
     inOrder().forEach(it -> reasons.put(it.name(), explain(it)));
+    // A kill erases the node's history, and the others may recall only an earlier owner.
+    for (AppChecker.Lost name : lost) {
+      var kill = new AppFault(AppFault.Kind.KILL, List.of(name.node()));
+      int index = name.round() - 1;
+      if (index >= 0 && index < faults.size() && faults.get(index).equals(kill)) {
+        reasons.put(name.name(), "its node was killed");
+      }
+    }
     return reasons;
   }
 

@@ -52,7 +52,7 @@ public final class AppVerdict {
     this.lost = end.lost().stream().sorted(Comparator.comparing(it -> !it.isKept())).toList();
     this.timeline = timeline;
     this.gaps = timeline.gaps();
-    this.reasons = findings.reasons.last();
+    this.reasons = findings.reasons.of(lost, Lists.transform(rounds, Round::fault));
     this.contests = findings.reasons.contests();
     this.complaints = findings.complaints();
     this.warnings = findings.warnings();
@@ -79,7 +79,7 @@ public final class AppVerdict {
         .put("ok", isPass())
         .put("seed", plan.seed())
         .put("nodes", plan.nodes().names().size())
-        .put("quorum", plan.nodes().hasQuorum())
+        .put("quorum", plan.nodes().layout().hasQuorum())
         .put("names", names)
         .put("faults", rounds.stream().map(AppVerdict::json).toList())
         .put("lost", lost.stream().map(this::lostJson).toList())
@@ -123,16 +123,7 @@ public final class AppVerdict {
         .put("node", name.node())
         .put("round", name.round())
         .put("keep", name.isKept())
-        .put("reason", reason(name, ""));
-  }
-
-  /** A kill erases the node's history, and the others may recall only an earlier owner. */
-  private String reason(AppChecker.Lost name, String unknown) {
-    var kill = new AppFault(AppFault.Kind.KILL, List.of(name.node()));
-    int index = name.round() - 1;
-    return index >= 0 && index < rounds.size() && rounds.get(index).fault().equals(kill)
-        ? "its node was killed"
-        : reasons.getOrDefault(name.name(), unknown);
+        .put("reason", reasons.getOrDefault(name.name(), ""));
   }
 
   public String html() {
@@ -225,7 +216,7 @@ public final class AppVerdict {
         name.node(),
         "" + name.round(),
         name.isKept() ? "yes" : "no",
-        reason(name, "not recorded; a worker may only be idle"));
+        reasons.getOrDefault(name.name(), "not recorded; a worker may only be idle"));
   }
 
   private List<String> cells(Owner loser) {

@@ -8,6 +8,7 @@ import com.google.common.collect.Maps;
 import com.google.gson.JsonParser;
 import io.roster.node.admin.internal.probe.NodeProbe.Owner;
 import io.roster.node.admin.internal.probe.NodeProbe.Status;
+import io.roster.node.cli.internal.launch.ClusterLayout;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -176,7 +177,10 @@ class AppCheckerTest {
     var plan =
         new AppPlan(
             new AppPlan.Nodes(
-                Map.of(), List.of(), "", "jdbc:postgresql://db/x?password=hunter2", true),
+                new ClusterLayout(2, 7001, true),
+                List.of(),
+                "",
+                "jdbc:postgresql://db/x?password=hunter2"),
             7,
             List.of(),
             new AppPlan.Demands(List.of(), "", false),

@@ -143,6 +143,52 @@ class AppDrillIT {
     assertThat(out.toString()).contains("cannot start: expected a name");
   }
 
+  @Test
+  void a_dead_letter_that_the_check_causes_fails_a_strict_drill() throws IOException {
+    String module =
+        """
+        import io.roster.core.server.Next;
+        import io.roster.worker.*;
+        import java.time.Duration;
+        public class Poison implements io.roster.node.NodeModule {
+          public sealed interface Message { boolean isPoison(); }
+          public record Mail(boolean isPoison) implements Message {}
+          public record Box(WorkerContext worker) implements Worker<Long, Message> {
+            public Long initialState() { return 0L; }
+            public Next<Long> handle(Message mail, Long count) {
+              if (mail.isPoison()) { throw new IllegalStateException("poison"); }
+              worker.schedule("now", Duration.ofMillis(1), new Mail(true));
+              return Next.proceed(count + 1);
+            }
+          }
+          public void install(ModuleContext context) {
+            context.worker(WorkerType.perId("box", Box.class, Box::new).withRetries(1, Duration.ofMillis(100)));
+          }
+        }
+        """;
+    String check =
+        "--check=roster() { %s \"$@\"; }; roster send box/1 box.Mail '{\"isPoison\":false}' && until roster dead-letters | grep poison; do :; done"
+            .formatted(java(Main.class));
+
+    int code =
+        drill(
+            List.of(
+                "--module=" + jar("Poison", module),
+                "--nodes=2",
+                "--no-quorum",
+                "--faults=pause",
+                "--rounds=1",
+                "--warm-up=0s",
+                "--hold=1s",
+                "--recover-within=3m",
+                "--strict",
+                check));
+
+    assertThat(out.toString())
+        .contains("workers with dead letters (1): box/1", "--strict: expected no warning");
+    assertThat(code).isOne();
+  }
+
   /** An application with a node. With an argument, it ignores the environment. */
   static final class Embedded {
     public static void main(String[] args) throws Exception {
@@ -196,13 +242,16 @@ class AppDrillIT {
   }
 
   private static String nodeCommand(String argument) {
-    return "--node-command='%s/bin/java' -Xmx256m -XX:TieredStopAtLevel=1 %s -cp '%s' '%s' %s; exit $?"
+    return "--node-command=%s %s; exit $?".formatted(java(Embedded.class), argument);
+  }
+
+  private static String java(Class<?> main) {
+    return "'%s/bin/java' -Xmx256m -XX:TieredStopAtLevel=1 %s -cp '%s' '%s'"
         .formatted(
             System.getProperty("java.home"),
             JvmLaunch.NODE_LOGGING,
             System.getProperty("java.class.path"),
-            Embedded.class.getName(),
-            argument);
+            main.getName());
   }
 
   /** {@code more} is appended to the specification of the room. */

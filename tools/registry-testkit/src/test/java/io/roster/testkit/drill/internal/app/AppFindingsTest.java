@@ -31,6 +31,14 @@ class AppFindingsTest {
   }
 
   @Test
+  void a_second_read_of_the_store_warns_only_of_what_is_new() {
+    findings.add(new NodeProbe.Stored(List.of(), List.of("mail/1"), List.of()));
+    findings.add(new NodeProbe.Stored(List.of(), List.of("mail/1", "mail/2"), List.of()));
+
+    assertThat(findings.warnings().toString()).containsOnlyOnce("mail/1").contains("mail/2");
+  }
+
+  @Test
   void quoted_output_loses_its_passwords() {
     findings.fail("jdbc:postgresql://db/x?password=hunter2&ssl=true refused");
 
@@ -43,7 +51,8 @@ class AppFindingsTest {
     findings.reasons.add(List.of(ended(2, OwnerEnd.QUORUM_LOST), ended(1, OwnerEnd.MERGED)));
     findings.reasons.add(List.of(ended(2, OwnerEnd.UNREACHABLE)));
 
-    assertThat(findings.reasons.last().get("x")).contains("QUORUM_LOST", "remedy");
+    assertThat(findings.reasons.of(List.of(), List.of()).get("x"))
+        .contains("QUORUM_LOST", "remedy");
     assertThat(findings.reasons.contests()).containsExactly(ended(1, OwnerEnd.MERGED));
   }
 
