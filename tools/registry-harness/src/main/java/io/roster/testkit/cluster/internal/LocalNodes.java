@@ -51,9 +51,10 @@ public final class LocalNodes implements AutoCloseable {
   public JvmLaunch launch(String name, List<String> more) {
     var flags =
         Lists.newArrayList(
-            "--cluster=" + cluster,
-            "--secret-file=" + secret.path(),
-            "--client-secret-file=" + clientSecret.path());
+            "--secret-file=" + secret.path(), "--client-secret-file=" + clientSecret.path());
+    if (more.stream().noneMatch(it -> it.startsWith("--cluster"))) {
+      flags.add("--cluster=" + cluster);
+    }
     flags.addAll(more);
     return JvmLaunch.node(name, flags);
   }

@@ -19,6 +19,7 @@ class SickVerdictTest {
     var verdict = new SickVerdict(List.of(round(0, 0, 0), round(slow, failed, leasesLost)));
 
     assertThat(verdict.isPass()).isEqualTo(isPass);
+    assertThat(verdict.summary().replace(" ", "")).contains("|n1|1000|" + (slow + failed) + "|");
     assertThat(verdict.toJson()).contains("\"late\":" + (slow + failed)).doesNotContain("failed");
     assertThat(Times.parse(verdict.rounds().getLast().requests().toJson()).failed())
         .isEqualTo(failed);
