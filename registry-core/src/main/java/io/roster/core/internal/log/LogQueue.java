@@ -10,14 +10,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes lines in order on its own thread, and drops those that do not fit. Thread-safe. It has no
  * lock, because carriers log too, and must not wait for a virtual thread.
  *
- * <p>A caller waits briefly for its line. So a working log has the right times, keeps the order
- * with the application's own lines, and is complete when the JVM is killed.
+ * <p>A caller waits briefly for its line. So a working log has the right times and keeps the order
+ * with the application's own lines. The rest of a burst is written at the exit.
  *
  * <p>The thread and its shutdown hook end when idle, so that they retain no class loader.
  */
@@ -37,6 +38,9 @@ final class LogQueue {
   private final long bytesMax;
   private final LongConsumer reportDropped;
 
+  /** Schedules an action before the backend stops at the exit, and returns what cancels it. */
+  private final UnaryOperator<Runnable> beforeBackendStops;
+
   /** A line stays here while it is written. */
   private final ConcurrentLinkedDeque<Line> lines = new ConcurrentLinkedDeque<>();
 
@@ -48,9 +52,10 @@ final class LogQueue {
   private volatile long writtenNanos = System.nanoTime();
   private final AtomicLong paidOffNanos = new AtomicLong(writtenNanos);
 
-  LogQueue(long bytesMax, LongConsumer reportDropped) {
+  LogQueue(long bytesMax, LongConsumer reportDropped, UnaryOperator<Runnable> beforeBackendStops) {
     this.bytesMax = bytesMax;
     this.reportDropped = reportDropped;
+    this.beforeBackendStops = beforeBackendStops;
   }
 
   /** An empty queue takes a line of any size. */
@@ -129,15 +134,16 @@ final class LogQueue {
     }
     var threads = Thread.ofPlatform().daemon().name(THREAD).inheritInheritableThreadLocals(false);
     Thread hook = threads.unstarted(this::flush);
+    Runnable cancel = beforeBackendStops.apply(this::flush);
     try {
       unlessExiting(() -> Runtime.getRuntime().addShutdownHook(hook));
-      threads.start(() -> writeUntilIdle(hook));
+      threads.start(() -> writeUntilIdle(hook, cancel));
     } catch (OutOfMemoryError e) {
-      retire(hook); // No thread is available. The next line tries again.
+      retire(hook, cancel); // No thread is available. The next line tries again.
     }
   }
 
-  private void writeUntilIdle(Thread hook) {
+  private void writeUntilIdle(Thread hook, Runnable cancel) {
     writer = Thread.currentThread();
     do {
       for (Line line = lines.peekFirst(); line != null; line = lines.peekFirst()) {
@@ -145,7 +151,7 @@ final class LogQueue {
       }
       LockSupport.parkNanos(IDLE_NANOS);
     } while (!lines.isEmpty());
-    retire(hook);
+    retire(hook, cancel);
     if (!lines.isEmpty()) {
       wakeWriter();
     }
@@ -164,10 +170,11 @@ final class LogQueue {
     line.written.countDown();
   }
 
-  private void retire(Thread hook) {
+  private void retire(Thread hook, Runnable cancel) {
     writer = null;
     hasWriter.set(false);
     unlessExiting(() -> Runtime.getRuntime().removeShutdownHook(hook));
+    cancel.run();
   }
 
   private static void unlessExiting(Runnable changeHooks) {

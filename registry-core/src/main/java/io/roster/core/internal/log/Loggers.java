@@ -9,7 +9,8 @@ import org.slf4j.LoggerFactory;
 public final class Loggers {
   static final int BYTES_MAX = 4 << 20;
 
-  private static final LogQueue QUEUE = new LogQueue(BYTES_MAX, Loggers::reportDropped);
+  private static final LogQueue QUEUE =
+      new LogQueue(BYTES_MAX, Loggers::reportDropped, Loggers::beforeBackendStops);
 
   static final AtomicBoolean IS_DIRECT = new AtomicBoolean(PatientTests.logsDirectly());
 
@@ -50,6 +51,13 @@ public final class Loggers {
 
   public static long droppedLines() {
     return QUEUE.dropped();
+  }
+
+  private static Runnable beforeBackendStops(Runnable action) {
+    Class<?> backend = LoggerFactory.getILoggerFactory().getClass();
+    return backend.getName().startsWith("org.apache.logging.")
+        ? Log4jShutdown.precedeWith(action, backend.getClassLoader())
+        : () -> {};
   }
 
   private static void reportDropped(long lines) {
