@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code roster lock}, {@code register} and {@code watch} against a cluster with secrets. */
 @Timeout(300)
@@ -265,6 +266,35 @@ class ClientCommandsIT {
     assertThat(programs.getLast().exitCode()).isZero();
     assertThat(programs.getLast().out()).isEqualTo("signal 2");
     until(() -> node.locks().list().isEmpty());
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(strings = {"watch my/", "register my/service", "node --name z --port 0"})
+  void after_ctrl_c_a_command_runs_the_shutdown_hooks_and_dies_of_the_signal(String command)
+      throws Exception {
+    var _ =
+        node.names().register("my/name", node.system().spawn(self -> self.receive(String.class)));
+    String interruptAtFirstLine =
+        "$pid = open OUT, '-|', @ARGV; <OUT>; kill INT, $pid; print <OUT>; close OUT; print 'signal ', $? & 127";
+    programs.add(
+        NodeJvm.startThrough(
+            interruptAtFirstLine,
+            folder,
+            command.startsWith("node") ? Map.of() : environment(),
+            WithHook.class,
+            command.split(" ")));
+
+    assertThat(programs.getLast().exitCode()).isZero();
+    assertThat(programs.getLast().out()).endsWith("hook\nsignal 2");
+    until(() -> node.names().whereis("my/service").isEmpty());
+  }
+
+  static final class WithHook {
+    static void main(String[] args) {
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> IO.println("hook")));
+      Main.main(args);
+    }
   }
 
   @Test

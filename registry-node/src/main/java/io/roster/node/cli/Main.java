@@ -77,14 +77,14 @@ public final class Main implements Runnable {
   }
 
   public static void main(String[] args) {
+    StopSignals.dieOfCtrlC();
     if (ChildCommand.isWrapper(args)) {
-      StopSignals.dieOfCtrlC();
       StopSignals.dropOthers();
     }
     configureLogging();
     var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     var err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-    System.exit(StopSignals.beforeExit(run(out, err, args)));
+    StopSignals.exit(run(out, err, args));
   }
 
   /** Runs one command and returns its exit code. */

@@ -4,7 +4,9 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,7 +24,6 @@ public final class StopSignals {
   public static final int FORCED = 130;
 
   // Static, because the handler of a signal belongs to the whole process.
-  private static final AtomicBoolean DIES_OF_CTRL_C = new AtomicBoolean();
   private static final AtomicBoolean HAS_GOT_CTRL_C = new AtomicBoolean();
 
   private StopSignals() {}
@@ -32,17 +33,44 @@ public final class StopSignals {
    * any ordinary exit, even with 130.
    */
   public static void dieOfCtrlC() {
-    DIES_OF_CTRL_C.set(true);
-    onCtrlC(() -> System.exit(beforeExit(FORCED)));
+    onCtrlC(
+        () -> {
+          if (!runShutdownHooks()) {
+            System.exit(FORCED); // the command still runs, so only its hooks can clean up
+          }
+          halt();
+        });
   }
 
-  /** Returns the exit code, unless {@link #dieOfCtrlC} applies. */
-  public static int beforeExit(int code) {
-    if (DIES_OF_CTRL_C.get() && HAS_GOT_CTRL_C.get()) {
-      NativeSignals.dieOfInterrupt();
-      return FORCED; // the first process of a container survives it
+  /** Runs the shutdown hooks, and exits with the code unless {@link #dieOfCtrlC} applies. */
+  public static void exit(int code) {
+    if (!HAS_GOT_CTRL_C.get()) {
+      System.exit(code);
     }
-    return code;
+    var _ = runShutdownHooks();
+    halt();
+  }
+
+  /** Returns false unless {@code java.lang} is open, as the launchers arrange. */
+  private static boolean runShutdownHooks() {
+    try {
+      Method shutdown = Class.forName("java.lang.Shutdown").getDeclaredMethod("shutdown");
+      shutdown.setAccessible(true);
+      shutdown.invoke(null);
+      return true;
+    } catch (ReflectiveOperationException | InaccessibleObjectException _) {
+      return false;
+    }
+  }
+
+  private static void halt() {
+    try {
+      if (HAS_GOT_CTRL_C.get()) {
+        NativeSignals.dieOfInterrupt();
+      }
+    } finally {
+      Runtime.getRuntime().halt(FORCED); // the first process of a container survives the signal
+    }
   }
 
   private static void onCtrlC(Runnable action) {
@@ -63,7 +91,7 @@ public final class StopSignals {
             Thread.ofPlatform().name("stop").start(stop);
           } else {
             again.run();
-            Runtime.getRuntime().halt(beforeExit(FORCED));
+            halt();
           }
         };
     onCtrlC(onSignal);
