@@ -3,6 +3,7 @@
 #   docker compose -f deploy/registry/compose.yaml up --build --wait
 #
 # The first start creates the secrets and certificates in volumes. `down` keeps them and the voters' logs, and `down -v` deletes all.
+# After a change, `up` would replace all voters at once. Use the script update-voters.
 
 name: roster-registry
 

@@ -18,6 +18,8 @@ patches:
       spec:
         # One voter alone never becomes ready, so the second must not wait for it.
         podManagementPolicy: Parallel
+        # A rolling update would then stop a voter while another is down. Use the script update-voters.
+        updateStrategy: {type: OnDelete}
         template:
           spec:
             containers:

@@ -225,7 +225,8 @@ class KubernetesIT {
 
     new NodeEnvironment(files).assertVoter(variables);
     // One voter alone is never ready, so an ordered start would block after a full stop.
-    assertThat(overlay.at("/patches/0/patch").asText()).contains("podManagementPolicy: Parallel");
+    assertThat(overlay.at("/patches/0/patch").asText())
+        .contains("podManagementPolicy: Parallel", "updateStrategy: {type: OnDelete}");
   }
 
   private NodeOptions options(Map<String, Object> flags) {

@@ -58,6 +58,20 @@ class SystemdIT {
     Program.run("systemd-analyze", "security", "--offline=true", "--threshold=19", UNIT.toString());
   }
 
+  @Test
+  @Requires(Requirement.SYSTEMD)
+  void the_boot_does_not_wait_for_a_voter() throws Exception {
+    Path target = Files.writeString(root.resolve("boot.target"), "[Unit]\nWants=roster.service\n");
+    String[] dump = {
+      "env", "SYSTEMD_LOG_LEVEL=debug", "systemd-analyze", "verify", target.toString()
+    };
+
+    installAndVerify(UNIT, "roster.service");
+    assertThat(Program.run(dump)).contains("After: roster.service");
+    installAndVerify(VOTER, "roster.service.d/registry.conf");
+    assertThat(Program.run(dump)).doesNotContain("After: roster.service");
+  }
+
   private void installAndVerify(Path file, String target) throws Exception {
     Files.createDirectories(root.resolve(target).getParent());
     // verify fails if the executable is not installed.
