@@ -24,6 +24,10 @@
       <source>target/notices/THIRD-PARTY.txt</source>
     </file>
     <file>
+      <source>src/licenses/protobuf-java/LICENSE</source>
+      <outputDirectory>licenses/protobuf-java-util</outputDirectory>
+    </file>
+    <file>
       <source>src/README.md</source>
     </file>
   </files>

@@ -150,7 +150,8 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
   /** Unlike the HTTP port, it accepts every key and has the status 409 for every failed call. */
   private Object call(Request request, String key) {
     var name = new ProcessName(request.segment("name"));
-    var call = JsonCall.read(parts.system(), messages, request.required("type"), request.body());
+    JsonMessages json = messages.inForm(request.optional(JsonMessages.FORM, ""));
+    var call = JsonCall.read(parts.system(), json, request.required("type"), request.body());
     Optional<WorkerType<?, ?, ?>> once =
         fleet.refs().typeOf(name).filter(it -> !key.isEmpty() && it.traits().isExactlyOnce());
     WorkerRef<Object> to = GlobalRef.of(parts.system(), fleet, name);
@@ -164,8 +165,8 @@ record OperatorRoutes(NodeParts parts, NodeFleet fleet, FleetAdmin admin, JsonMe
     try {
       Object reply =
           HttpFailure.valueOf(to.call(call::message, CallTimeout.of(request)), "call " + name);
-      body.putAll(JsonCall.write(reply, it -> messages.writeUnder("reply", it)).asMap());
-      var typed = JsonCall.write(reply, messages::writeReply);
+      body.putAll(JsonCall.write(reply, it -> json.writeUnder("reply", it)).asMap());
+      var typed = JsonCall.write(reply, json::writeReply);
       if (!typed.equals(body.get("reply"))) {
         body.put("typedReply", typed);
       }

@@ -63,7 +63,7 @@ public final class MessageRoutes {
   }
 
   private List<HttpRoute> routes(String path, Function<PortRequest, Recipient> to) {
-    var query = List.of("timeoutMs");
+    var query = List.of("timeoutMs", JsonMessages.FORM);
     return List.of(
         new HttpRoute(
             HandlerType.POST, path, List.of(Verb.CALL), query, it -> call(it, to.apply(it))),
@@ -114,17 +114,19 @@ public final class MessageRoutes {
 
   private void call(PortRequest request, Recipient to) throws IOException {
     String type = messageType(request, to);
-    JsonCall call = PortRequest.valid(() -> JsonCall.read(system, messages, type, request.body()));
+    JsonMessages json = json(request);
+    JsonCall call = PortRequest.valid(() -> JsonCall.read(system, json, type, request.body()));
     call.requireReplyHandle();
     Object reply =
         HttpFailure.valueOf(
             withKey(request, to).call(call::message, timeout(request)), "call " + to.ref.name());
-    request.respond(200, Map.of("reply", JsonCall.write(reply, messages::writeReply)));
+    request.respond(200, Map.of("reply", JsonCall.write(reply, json::writeReply)));
   }
 
   private void cast(PortRequest request, Recipient to) throws IOException {
     String type = messageType(request, to);
-    Object message = PortRequest.valid(() -> messages.read(type, request.body(), Optional.empty()));
+    Object message =
+        PortRequest.valid(() -> json(request).read(type, request.body(), Optional.empty()));
     var _ = HttpFailure.valueOf(to.ref.cast(message, timeout(request)), "cast to " + to.ref.name());
     request.respond(202, Map.of());
   }
@@ -164,6 +166,10 @@ public final class MessageRoutes {
     throw code.expected(
         "one of the messages " + Sets.filter(fitting.keySet(), request.token()::allowsMessage),
         given);
+  }
+
+  private JsonMessages json(PortRequest request) {
+    return PortRequest.valid(() -> messages.inForm(request.query(JsonMessages.FORM, "")));
   }
 
   private static Duration timeout(PortRequest request) {

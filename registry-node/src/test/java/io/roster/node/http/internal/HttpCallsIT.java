@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.Timestamp;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.budget.ByteBudget;
@@ -15,12 +16,15 @@ import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
 import io.roster.node.RosterNode;
+import io.roster.node.cli.Main;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.http.internal.HttpToken.Verb;
 import io.roster.node.http.internal.PortUser.Response;
 import io.roster.worker.RosterModule;
 import io.roster.worker.WorkerType;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpClient;
@@ -60,6 +64,8 @@ class HttpCallsIT {
 
   record Ratio(ReplyTo<Double> reply) implements Message {}
 
+  record Opened(ReplyTo<Timestamp> reply) implements Message {}
+
   record Fail(ReplyTo<Integer> reply) implements Message {}
 
   record Hold(ReplyTo<Integer> reply) implements Message {}
@@ -91,6 +97,7 @@ class HttpCallsIT {
         case Refund(int cents, var reply) -> reply.reply(new Declined(cents));
         case Total(var reply) -> reply.reply(total);
         case Ratio(var reply) -> reply.reply(Double.NaN);
+        case Opened(var reply) -> reply.reply(Timestamp.newBuilder().setSeconds(1).build());
         case Fail _ -> {
           return Next.stop(ExitReason.normal(), total);
         }
@@ -395,6 +402,23 @@ class HttpCallsIT {
 
   private static Response call(PortUser admin, String name, String type, String body) {
     return admin.send("POST /names/" + name + "/call?timeout=60000&type=till." + type, body);
+  }
+
+  @Test
+  void both_ports_and_the_command_give_standard_protobuf_json_on_request() {
+    String request = "POST /v1/workers/plain/json/Opened" + PATIENT;
+    String standard = "\"1970-01-01T00:00:01Z\"";
+    assertThat(user.send(request).get("reply")).hasToString("{\"seconds\":1}");
+    assertThat(user.send(request + "&protobuf=standard").get("reply")).hasToString(standard);
+    user.send(request + "&protobuf=other").isRefusal(400, "bad_request");
+
+    var text = new StringWriter();
+    var out = new PrintWriter(text);
+    String command =
+        "call plain/json till.Opened --timeout 60000 --protobuf standard --admin "
+            + HostPort.of(a.adminAddress());
+    assertThat(Main.run(out, out, command.split(" "))).as("%s", text).isZero();
+    assertThat(text.toString().strip()).isEqualTo(standard);
   }
 
   @Test

@@ -142,7 +142,8 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
   }
 
   private <A> Object call(RemoteFunction<A, ?> function, Request request) {
-    A argument = messages.argument(function.name(), function.argument(), request.body());
+    JsonMessages json = messages.inForm(request.optional(JsonMessages.FORM, ""));
+    A argument = json.argument(function.name(), function.argument(), request.body());
     var result =
         parts.toolbox().rpc().call(node(request), function, argument, CallTimeout.of(request));
     if (result instanceof RpcResult.Raised<?> raised) {
@@ -150,7 +151,7 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
           "%s raised %s: %s".formatted(function.name(), raised.type(), raised.message()));
     }
     return result instanceof RpcResult.Returned<?> returned
-        ? messages.writeUnder("result", returned.value())
+        ? json.writeUnder("result", returned.value())
         : Answer.conflict(function.name() + ": " + Words.of(result));
   }
 

@@ -121,18 +121,13 @@ public final class AdminCommands {
       @Parameters(paramLabel = "NAME", description = "The global name.") String name,
       @Parameters(paramLabel = "TYPE", description = "One of 'roster types'.") String type,
       @Mixin JsonArgument json,
-      @Option(
-              names = "--timeout",
-              paramLabel = "MS",
-              defaultValue = "5000",
-              description = "Timeout. Default: ${DEFAULT-VALUE}.")
-          long timeoutMs) {
-    var path =
-        "/names/%s/call?type=%s&timeout=%s".formatted(segment(name), segment(type), timeoutMs);
+      @Mixin CallFlags flags) {
+    var path = "/names/%s/call?type=%s&%s".formatted(segment(name), segment(type), flags.query());
     var response =
         admin
             .client()
-            .request("POST", path, json.orElse("{}"), Duration.ofMillis(timeoutMs).plusSeconds(5));
+            .request(
+                "POST", path, json.orElse("{}"), Duration.ofMillis(flags.timeoutMs).plusSeconds(5));
     var typed = response.getAsJsonObject().get("typedReply");
     var reply = JsonMessages.readable(response.getAsJsonObject(), "reply");
     if (!admin.isJson() && typed != null && !typed.equals(reply)) {

@@ -8,7 +8,6 @@ import io.roster.node.cli.internal.console.ListOptions;
 import io.roster.node.common.internal.json.JsonMessages;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code roster rpc}: calls a function that a node exports. */
@@ -39,15 +38,10 @@ public final class RpcCommand implements RosterCommand {
       @Parameters(paramLabel = "NODE", description = "The node's name.") String node,
       @Parameters(paramLabel = "FUNCTION", description = "The function's name.") String function,
       @Mixin JsonArgument json,
-      @Option(
-              names = "--timeout",
-              paramLabel = "MS",
-              defaultValue = "5000",
-              description = "Time limit. Default: ${DEFAULT-VALUE}.")
-          long timeoutMs) {
+      @Mixin CallFlags flags) {
     return admin.post(
-        "/nodes/%s/functions/%s?timeout=%s"
-            .formatted(AdminClient.segment(node), AdminClient.segment(function), timeoutMs),
+        "/nodes/%s/functions/%s?%s"
+            .formatted(AdminClient.segment(node), AdminClient.segment(function), flags.query()),
         json.orElse("{}"),
         answer -> JsonMessages.readable(answer, "result").toString());
   }

@@ -1,5 +1,8 @@
 package io.roster.node.common.internal.json;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
+import com.google.common.base.Suppliers;
 import com.google.common.primitives.Primitives;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
@@ -15,12 +18,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Converts between JSON and the registered message types. A record is named by its alias, a variant
  * of a sealed interface by {@code alias.Variant}. Thread-safe.
  */
 public final class JsonMessages {
+
+  /** The query parameter for {@link #inForm}. */
+  public static final String FORM = "protobuf";
 
   private static final String BY_FIELDS = "ByFields";
 
@@ -30,10 +37,18 @@ public final class JsonMessages {
   private final Gson byFields;
   private final Gson states;
   private final Gson replies;
+  private final boolean isStandard;
+  private final Supplier<JsonMessages> standard;
 
   public JsonMessages(Map<String, Class<?>> types, MessageTypes codec) {
+    this(types, codec, false);
+  }
+
+  private JsonMessages(Map<String, Class<?>> types, MessageTypes codec, boolean isStandard) {
     this.types = types;
     this.codec = codec;
+    this.isStandard = isStandard;
+    standard = Suppliers.memoize(() -> new JsonMessages(types, codec, true));
     JsonSerializer<Number> numbers =
         (number, _, _) ->
             Double.isFinite(number.doubleValue())
@@ -49,7 +64,9 @@ public final class JsonMessages {
     plain = builder.create();
     states = builder.registerTypeAdapterFactory(new JsonVariants()).create();
     JsonSerializer<Message> protobuf =
-        (message, _, out) -> out.serialize(JsonProtobuf.fieldsOf(message));
+        isStandard
+            ? new StandardProtobuf(types.values())
+            : (message, _, out) -> out.serialize(JsonProtobuf.fieldsOf(message));
     byFields = plain.newBuilder().registerTypeHierarchyAdapter(Message.class, protobuf).create();
     replies =
         builder
@@ -57,6 +74,13 @@ public final class JsonMessages {
             .serializeNulls()
             .registerTypeHierarchyAdapter(Message.class, protobuf)
             .create();
+  }
+
+  /** Chooses the form of protobuf messages: {@code standard}, or the default if it is empty. */
+  public JsonMessages inForm(String form) {
+    checkArgument(
+        form.isEmpty() || form.equals("standard"), "expected protobuf=standard, got: %s", form);
+    return form.isEmpty() ? this : standard.get();
   }
 
   public Map<String, Class<?>> types() {
@@ -116,7 +140,7 @@ public final class JsonMessages {
 
   private Object bind(String name, Class<?> type, String json, Optional<ReplyTo<Object>> replyTo) {
     try {
-      var protobuf = new JsonProtobuf(new PackedTypes(type, types.values()));
+      var protobuf = new JsonProtobuf(new PackedTypes(type, types.values()), isStandard);
       return new JsonBinding(plain, codec.unwrap(LocalCodec.class), protobuf, replyTo)
           .read(type, JsonParsing.parse(json));
     } catch (IllegalArgumentException e) {
@@ -132,10 +156,15 @@ public final class JsonMessages {
 
   /**
    * Writes a value under {@code key}, where a protobuf message has the private fields of its class.
-   * A value with such a message is therefore repeated under {@code keyByFields}, for people.
+   * A value with such a message is therefore repeated under {@code keyByFields}, for people. The
+   * standard form is written once, as a reply.
    */
   public JsonObject writeUnder(String key, Object value) {
     var body = new JsonObject();
+    if (isStandard) {
+      body.add(key, writeReply(value));
+      return body;
+    }
     JsonElement readable = byFields.toJsonTree(value);
     try {
       body.add(key, write(value));

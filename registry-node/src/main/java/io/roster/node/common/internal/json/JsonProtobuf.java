@@ -33,8 +33,10 @@ import java.util.function.Function;
 /**
  * Reads a generated protobuf message from Protobuf's standard JSON. A well-known type can also be
  * an object with its fields, as in a reply. Protobuf's own parser would refuse that form.
+ *
+ * @param isStandard whether a {@code Struct} that fits both forms is read as the standard says
  */
-record JsonProtobuf(PackedTypes packed) {
+record JsonProtobuf(PackedTypes packed, boolean isStandard) {
 
   private static final String TYPE_KEY = "@type";
 
@@ -71,7 +73,7 @@ record JsonProtobuf(PackedTypes packed) {
   /** Any object is a standard {@code Struct}, so the form of a reply is tried first. */
   private Optional<Message> byFields(Message.Builder message, JsonField field) {
     try {
-      return field.json() instanceof JsonObject object && !object.isEmpty()
+      return !isStandard && field.json() instanceof JsonObject object && !object.isEmpty()
           ? Optional.of(fill(message, field))
           : Optional.empty();
     } catch (IllegalArgumentException _) {

@@ -44,7 +44,7 @@ final class PackedTypes {
     roots = Iterables.concat(List.of(declared), registered, WELL_KNOWN);
   }
 
-  Descriptor find(JsonField url) {
+  Map<String, Descriptor> all() {
     if (byName.isEmpty()) {
       for (Object part : Traverser.<Object>forGraph(PackedTypes::partsOf).breadthFirst(roots)) {
         if (part instanceof Descriptor type) {
@@ -52,9 +52,13 @@ final class PackedTypes {
         }
       }
     }
+    return byName;
+  }
+
+  Descriptor find(JsonField url) {
     String what = "type.googleapis.com/ and the full name of a registered protobuf message";
     String text = url.text(what);
-    Descriptor type = byName.get(text.substring(text.lastIndexOf('/') + 1));
+    Descriptor type = all().get(text.substring(text.lastIndexOf('/') + 1));
     if (type == null || !text.contains("/")) {
       throw url.expected(what);
     }

@@ -79,6 +79,29 @@ class JsonProtobufTest {
         .withMessageContaining(error);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          Timestamp   | "1970-01-01T00:00:02.500Z"
+          Duration    | "-1.000000005s"
+          FieldMask   | "user.displayName,id"
+          UInt64Value | "18446744073709551615"
+          DoubleValue | "NaN"
+          Field       | {"kind":"TYPE_STRING","cardinality":77}
+          Value       | null
+          Struct      | {"a":null,"b":[1.5]}
+          Struct      | {"fields":[]}
+          Any         | {"@type":"t/google.protobuf.SourceContext","fileName":"x"}
+          """)
+  void the_standard_form_is_written_on_request(String name, String json) throws Exception {
+    var standard = messages.inForm("standard");
+    var reply = List.of(standard.argument(name, type(name), json));
+
+    assertThat(standard.writeUnder("reply", reply)).hasToString("{\"reply\":[" + json + "]}");
+  }
+
   @Test
   void null_is_a_value_in_a_record_too() {
     Setting setting = messages.argument("setting", Setting.class, "{value:null}");
