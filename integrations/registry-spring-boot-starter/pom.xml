@@ -18,7 +18,7 @@
   <properties>
     <maven.compiler.release>${roster.java.client}</maven.compiler.release>
     <roster.module>io.roster.spring</roster.module>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
   </properties>
 
   <dependencies>
@@ -64,13 +64,13 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-commons</artifactId>
-      <version>5.1.0</version>
+      <version>5.1.1</version>
       <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>io.projectreactor</groupId>
       <artifactId>reactor-core</artifactId>
-      <version>3.9.0</version>
+      <version>3.9.1</version>
       <optional>true</optional>
     </dependency>
     <dependency>

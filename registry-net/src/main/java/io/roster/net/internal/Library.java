@@ -32,13 +32,13 @@ public record Library(
               "io.netty:netty-transport",
               "io.netty.channel.Channel",
               "4.2.10",
-              "4.2.21.Final",
+              "4.2.22.Final",
               "netty.version"),
           new Library(
               "com.google.protobuf:protobuf-java",
               "com.google.protobuf.Message",
               "4.33.2",
-              "4.36.2",
+              "4.37.1",
               "protobuf-java.version"));
 
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");

@@ -41,7 +41,7 @@ class LibraryTest {
         .isThrownBy(this::check)
         .withMessageContainingAll(
             "netty-transport: expected 4.2.10 or newer, got: 4.1.130.Final",
-            "<netty.version>4.2.21.Final</netty.version>",
+            "<netty.version>4.2.22.Final</netty.version>",
             "got: 3.25.5",
             "<protobuf-java.version>");
   }
@@ -57,7 +57,7 @@ class LibraryTest {
   @Test
   void a_relocated_copy_in_another_jar_is_ignored() throws IOException {
     add(Map.of(NETTY_VERSION, "version=4.2.9.Final"));
-    add(Map.of(NETTY, "", NETTY_VERSION, "version=4.2.21.Final"));
+    add(Map.of(NETTY, "", NETTY_VERSION, "version=4.2.22.Final"));
 
     assertThatNoException().isThrownBy(this::check);
   }
