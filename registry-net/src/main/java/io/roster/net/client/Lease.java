@@ -355,7 +355,8 @@ public final class Lease implements AutoCloseable {
   /** Even with the gap after it, a respite ends within a quarter of the time to live. */
   private Duration respiteAfter(Duration replyTime) {
     return Comparators.min(
-        replyTime.minus(Renew.HOLD).multipliedBy(3), ttl.dividedBy(4).minus(RENEWAL_GAP_MAX));
+        replyTime.minus(Renew.HOLD).multipliedBy(calls.respiteFactor()),
+        ttl.dividedBy(4).minus(RENEWAL_GAP_MAX));
   }
 
   private void repeatRenewal() {

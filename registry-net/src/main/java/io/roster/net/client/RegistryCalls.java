@@ -212,6 +212,14 @@ final class RegistryCalls {
     return true;
   }
 
+  /**
+   * How many reply times a lease rests after a renewal. Thousands of leases cause the load
+   * themselves, so they back off before the queues are long.
+   */
+  int respiteFactor() {
+    return Math.max(3, closers.size() / RegistryRequest.RenewAll.LEASES_MAX);
+  }
+
   boolean awaitsManyRenewals() {
     return renewals.unanswered() >= RegistryRequest.RenewAll.LEASES_MAX / 2;
   }

@@ -325,6 +325,24 @@ class LeaseTest {
   }
 
   @Test
+  void thousands_of_leases_back_off_from_a_node_that_is_only_a_little_slow() {
+    Lease lease = registry().lease(Duration.ofSeconds(16));
+    for (int i = 0; i < 5000; i++) {
+      calls.track(i, () -> completedFuture(true));
+    }
+    var slow = new CompletableFuture<Result>();
+    replies.put(Renew.class, slow);
+    advance(1);
+    nowNanos = 1_300_000_000;
+    slow.complete(reply(new Done()));
+
+    advance(2);
+    assertThat(count(Renew.class)).isOne();
+    advance(1);
+    assertThat(lease.remaining()).isGreaterThan(Duration.ofSeconds(15));
+  }
+
+  @Test
   void an_older_node_gets_single_renewals_without_a_delay() {
     var leases = List.of(open(), open());
     replies.put(RenewAll.class, completedFuture(reply(new Failed(Problem.INVALID, "unknown"))));

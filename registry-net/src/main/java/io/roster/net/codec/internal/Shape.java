@@ -60,11 +60,11 @@ public sealed interface Shape permits Shape.Single, Shape.AtMostOne, CollectionS
     }
 
     private boolean isDefault(Object value) {
-      return switch (value) {
-        case byte[] bytes when codec == Scalars.BYTES -> bytes.length == 0;
-        // Double.equals distinguishes -0.0 from the default 0.0.
-        default -> codec.absent().filter(value::equals).isPresent();
-      };
+      // Double.equals distinguishes -0.0 from the default 0.0.
+      Object absent = codec.absent().orElse(null);
+      return (codec == Scalars.BYTES && value instanceof byte[] bytes)
+          ? bytes.length == 0
+          : absent != null && value.equals(absent);
     }
 
     @Override

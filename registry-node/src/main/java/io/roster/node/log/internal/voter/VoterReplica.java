@@ -19,7 +19,7 @@ import java.util.concurrent.Executor;
  * own snapshots count only entries, and one on request can corrupt its log in memory.
  */
 final class VoterReplica {
-  /** Entries and changes of this size cause a snapshot, once they also exceed half the last one. */
+  /** Entries and changes up to this size cause no snapshot. */
   private static final int SNAPSHOT_BYTES = 4 << 20;
 
   /** Other tasks run between such slices of a snapshot's encoding. */
@@ -67,13 +67,18 @@ final class VoterReplica {
     applied.apply(step, feed::add, receipts::add);
     feed.publish(receipts);
     entryBytes += LogMessage.weight(step);
-    long bytesMax =
-        Math.clamp(store.snapshot().image().size() / 2, SNAPSHOT_BYTES, snapshotBytesMax);
     // At such a multiple, the library would take a snapshot unless it finds one.
-    if (index % context.snapshotEntries() == 0
-        || entryBytes + feed.bytesSinceSnapshot() > bytesMax) {
+    if (index % context.snapshotEntries() == 0 || hasOutgrownSnapshot()) {
       snapshot(log, index, latest.seats());
     }
+  }
+
+  /** Entries beyond the size of their changes are mostly renewals, which are quick to replay. */
+  private boolean hasOutgrownSnapshot() {
+    long size = store.snapshot().image().size();
+    long changes = feed.bytesSinceSnapshot();
+    return changes + Math.min(entryBytes, changes) > Math.max(size / 2, SNAPSHOT_BYTES)
+        || changes + entryBytes > Math.clamp(2 * size, SNAPSHOT_BYTES, snapshotBytesMax);
   }
 
   private void snapshot(RaftLog log, long index, Seats seats) {

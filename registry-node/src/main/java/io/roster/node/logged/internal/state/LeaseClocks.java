@@ -15,13 +15,14 @@ import io.roster.node.logged.internal.format.SnapshotItem;
 import io.roster.node.logged.internal.format.SnapshotItem.Fact;
 import io.roster.node.logged.internal.format.SnapshotItem.LeaseClock;
 import io.roster.node.logged.internal.format.SnapshotItem.PastRelease;
-import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** What only the voters know of leases: deadlines, generations, and recent ends and releases. */
 final class LeaseClocks {
@@ -32,11 +33,29 @@ final class LeaseClocks {
   /** The node of a wait asks again as soon as it sees the release. */
   static final int RELEASES_MAX = 8_192;
 
-  private final Map<LeaseKey, LeaseClock> clocks = new HashMap<>();
+  private final Map<LeaseKey, Running> clocks = new LinkedHashMap<>();
   private final NavigableSet<LeaseClock> byDeadline = new TreeSet<>(LeaseClocks::compare);
   private final RecentMap<LeaseKey, LeaseEnded> ends = new RecentMap<>(ENDS_MAX, (_, _) -> 1);
   private final RecentMap<Long, Long> releases = new RecentMap<>(RELEASES_MAX, (_, _) -> 1);
   private long lastRelease;
+
+  /**
+   * A renewal only writes a number here, so that it leaves the collector nothing to do. The lease
+   * is sorted again when its former deadline comes.
+   */
+  private static final class Running {
+    final LeaseClock sorted;
+    long deadlineNanos;
+
+    Running(LeaseClock clock) {
+      sorted = clock;
+      deadlineNanos = clock.deadlineNanos();
+    }
+
+    LeaseClock current() {
+      return new LeaseClock(sorted.key(), deadlineNanos, sorted.generation(), sorted.lost());
+    }
+  }
 
   private static int compare(LeaseClock one, LeaseClock other) {
     int order = Long.compare(one.deadlineNanos(), other.deadlineNanos());
@@ -45,21 +64,40 @@ final class LeaseClocks {
   }
 
   LeaseClock of(LeaseKey live) {
-    return requireNonNull(clocks.get(live));
+    return requireNonNull(clocks.get(live)).current();
   }
 
-  Optional<LeaseClock> nextToExpire() {
-    return byDeadline.isEmpty() ? Optional.empty() : Optional.of(byDeadline.first());
+  boolean isEmpty() {
+    return clocks.isEmpty();
+  }
+
+  /** The lease that expires first, if it does so by that time. */
+  Optional<LeaseClock> firstExpiredAt(long nanos) {
+    while (!byDeadline.isEmpty() && byDeadline.first().deadlineNanos() <= nanos) {
+      LeaseClock clock = of(byDeadline.first().key());
+      if (clock.deadlineNanos() == byDeadline.first().deadlineNanos()) {
+        return Optional.of(clock);
+      }
+      set(clock);
+    }
+    return Optional.empty();
   }
 
   void set(LeaseClock clock) {
-    Optional.ofNullable(clocks.put(clock.key(), clock)).ifPresent(byDeadline::remove);
+    unsort(clocks.put(clock.key(), new Running(clock)));
     byDeadline.add(clock);
   }
 
+  private void unsort(@Nullable Running former) {
+    if (former != null) {
+      byDeadline.remove(former.sorted);
+    }
+  }
+
+  /** A deadline never moves back. */
   void extend(LeaseKey key, long deadlineNanos) {
-    LeaseClock clock = of(key);
-    set(new LeaseClock(clock.key(), deadlineNanos, clock.generation(), clock.lost()));
+    Running lease = requireNonNull(clocks.get(key));
+    lease.deadlineNanos = Math.max(lease.deadlineNanos, deadlineNanos);
   }
 
   /** Returns false if the holder has since sent a higher generation. */
@@ -77,7 +115,7 @@ final class LeaseClocks {
   }
 
   void end(LeaseEnded end) {
-    Optional.ofNullable(clocks.remove(end.key())).ifPresent(byDeadline::remove);
+    unsort(clocks.remove(end.key()));
     ends.put(end.key(), end);
   }
 
@@ -116,7 +154,7 @@ final class LeaseClocks {
 
   Iterator<SnapshotItem> items() {
     return Iterators.concat(
-        byDeadline.iterator(),
+        Iterators.transform(clocks.values().iterator(), Running::current),
         Iterators.transform(ends.view().values().iterator(), Fact::new),
         Iterators.transform(
             releases.view().entrySet().iterator(),

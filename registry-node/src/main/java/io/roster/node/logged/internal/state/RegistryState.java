@@ -81,6 +81,9 @@ public final class RegistryState implements LogState {
   /** Keeps the reply to a batch of renewals within the log's limit. */
   static final int REASONS_MAX = 5;
 
+  /** A look further ahead for the next expiry would sort the leases again after each renewal. */
+  private static final long HORIZON_NANOS = 2_000_000_000L;
+
   private static final Duration DEFAULT_LEASE = Duration.ofSeconds(15);
 
   private static final RegistryDecision DONE = new Done();
@@ -131,18 +134,18 @@ public final class RegistryState implements LogState {
   public void advance(long nanos, Consumer<ByteString> changes) {
     this.changes = changes;
     nowNanos = nanos;
-    while (expiryNanos() <= nowNanos) {
-      end(clocks.nextToExpire().orElseThrow().key(), EndCause.EXPIRED, ReleasedTexts.NOT_RENEWED);
+    for (var due = clocks.firstExpiredAt(nanos);
+        due.isPresent();
+        due = clocks.firstExpiredAt(nanos)) {
+      end(due.get().key(), EndCause.EXPIRED, ReleasedTexts.NOT_RENEWED);
     }
-  }
-
-  private long expiryNanos() {
-    return clocks.nextToExpire().map(LeaseClock::deadlineNanos).orElse(Long.MAX_VALUE);
   }
 
   @Override
   public long dueNanos() {
-    return nowNanos < grantsFromNanos ? Math.min(grantsFromNanos, expiryNanos()) : expiryNanos();
+    long horizon = clocks.isEmpty() ? Long.MAX_VALUE : nowNanos + HORIZON_NANOS;
+    long expiry = clocks.firstExpiredAt(horizon).map(LeaseClock::deadlineNanos).orElse(horizon);
+    return nowNanos < grantsFromNanos ? Math.min(grantsFromNanos, expiry) : expiry;
   }
 
   @Override
@@ -202,7 +205,8 @@ public final class RegistryState implements LogState {
   }
 
   private RegistryDecision ofLease(LeaseKey key, Function<LiveLease, RegistryDecision> then) {
-    return data.lease(key).map(then).orElseGet(() -> new Ended(clocks.reasonOfEnd(key)));
+    Optional<LiveLease> lease = data.lease(key);
+    return lease.isPresent() ? then.apply(lease.get()) : new Ended(clocks.reasonOfEnd(key));
   }
 
   /** A node begins a tenure in this log only when its earlier owners have ended. */
@@ -285,8 +289,9 @@ public final class RegistryState implements LogState {
 
   private RegistryDecision renew(List<LeaseKey> keys) {
     var ended = new TreeMap<String, List<Integer>>();
+    Function<LiveLease, RegistryDecision> renewal = this::renew;
     for (int i = 0; i < keys.size(); i++) {
-      if (ofLease(keys.get(i), this::renew) instanceof Ended(String reason)) {
+      if (ofLease(keys.get(i), renewal) instanceof Ended(String reason)) {
         boolean fits = ended.size() < REASONS_MAX || ended.containsKey(reason);
         ended
             .computeIfAbsent(fits ? reason : ReleasedTexts.ORPHANED, _ -> new ArrayList<>())

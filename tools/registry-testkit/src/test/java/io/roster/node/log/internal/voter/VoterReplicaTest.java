@@ -8,6 +8,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.node.log.internal.LogState;
 import io.roster.node.log.internal.message.Lineage;
+import io.roster.node.log.internal.message.LogMessage.Batch;
 import io.roster.node.log.internal.message.LogSnapshot;
 import io.roster.node.log.internal.message.LogStep;
 import io.roster.node.log.internal.message.RaftEntry;
@@ -28,19 +29,19 @@ class VoterReplicaTest {
   private static final NodeId NODE = new NodeId(new NodeName("a"), 1);
   private static final ByteString PIECE = ByteString.copyFrom(new byte[257 << 10]);
 
-  /** Its snapshot has 15 MiB, and each entry causes changes of just over 1 MiB. */
-  private static final class LargeState implements LogState {
+  /** Its snapshot has 15 MiB, and each entry causes so many changes of just over 256 KiB. */
+  private record LargeState(int pieces) implements LogState {
     @Override
     public void founded(boolean isAgain) {}
 
     @Override
     public void advance(long nanos, Consumer<ByteString> changes) {
-      Collections.nCopies(4, PIECE).forEach(changes);
+      Collections.nCopies(pieces, PIECE).forEach(changes);
     }
 
     @Override
     public ByteString apply(NodeId proposer, ByteString command, Consumer<ByteString> changes) {
-      return command;
+      return ByteString.EMPTY;
     }
 
     @Override
@@ -61,6 +62,18 @@ class VoterReplicaTest {
   @CsvSource({"32, 4", "96, 6", "1024, 8"})
   void changes_cause_a_snapshot_at_half_the_last_one_or_a_sixteenth_of_the_heap(
       long heapMib, int changesMib) {
+    assertSnapshotEvery(changesMib, heapMib, new LargeState(4), List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"96, 6", "1024, 30"})
+  void entries_without_changes_may_reach_twice_the_snapshot(long heapMib, int entriesMib) {
+    var repeated = new Batch(NODE, 1, Collections.nCopies(4, PIECE));
+    assertSnapshotEvery(entriesMib, heapMib, new LargeState(0), List.of(repeated));
+  }
+
+  private static void assertSnapshotEvery(
+      int entries, long heapMib, LogState state, List<Batch> batches) {
     var simulation = new Simulation(1, false);
     var thread = new SimScheduler(simulation, 0);
     var context =
@@ -69,23 +82,23 @@ class VoterReplicaTest {
             "shop",
             List.of(NODE.name()),
             Optional.empty(),
-            LargeState::new,
+            () -> state,
             thread,
             simulation.fork(),
             100);
     var store = new VoterStore(context, new DiskWatch(thread));
     var seats = new Seats(0, List.of(store.voter().id()), List.of());
-    var image = new AppliedLog(new LargeState(), LogSnapshot.NONE).wholeImage();
+    var image = new AppliedLog(state, LogSnapshot.NONE).wholeImage();
     store.adopt(new LogSnapshot(new Lineage(List.of(1L)), 0, 1, seats, image), 1);
     var replica = new VoterReplica(context, store, (_, _) -> {}, Runnable::run, heapMib << 20);
     var log = RaftLog.create(100);
-    var step = LogCodec.STEPS.write(new LogStep(0, List.of()));
+    var step = LogCodec.STEPS.write(new LogStep(0, batches));
 
-    for (int index = 1; index <= 2 * changesMib; index++) {
+    for (int index = 1; index <= 2 * entries; index++) {
       log.appendEntry(new RaftEntry(index, 1, step, Optional.empty()));
       replica.apply(log, index);
 
-      assertThat(store.snapshot().index()).isEqualTo(index - index % changesMib);
+      assertThat(store.snapshot().index()).isEqualTo(index - index % entries);
     }
   }
 }
