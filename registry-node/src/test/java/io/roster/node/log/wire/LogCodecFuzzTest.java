@@ -12,6 +12,7 @@ import io.roster.node.log.internal.message.LogImage;
 import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Batch;
 import io.roster.node.log.internal.message.LogMessage.Behind;
+import io.roster.node.log.internal.message.LogMessage.Busy;
 import io.roster.node.log.internal.message.LogMessage.Changes;
 import io.roster.node.log.internal.message.LogMessage.Fetch;
 import io.roster.node.log.internal.message.LogMessage.Follow;
@@ -84,6 +85,7 @@ class LogCodecFuzzTest {
           new Raft(ID, 9, new RaftPacket.AskVote(HEAD, 3, 1, true)),
           new Raft(ID, 9, new RaftPacket.Vote(HEAD, true)),
           new Raft(ID, 9, new RaftPacket.TakeOver(HEAD, 3, 1)),
+          new Busy(2),
           new Behind());
 
   @Test

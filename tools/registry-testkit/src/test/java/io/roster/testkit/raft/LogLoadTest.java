@@ -36,6 +36,32 @@ class LogLoadTest {
     assertThat(cluster.voters()).allMatch(it -> it.stored().snapshotIndex() == 100);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b", "c", "ab", "bc", "ac", "abc"})
+  void voters_that_are_busy_for_seconds_keep_their_leader(String busy) {
+    var leader = cluster.started().leader();
+    int term = leader.status.term();
+
+    RaftSim.names(busy)
+        .forEach(it -> cluster.node(it.value()).voterThread.spend(Duration.ofMillis(2800)));
+    var write = cluster.outsider().write();
+    for (int i = 0; i < 40; i++) {
+      cluster.runMillis(100);
+      assertThat(cluster.nodes.values())
+          .allSatisfy(it -> assertThat(it.sees().leader()).contains(leader.name));
+    }
+
+    cluster.confirm(write);
+    assertThat(cluster.leader().status.term()).isEqualTo(term);
+  }
+
+  @Test
+  void a_leader_whose_thread_is_stuck_is_replaced() {
+    cluster.started().leader().voterThread.spend(Duration.ofMinutes(1));
+
+    assertThat(cluster.settle()).isLessThan(Duration.ofSeconds(4));
+  }
+
   /** As in hashicorp/raft#212. */
   @ParameterizedTest
   @ValueSource(ints = {1, 10})

@@ -7,6 +7,7 @@ import io.roster.core.internal.log.Loggers;
 import io.roster.core.machine.Part;
 import io.roster.core.machine.Scheduler;
 import io.roster.core.process.ProcessSystem;
+import io.roster.core.time.Timers;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
@@ -20,6 +21,7 @@ import io.roster.node.log.internal.file.LogFolder;
 import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Batch;
 import io.roster.node.log.internal.message.LogMessage.Behind;
+import io.roster.node.log.internal.message.LogMessage.Busy;
 import io.roster.node.log.internal.message.LogMessage.Changes;
 import io.roster.node.log.internal.message.LogMessage.Fetch;
 import io.roster.node.log.internal.message.LogMessage.Piece;
@@ -46,6 +48,7 @@ import org.slf4j.Logger;
 public final class LogPart {
   private static final Logger LOG = Loggers.of(LogPart.class);
   private static final int SNAPSHOT_ENTRIES = 1 << 15;
+  private static final Duration TICK = Duration.ofMillis(100);
 
   /** The least time between warnings, and before one about a missing leader. */
   private static final long WARNING_NANOS = 5_000_000_000L;
@@ -126,8 +129,9 @@ public final class LogPart {
   /** Returns the listener for {@link Feature#NAMES}, which passes other frames to {@code next}. */
   public Transport.FrameListener start(Transport.FrameListener next) {
     transport.onLinks(Transport.LinkListener.of(this::linkUp, this::linkDown));
-    viewThread.execute(() -> every(viewThread, Duration.ofMillis(100), this::tick));
+    viewThread.execute(() -> every(viewThread, TICK, this::tick));
     toVoter(0, it -> every(context.scheduler(), Duration.ofMillis(50), it::tick));
+    voter.ifPresent(this::reportWhileBusy);
     return (from, frame) -> {
       if (!VoterFrame.LOG.matches(frame.payload())) {
         next.onFrame(from, frame);
@@ -164,6 +168,15 @@ public final class LogPart {
   private static void every(Scheduler scheduler, Duration period, Runnable task) {
     scheduler.after(period, () -> every(scheduler, period, task));
     task.run();
+  }
+
+  /** Uses the node's timers, because the view's thread has the same load as the voter's. */
+  private void reportWhileBusy(LogVoter watched) {
+    if (!watched.isClosed()) {
+      Timers timers = viewThread instanceof Part part ? part.timers() : viewThread;
+      timers.after(TICK, () -> reportWhileBusy(watched));
+      watched.busyNotice(viewThread.nowNanos()).ifPresent(this::announce);
+    }
   }
 
   private void tick() {
@@ -206,7 +219,7 @@ public final class LogPart {
         message instanceof Changes
             || message instanceof Behind
             || (message instanceof Piece piece && piece.fetch().purpose() == Fetch.FOR_VIEW);
-    if (isForView || message instanceof Status) {
+    if (isForView || message instanceof Status || message instanceof Busy) {
       clientInbox.offer(bytes, () -> client.receive(from, message));
     }
     if (!isForView) {
@@ -218,9 +231,9 @@ public final class LogPart {
     voter.ifPresent(it -> voterInbox.offer(bytes, () -> input.accept(it)));
   }
 
-  private void announce(Status status) {
-    clientInbox.offer(0, () -> client.receive(context.self(), status));
-    ByteString bytes = LogCodec.encode(status);
+  private void announce(LogMessage news) {
+    clientInbox.offer(0, () -> client.receive(context.self(), news));
+    ByteString bytes = LogCodec.encode(news);
     transport.peers().forEach(peer -> transmit(peer.name(), bytes));
   }
 

@@ -80,6 +80,12 @@ public sealed interface LogMessage {
     }
   }
 
+  /**
+   * Replaces the heartbeats, replies and statuses of a voter whose thread is behind with its work.
+   * It is the leader of this term, or follows it.
+   */
+  record Busy(int term) implements LogMessage {}
+
   /** Asks for a pledge, if the founder's disk is still as quoted. */
   record Invite(Pledge pledge, VoterDisk quoted, Lineage replaced) implements LogMessage {}
 

@@ -1,5 +1,6 @@
 package io.roster.node.log.internal.protocol;
 
+import io.roster.node.log.internal.message.LogMessage.Busy;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
@@ -121,6 +122,7 @@ public final class LogClient implements ReplicatedLog {
         voter.progress().ifPresent(it -> witnessed.merge(from.name(), it, Progress::then));
         chooseSource();
       }
+      case Busy _ -> present.keep(from.name());
       case Behind() when download == null && source != null && source.name.equals(from.name()) ->
           download = new SnapshotDownload(from.name(), Fetch.FOR_VIEW, sender);
       case Piece piece ->

@@ -37,6 +37,11 @@ public final class PresentVoters {
     heardAt.put(voter, clock.nowNanos());
   }
 
+  /** Counts as a repeat of the last status. */
+  public void keep(NodeName voter) {
+    heardAt.replace(voter, clock.nowNanos());
+  }
+
   public void forget(NodeName voter) {
     statuses.remove(voter);
   }

@@ -4,6 +4,7 @@ import io.roster.core.time.Ticker;
 import io.roster.node.log.internal.file.LogFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.function.LongSupplier;
 
 /** Times a voter's work on its disk, and remembers recent trouble. */
 final class DiskWatch {
@@ -16,6 +17,7 @@ final class DiskWatch {
 
   private final Ticker clock;
   private volatile long busySinceNanos = IDLE;
+  private volatile long syncedNanos = Long.MIN_VALUE;
   private boolean wasSlow;
   private String trouble = "";
   private long troubleNanos;
@@ -39,9 +41,16 @@ final class DiskWatch {
     }
   }
 
-  /** One slow sync may be a pause of the JVM. */
-  void synced(long nanos) {
-    boolean isSlow = nanos >= SLOW_NANOS;
+  /** Work of many steps is blocked only if one of them is. Call it within {@link #run}. */
+  void progressed() {
+    busySinceNanos = clock.nowNanos();
+  }
+
+  /** {@code work} returns its duration. One slow sync may be a pause of the JVM. */
+  void sync(LongSupplier work) {
+    syncedNanos = Long.MAX_VALUE;
+    boolean isSlow = work.getAsLong() >= SLOW_NANOS;
+    syncedNanos = clock.nowNanos();
     if (isSlow && wasSlow) {
       report(SLOW);
     }
@@ -55,6 +64,11 @@ final class DiskWatch {
 
   String trouble() {
     return clock.nowNanos() - troubleNanos < MEMORY_NANOS ? trouble : "";
+  }
+
+  /** Whether a sync has not succeeded by then. Thread-safe. */
+  boolean awaitsSync(long nowNanos) {
+    return nowNanos < syncedNanos;
   }
 
   /** Thread-safe. */

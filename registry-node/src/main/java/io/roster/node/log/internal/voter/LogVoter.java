@@ -6,6 +6,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.node.log.internal.file.UnusableLogException;
 import io.roster.node.log.internal.message.LogMessage;
+import io.roster.node.log.internal.message.LogMessage.Busy;
 import io.roster.node.log.internal.message.LogMessage.Status;
 import io.roster.node.log.internal.protocol.PresentVoters;
 import java.io.UncheckedIOException;
@@ -23,6 +24,11 @@ public final class LogVoter {
   private static final Logger LOG = Loggers.of(LogVoter.class);
   private static final long REOPEN_NANOS = 2_000_000_000L;
 
+  /** A thread is busy after so long without a tick, and stuck after the second time. */
+  private static final long BUSY_NANOS = 100_000_000L;
+
+  private static final long STUCK_NANOS = 3_000_000_000L;
+
   private final VoterContext context;
   private final LogMessage.Sender sender;
   private final Consumer<Status> announcer;
@@ -30,7 +36,8 @@ public final class LogVoter {
   private final DiskWatch watch;
   private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
   private Optional<OpenVoter> open = Optional.empty();
-  private Status announced;
+  private volatile Status announced;
+  private volatile long tickedNanos;
   private long repeatedNanos;
   private long failedNanos;
   private String fatal = "";
@@ -56,11 +63,31 @@ public final class LogVoter {
   }
 
   /** Thread-safe. */
+  public boolean isClosed() {
+    return stopped.isDone();
+  }
+
+  /** Thread-safe. */
   public boolean isBlocked() {
     return watch.isBlocked();
   }
 
+  /**
+   * Present while this voter is late for any other reason than its disk. An election would not
+   * help, because all voters apply the same entries. Thread-safe.
+   */
+  public Optional<Busy> busyNotice(long nowNanos) {
+    Status last = announced;
+    long late = nowNanos - tickedNanos;
+    boolean isBusy = late >= BUSY_NANOS && late < STUCK_NANOS;
+    boolean blamesDisk = watch.awaitsSync(nowNanos) || watch.isBlocked();
+    return isBusy && !blamesDisk && last.leader().isPresent() && !last.givesWay()
+        ? Optional.of(new Busy(last.term()))
+        : Optional.empty();
+  }
+
   public void tick() {
+    tickedNanos = context.scheduler().nowNanos();
     turn(
         () -> {
           long now = context.scheduler().nowNanos();
@@ -79,6 +106,9 @@ public final class LogVoter {
   }
 
   public void receive(NodeId from, LogMessage message) {
+    if (message instanceof Busy) {
+      present.keep(from.name());
+    }
     if (message instanceof Status status) {
       present.heard(from.name(), status);
       turn(this::review);

@@ -15,6 +15,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Batch;
+import io.roster.node.log.internal.message.LogMessage.Busy;
 import io.roster.node.log.internal.message.LogMessage.Follow;
 import io.roster.node.log.internal.message.LogMessage.Progress;
 import io.roster.node.log.internal.message.LogMessage.Raft;
@@ -141,6 +142,7 @@ final class RaftHost {
           deliver(raft);
       case Progress past when past.id().equals(id) && past.log() == log ->
           hasLostSeat |= past.index() > store.lastIndex();
+      case Busy(int term) when term == node.state().term() -> heard(from.name());
       case Follow follow ->
           replica.feed.follow(from.name(), follow, context.scheduler().nowNanos());
       case Batch batch when leading().isPresent() -> leading().orElseThrow().add(batch);
@@ -148,6 +150,13 @@ final class RaftHost {
           leader().ifPresent(it -> sender.send(it, batch));
       default -> {}
     }
+  }
+
+  private void heard(NodeName peer) {
+    if (leader().equals(Optional.of(peer))) {
+      node.leaderHeartbeatReceived();
+    }
+    leading().ifPresent(it -> it.heard(peer));
   }
 
   private void deliver(Raft raft) {

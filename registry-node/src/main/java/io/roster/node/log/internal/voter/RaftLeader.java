@@ -108,6 +108,15 @@ final class RaftLeader {
     node.send(successor, new RaftPacket.TakeOver(head, last.getIndex(), last.getTerm()));
   }
 
+  /** Counts as a reply that acknowledges no request. */
+  void heard(NodeName follower) {
+    for (var member : node.state().leaderState().getFollowerStates().entrySet()) {
+      if (((VoterId) member.getKey()).name().equals(follower)) {
+        member.getValue().responseReceived(-1, node.getClock().millis());
+      }
+    }
+  }
+
   long acknowledged(RaftEndpoint member) {
     FollowerState follower = node.state().leaderState().getFollowerStateOrNull(member);
     return follower == null ? 0 : follower.matchIndex();

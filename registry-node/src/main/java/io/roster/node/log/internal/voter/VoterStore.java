@@ -160,7 +160,7 @@ final class VoterStore {
   }
 
   void sync() {
-    watch.synced(write(LogFile::sync));
+    watch.sync(() -> write(LogFile::sync));
     if (obsoleteBytes > OBSOLETE_BYTES_MAX) {
       rewrite();
     }
@@ -197,8 +197,13 @@ final class VoterStore {
 
   private void rewrite() {
     Iterable<LogRecord> records = Iterables.concat(snapshot.pieces(), List.of(voter), entries);
-    write(it -> it.replace(Iterables.transform(records, LogCodec.RECORDS::write)));
+    write(it -> it.replace(Iterables.transform(records, this::nextStep)));
     obsoleteBytes = 0;
+  }
+
+  private ByteString nextStep(LogRecord record) {
+    watch.progressed();
+    return LogCodec.RECORDS.write(record);
   }
 
   void close() {

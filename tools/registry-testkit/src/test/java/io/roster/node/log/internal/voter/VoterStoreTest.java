@@ -8,6 +8,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.junit.internal.SimFolder;
 import io.roster.node.log.internal.LogState;
+import io.roster.node.log.internal.file.LogFolder;
 import io.roster.node.log.internal.message.ByteRecords;
 import io.roster.node.log.internal.message.Lineage;
 import io.roster.node.log.internal.message.LogImage;
@@ -22,9 +23,11 @@ import io.roster.node.log.internal.message.SpilledBytes;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.message.VoterRecord;
 import io.roster.node.log.wire.LogCodec;
+import io.roster.testkit.raft.HookedFolder;
 import io.roster.testkit.sim.SimScheduler;
 import io.roster.testkit.sim.Simulation;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -79,6 +82,18 @@ class VoterStoreTest {
     assertThat(store.isUsed()).isTrue();
     store.save(snapshot(2, 2).withImage(imageWith(new Receipt(NODE, 1, 0, ITEMS))));
     assertThat(reopen(store).isUsed()).isTrue();
+  }
+
+  @Test
+  void a_long_rewrite_that_makes_progress_is_no_blocked_disk() {
+    var watch = new DiskWatch(() -> folder.usedBytes() * 1000); // a megabyte takes a second
+    var blocked = new ArrayList<Boolean>();
+    var store =
+        open(new HookedFolder(folder, () -> blocked.add(watch.isBlocked()), () -> {}), watch);
+
+    store.adopt(snapshot(1, 1).withImage(ByteString.copyFrom(new byte[2 << 20])), 1);
+
+    assertThat(blocked).containsOnly(false);
   }
 
   private static RaftEntry entryWith(int term, Batch... batches) {
@@ -146,6 +161,10 @@ class VoterStoreTest {
   }
 
   private VoterStore open() {
+    return open(folder, new DiskWatch(() -> 0));
+  }
+
+  private static VoterStore open(LogFolder folder, DiskWatch watch) {
     var simulation = new Simulation(1, false);
     var thread = new SimScheduler(simulation, 0);
     Supplier<LogState> states =
@@ -162,6 +181,6 @@ class VoterStoreTest {
             thread,
             simulation.fork(),
             30),
-        new DiskWatch(thread));
+        watch);
   }
 }
