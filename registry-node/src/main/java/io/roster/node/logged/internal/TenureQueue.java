@@ -38,7 +38,7 @@ final class TenureQueue {
   static final Duration TIMEOUT = Duration.ofSeconds(5);
   static final Duration RETRY = Duration.ofMillis(100);
 
-  static final Duration DEFERRAL = Duration.ofMillis(10);
+  static final Duration DEFERRAL = Duration.ofMillis(50);
   private static final Refused NO_QUORUM = new Refused(NodeCondition.NO_QUORUM);
 
   private final ReplicatedLog log;

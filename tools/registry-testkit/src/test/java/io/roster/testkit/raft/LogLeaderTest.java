@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -178,6 +179,41 @@ class LogLeaderTest {
     Stream.generate(cluster.outsider()::write).limit(800).toList().forEach(cluster::confirm);
 
     assertThat(leader.disk.syncs()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void writers_that_wait_for_each_reply_all_share_a_sync() {
+    cluster.voters().forEach(it -> it.syncTime = Duration.ofMillis(4));
+    var written = new AtomicInteger();
+    for (int i = 0; i < 12; i++) {
+      keepWriting(cluster.voters().get(i % 3), written);
+      cluster.runMillis(1);
+    }
+    cluster.await("the groups have formed", () -> written.get() > 120);
+    long before = leader.disk.syncs();
+
+    cluster.await("40 more rounds", () -> written.get() > 600);
+
+    assertThat(leader.disk.syncs() - before).isLessThan(60);
+  }
+
+  private void keepWriting(SimLogNode node, AtomicInteger written) {
+    var pause = Duration.ofNanos(100_000L * (1 + written.incrementAndGet() % 7));
+    var _ =
+        node.write()
+            .thenRun(() -> cluster.simulation.after(pause, () -> keepWriting(node, written)));
+  }
+
+  @Test
+  void a_writer_waits_only_briefly_and_once_for_a_group_that_has_left() {
+    cluster.voters().forEach(it -> it.syncTime = Duration.ofMillis(4));
+    for (int i = 0; i < 2; i++) {
+      Stream.generate(cluster.outsider()::write).limit(4).toList().forEach(cluster::confirm);
+    }
+
+    assertThat(cluster.confirm(cluster.outsider().write()))
+        .isBetween(Duration.ofMillis(8), Duration.ofMillis(20));
+    assertThat(cluster.confirm(cluster.outsider().write())).isLessThan(Duration.ofMillis(8));
   }
 
   @Test

@@ -1,10 +1,10 @@
 package io.roster.node.log.internal.protocol;
 
-import io.roster.node.log.internal.message.LogMessage.Busy;
 import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.core.machine.Scheduler;
+import io.roster.core.time.Timers;
 import io.roster.node.log.internal.LogOutcome;
 import io.roster.node.log.internal.LogStatus;
 import io.roster.node.log.internal.LogView;
@@ -14,6 +14,7 @@ import io.roster.node.log.internal.message.Lineage;
 import io.roster.node.log.internal.message.LogImage;
 import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Behind;
+import io.roster.node.log.internal.message.LogMessage.Busy;
 import io.roster.node.log.internal.message.LogMessage.Changes;
 import io.roster.node.log.internal.message.LogMessage.Fetch;
 import io.roster.node.log.internal.message.LogMessage.Follow;
@@ -60,6 +61,7 @@ public final class LogClient implements ReplicatedLog {
   private long unacknowledgedBytes;
   private long followedNanos;
   private long submittedNanos;
+  private Timers.Scheduled wakeUp = () -> false;
   private boolean hasGap;
   private boolean isSubmitPlanned;
 
@@ -210,7 +212,7 @@ public final class LogClient implements ReplicatedLog {
     }
     receipt = message.receipt().filter(proposals::awaits).orElse(receipt);
     if (receipt != null && receipt.position() <= position) {
-      proposals.complete(receipt);
+      proposals.complete(receipt, scheduler.nowNanos());
       receipt = null;
       planSubmit();
     }
@@ -226,14 +228,22 @@ public final class LogClient implements ReplicatedLog {
       scheduler.execute(
           () -> {
             isSubmitPlanned = false;
-            submit(false);
+            wakeUp.cancel();
+            long delay = proposals.delayNanos(scheduler.nowNanos());
+            if (delay > 0) {
+              wakeUp = scheduler.after(Duration.ofNanos(delay), () -> submit(false));
+            } else {
+              submit(false);
+            }
           });
     }
   }
 
   private void submit(boolean repeats) {
     Source to = source;
-    if (to != null && to.log == lineage.log() && (proposals.startNext() || repeats)) {
+    if (to != null
+        && to.log == lineage.log()
+        && (proposals.startNext(scheduler.nowNanos()) || repeats)) {
       receipt = null;
       submittedNanos = scheduler.nowNanos();
       proposals.current().ifPresent(batch -> sender.send(to.name, batch));

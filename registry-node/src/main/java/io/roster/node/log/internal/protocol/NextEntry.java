@@ -1,5 +1,6 @@
 package io.roster.node.log.internal.protocol;
 
+import com.google.common.collect.Iterables;
 import io.roster.core.identity.NodeId;
 import io.roster.node.log.internal.message.LogMessage.Batch;
 import io.roster.node.log.internal.message.LogStep;
@@ -25,6 +26,10 @@ public final class NextEntry {
   /** A longer gap was an outage that the leader has survived. */
   private static final long GAP_NANOS_MAX = 1_500_000_000L;
 
+  /** Fewer concurrent commands never wait for each other. A hand-over of a lock has fewer. */
+  private static final int GROUP_MIN = 6;
+
+  private final GroupCommit group = new GroupCommit();
   private final SequencedMap<NodeId, Batch> waiting = new LinkedHashMap<>();
   private List<Batch> committing = List.of();
   private long waitingBytes;
@@ -51,8 +56,15 @@ public final class NextEntry {
     }
   }
 
-  public void committed() {
-    committing = List.of();
+  public void committed(long nowNanos) {
+    if (!committing.isEmpty()) {
+      int commands = 0;
+      for (Batch batch : Iterables.concat(committing, waiting.values())) {
+        commands += batch.commands().size();
+      }
+      group.committed(commands < GROUP_MIN ? 0 : committing.size() + waiting.size(), nowNanos);
+      committing = List.of();
+    }
   }
 
   public void holdTime(boolean holds) {
@@ -66,7 +78,14 @@ public final class NextEntry {
   }
 
   public boolean isReady(long nowNanos) {
-    return isDue || (!waiting.isEmpty() && nowNanos >= readyNanos);
+    return isDue || (!waiting.isEmpty() && delayNanos(nowNanos) == 0);
+  }
+
+  /** How much longer the batches wait for others; zero if there are none. */
+  public long delayNanos(long nowNanos) {
+    return waiting.isEmpty() || waitingBytes >= ENTRY_BYTES
+        ? 0
+        : Math.max(readyNanos - nowNanos, group.delayNanos(waiting.size(), nowNanos));
   }
 
   public LogStep take(long nowNanos) {
@@ -80,6 +99,7 @@ public final class NextEntry {
     previousNanos = nowNanos;
     isDue = false;
     committing = batches;
+    group.started(batches.size(), nowNanos);
     return new LogStep(elapsed, batches);
   }
 }

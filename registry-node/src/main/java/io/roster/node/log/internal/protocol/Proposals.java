@@ -25,6 +25,10 @@ final class Proposals {
   /** Their replies and a window of changes fit in 8 MiB, the lowest {@code message-max}. */
   private static final int BATCH_COMMANDS = 800;
 
+  /** Fewer concurrent requests never wait for each other. */
+  private static final int GROUP_MIN = 3;
+
+  private final GroupCommit group = new GroupCommit();
   private final NodeId self;
   private final Queue<Request> waiting = new ArrayDeque<>();
   private final List<Slot> sent = new ArrayList<>();
@@ -70,11 +74,19 @@ final class Proposals {
     return sent.isEmpty() ? Optional.empty() : Optional.of(batch);
   }
 
+  /** How much longer the next batch should wait for further requests. */
+  long delayNanos(long nowNanos) {
+    return sent.isEmpty() && !waiting.isEmpty() && invitations.isEmpty()
+        ? group.delayNanos(waiting.size(), nowNanos)
+        : 0;
+  }
+
   /** Returns whether a new batch is now current. */
-  boolean startNext() {
+  boolean startNext(long nowNanos) {
     if (!sent.isEmpty() || waiting.isEmpty()) {
       return false;
     }
+    group.started(waiting.size(), nowNanos);
     var commands = new ArrayList<ByteString>();
     long before = waitingBytes;
     while (!waiting.isEmpty()
@@ -97,7 +109,9 @@ final class Proposals {
     return receipt.proposer().equals(self) && receipt.number() == batch.number();
   }
 
-  void complete(Receipt receipt) {
+  void complete(Receipt receipt, long nowNanos) {
+    int requests = sent.size() + waiting.size();
+    group.committed(requests < GROUP_MIN ? 0 : requests, nowNanos);
     for (Slot slot : sent) {
       var reply =
           slot.request.command == null ? ByteString.EMPTY : receipt.replies().get(slot.reply);

@@ -14,6 +14,7 @@ import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.protocol.NextEntry;
 import io.roster.node.log.internal.protocol.SeatRules;
 import io.roster.node.log.wire.LogCodec;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,11 +56,6 @@ final class RaftLeader {
 
   void add(Batch batch) {
     next.add(batch, clock.nowNanos());
-    wakeUp.cancel();
-    if (batch.isFollowed()) {
-      // Each turn ends with proceed().
-      wakeUp = clock.after(NextEntry.LINGER, () -> turn.execute(() -> {}));
-    }
   }
 
   void review(SeatRules rules, boolean givesWay, boolean holdsTime, long untilDueNanos) {
@@ -81,12 +77,14 @@ final class RaftLeader {
     if (node.state().commitIndex() < last.getIndex()) {
       return;
     }
-    next.committed();
+    long now = clock.nowNanos();
+    next.committed(now);
+    wakeUp.cancel();
     if (isHandOverDue) { // Only now, or a slow sync could use up the wait.
       isHandOverDue = false;
-      handOverNanos = clock.nowNanos();
+      handOverNanos = now;
     }
-    if (clock.nowNanos() - handOverNanos < HAND_OVER_NANOS) {
+    if (now - handOverNanos < HAND_OVER_NANOS) {
       successors.stream()
           .filter(it -> acknowledged(it) == last.getIndex())
           .findFirst()
@@ -94,8 +92,11 @@ final class RaftLeader {
     } else if (change.isPresent()
         && change.get().index() == node.getCommittedMembers().getLogIndex()) {
       var _ = node.replicate(change.get().at(last.getIndex() + 1));
-    } else if (next.isReady(clock.nowNanos())) {
-      var _ = node.replicate(LogCodec.STEPS.write(next.take(clock.nowNanos())));
+    } else if (next.isReady(now)) {
+      var _ = node.replicate(LogCodec.STEPS.write(next.take(now)));
+    } else if (next.delayNanos(now) > 0) {
+      // Each turn ends here.
+      wakeUp = clock.after(Duration.ofNanos(next.delayNanos(now)), () -> turn.execute(() -> {}));
     }
   }
 

@@ -32,7 +32,7 @@ class NextEntryTest {
 
     next.add(batch(1), 0);
     assertThat(next.isReady(0)).isFalse();
-    next.committed();
+    next.committed(0);
     next.add(batch(1), 0);
     assertThat(next.isReady(0)).isTrue();
   }
