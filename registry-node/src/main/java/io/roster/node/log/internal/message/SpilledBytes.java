@@ -28,7 +28,8 @@ import org.slf4j.Logger;
 public final class SpilledBytes {
   public static final SpilledBytes EMPTY = of(ByteString.EMPTY);
 
-  private static final long BLOCK_BYTES = Math.min(Runtime.getRuntime().maxMemory() / 32, 64 << 20);
+  private static final long BLOCK_BYTES =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 512, 1 << 20, 64 << 20);
 
   /** Not every node has a data directory. */
   private static final Path FOLDER = Path.of(System.getProperty("java.io.tmpdir"));
