@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SetAsideTest {
 
   private static final NodeName C = new NodeName("c");
+  private static final int BACKLOG = 200;
 
   private final Scripted words = new Scripted();
   private final Gate gate = new Gate();
@@ -56,19 +58,28 @@ class SetAsideTest {
       var first = cluster.node("c").names().await(type.nameOf(id), TIMEOUT).orElseThrow();
       worker.cast(words.tell(_ -> gate.pass()));
       gate.awaitEntered();
-      var next = new Gate();
-      worker.cast(words.tell(_ -> next.pass()));
+      var handlers = new Semaphore(0);
+      IntStream.range(0, BACKLOG).forEach(_ -> worker.cast(words.tell(_ -> handlers.acquire())));
       var waiting =
           worker.<List<String>>callAsync(
               reply -> words.ask(reply, Scripted::replyWords), Duration.ofDays(1));
 
       setAside(cluster, C);
-      cluster.skip(Duration.ofSeconds(30)); // far from the next turn that all workers get
+      cluster.skip(Duration.ofSeconds(10));
 
       gate.open();
 
-      skipUntil(cluster, () -> !cluster.node("c").system().isAlive(first));
-      next.open();
+      // Now and then a held worker gets a turn, and the move must wait for that handler too.
+      skipUntil(
+          cluster,
+          () -> {
+            if (handlers.hasQueuedThreads() && handlers.availablePermits() == 0) {
+              handlers.release();
+            }
+            return !cluster.node("c").system().isAlive(first);
+          });
+      assertThat(waiting).isNotDone();
+      handlers.release(BACKLOG);
       assertThat(waiting)
           .succeedsWithin(TIMEOUT)
           .isEqualTo(new CallResult.Replied<>(List.of("before")));
