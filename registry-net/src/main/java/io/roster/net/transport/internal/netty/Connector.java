@@ -127,6 +127,11 @@ final class Connector {
     throw failure;
   }
 
+  /** Runs {@code task} on an event loop. A client has only one. */
+  void execute(Runnable task) {
+    loops.execute(task);
+  }
+
   /** Opens a client's connection. */
   Channel dial(InetSocketAddress address, Callbacks callbacks) {
     var handshake = handshake(NO_LINK, new Route.Direct(), null, callbacks);

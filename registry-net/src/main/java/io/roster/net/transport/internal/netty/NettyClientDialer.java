@@ -9,10 +9,13 @@ import io.roster.net.transport.ClientDialer;
 import io.roster.net.transport.Feature;
 import io.roster.net.transport.Sent;
 import io.roster.net.wire.LinkMessage.Dialler;
+import io.roster.net.wire.RefusalCode;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a client to nodes over TCP. Thread-safe.
@@ -27,37 +30,88 @@ public final class NettyClientDialer implements ClientDialer {
 
   private final LinkTimes times;
   private final Connector connector;
-  private final Set<Channel> channels = ConcurrentHashMap.newKeySet();
+  private final boolean hasTls;
+
+  /** Those that wait for their turn or their outcome. */
+  private final Set<Dial> dials = ConcurrentHashMap.newKeySet();
 
   /** {@code label} identifies the client in the nodes' logs. */
   public NettyClientDialer(String label, LinkOptions options) {
     times = options.times();
+    hasTls = options.certificates().isPresent();
     connector = new Connector(new Dialler.Client(label), label, options, 1);
   }
 
   @Override
   public void dial(InetSocketAddress address, Listener listener) {
-    Channel channel =
-        connector.dial(
-            address,
-            new DialHandshake.Callbacks(
-                () -> {},
-                (lane, node) -> new OpenConnection(node, lane).start(listener),
-                (code, detail) -> listener.onFailed(code.isPermanent(), detail)));
-    channels.add(channel);
-    var unused = channel.closeFuture().addListener(closed -> channels.remove(channel));
-  }
-
-  private static void abandonHandshake(Channel channel) {
-    if (channel.isActive() && channel.pipeline().get(DialHandshake.class) != null) {
-      // Bypasses TLS, whose alert the node would log as a refusal.
-      var unused = channel.pipeline().firstContext().close();
+    var dial = new Dial(address, listener);
+    dials.add(dial);
+    if (hasTls) {
+      DialQueue.OF_THIS_JVM.add(address, dial);
+    } else {
+      dial.run();
     }
   }
 
   @Override
   public void close() {
+    dials.forEach(Dial::end);
     connector.close();
+  }
+
+  private final class Dial implements Runnable {
+    private final InetSocketAddress address;
+    private final Listener listener;
+
+    /** Null until its turn. Confined to the event loop. */
+    private @Nullable Channel channel;
+
+    Dial(InetSocketAddress address, Listener listener) {
+      this.address = address;
+      this.listener = listener;
+    }
+
+    @Override
+    public void run() {
+      try {
+        connector.execute(this::connect);
+      } catch (RejectedExecutionException closed) {
+        end();
+      }
+    }
+
+    private void connect() {
+      if (dials.contains(this)) {
+        var callbacks = new DialHandshake.Callbacks(() -> {}, this::onOpen, this::onFailed);
+        channel = connector.dial(address, callbacks);
+      } else {
+        end(); // it may have entered the queue after its end
+      }
+    }
+
+    private void onOpen(LaneConnection lane, NodeId node) {
+      end();
+      new OpenConnection(node, lane).start(listener);
+    }
+
+    private void onFailed(RefusalCode code, String detail) {
+      end();
+      listener.onFailed(code.isPermanent(), detail);
+    }
+
+    void abandon() {
+      if (channel == null) {
+        onFailed(RefusalCode.OTHER, "another node has accepted the client");
+      } else if (channel.isActive()) {
+        // Bypasses TLS, whose alert the node would log as a refusal.
+        var unused = channel.pipeline().firstContext().close();
+      }
+    }
+
+    void end() {
+      dials.remove(this);
+      DialQueue.OF_THIS_JVM.remove(address, this);
+    }
   }
 
   private final class OpenConnection implements NodeConnection {
@@ -75,10 +129,10 @@ public final class NettyClientDialer implements ClientDialer {
     void start(Listener listener) {
       lane.attach(
           data -> listener.onFrame(data.payload()), () -> unanswered = 0, listener::onClosed);
-      List<Channel> dialed = List.copyOf(channels);
+      List<Dial> others = List.copyOf(dials);
       listener.onOpen(this);
       if (!isClosed) {
-        dialed.forEach(NettyClientDialer::abandonHandshake);
+        others.forEach(Dial::abandon);
       }
       lane.open();
       lane.every(times.heartbeat().dividedBy(HEARTBEAT_FACTOR), this::heartbeat);
