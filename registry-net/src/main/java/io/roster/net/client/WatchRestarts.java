@@ -24,6 +24,8 @@ final class WatchRestarts {
   /** How long a snapshot yields to a crowd of renewals, which can expire while a watch cannot. */
   private static final Duration YIELD = Duration.ofMillis(100);
 
+  private static final int YIELDS_MAX = 10;
+
   /** A large snapshot takes so many turns, and a small one takes one. */
   private static final int LARGE_TURNS = 8;
 
@@ -86,7 +88,7 @@ final class WatchRestarts {
     int count = reader.hadFewNames() && !shouldYield.getAsBoolean() ? 1 : LARGE_TURNS;
     turns.acquireUninterruptibly(count);
     try {
-      if (shouldYield.getAsBoolean()) {
+      for (int i = 0; i < YIELDS_MAX && shouldYield.getAsBoolean(); i++) {
         Uninterruptibles.sleepUninterruptibly(YIELD);
       }
       return read.get();

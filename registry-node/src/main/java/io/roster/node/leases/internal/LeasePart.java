@@ -6,6 +6,7 @@ import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.internal.log.Loggers;
 import io.roster.core.internal.process.SignalGateway;
+import io.roster.core.machine.Machine;
 import io.roster.core.machine.Part;
 import io.roster.core.process.ProcessSystem;
 import io.roster.core.process.StartOptions;
@@ -69,6 +70,9 @@ final class LeasePart {
   private static final Failed SKIPPED =
       new Failed(Problem.UNKNOWN, "the client was silent in its turn");
 
+  /** How long further inputs may delay a frame. */
+  private static final Duration FLUSH_DELAY_MAX = Duration.ofMillis(5);
+
   final LeaseDirectory directory;
   private final ProcessSystem system;
   private final Transport transport;
@@ -87,8 +91,8 @@ final class LeasePart {
   private final LeaseEngine.Front engine;
   private final NewWorkQueue newWork;
 
-  /** Whether frames wait for {@link #flush}. Confined to the part. */
-  private boolean isFlushDue;
+  /** The latest time for the {@link #flush} that frames wait for. Confined to the part. */
+  private long flushNanos = Machine.NEVER;
 
   /** From then on, the exit of a lease's process must not end the lease. */
   private volatile boolean isStopping;
@@ -114,7 +118,7 @@ final class LeasePart {
             .apply(
                 new LeaseEngine.Ports(resources, directory, this::perform),
                 new LeaseEngine.DefaultMode(machine, part, processes));
-    newWork = new NewWorkQueue(part, isBehind, engine::handle, pending::complete);
+    newWork = new NewWorkQueue(part, isBehind, this::handle, pending::complete);
   }
 
   /** Call it while the transport has no links. */
@@ -175,6 +179,10 @@ final class LeasePart {
   /** {@code onPart} must run its task on {@link #part}. */
   CompletableFuture<RegistryReply> renew(Renew request, Executor onPart) {
     return ask(ticket -> new ClientLeaseInput.Request(ticket, request), onPart).result();
+  }
+
+  CompletableFuture<RegistryReply> renewMany(List<String> leases) {
+    return ask(ticket -> new ClientLeaseInput.RenewMany(ticket, leases)).result();
   }
 
   /** Cancelling the result ends a wait. {@code onEnd} runs when the request is over here. */
@@ -256,7 +264,14 @@ final class LeasePart {
   }
 
   private void queue(ClientLeaseInput input) {
-    part.execute(() -> engine.handle(input));
+    part.execute(() -> handle(input));
+  }
+
+  private void handle(ClientLeaseInput input) {
+    if (flushNanos != Machine.NEVER && part.nowNanos() >= flushNanos) {
+      flush();
+    }
+    engine.handle(input);
   }
 
   private void receive(NodeId from, Frame frame) {
@@ -305,15 +320,15 @@ final class LeasePart {
   /** The changes of the names go into the same packet, instead of waiting for their own. */
   private void send(NodeId to, LeaseBatch batch) {
     var _ = transport.sendWithNext(to.name(), new Frame(Feature.CLIENT, LeaseCodec.encode(batch)));
-    if (!isFlushDue) {
-      isFlushDue = true;
+    if (flushNanos == Machine.NEVER) {
+      flushNanos = part.nowNanos() + FLUSH_DELAY_MAX.toNanos();
       table.sendChanges();
       part.execute(this::flush);
     }
   }
 
   private void flush() {
-    isFlushDue = false;
+    flushNanos = Machine.NEVER;
     transport.flush();
   }
 

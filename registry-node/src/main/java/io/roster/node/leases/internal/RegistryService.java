@@ -43,10 +43,12 @@ import java.util.function.Predicate;
 public final class RegistryService implements AutoCloseable {
   private static final Range<Long> TTL_MILLIS = Range.closed(1_000L, 3_600_000L);
   private static final int PENDING_MAX = 65_536;
+  private static final long RENEWAL_BYTES = 256;
   private static final Failed NO_ID = new Failed(Problem.ENDED, "this is not the id of a lease");
 
   private final Predicate<ProcessName> isWorker;
   private final long ttlMillisMax;
+  private final boolean hasVoters;
   private final LeaseIds ids;
   private final LeasePart leases;
   private final Allowance acquisitions;
@@ -70,6 +72,7 @@ public final class RegistryService implements AutoCloseable {
   private RegistryService(Ports ports, Predicate<ProcessName> isWorker) {
     this.isWorker = isWorker;
     ttlMillisMax = ports.longestLease.map(Duration::toMillis).orElse(Long.MAX_VALUE);
+    hasVoters = ports.quorum.isEnabled();
     ids = new LeaseIds(ports.system.node().name());
     leases = new LeasePart(ports, renewals::isBehind);
     directory = new NameDirectory(ports, leases.part);
@@ -149,8 +152,24 @@ public final class RegistryService implements AutoCloseable {
     return request instanceof Renew renew ? renewals.submit(renew) : admit(request, isSilent);
   }
 
-  /** The renewals reach the part as one task, so they share a wake-up and a round. */
+  /** A busy node without voters does not take each renewal to its host. */
   CompletableFuture<RegistryReply> renewAll(RenewAll request) {
+    if (hasVoters || !renewals.isBusy()) {
+      return renewEach(request);
+    }
+    long bytes = request.leases().stream().mapToLong(it -> RENEWAL_BYTES + it.length()).sum();
+    if (otherRequests.take(bytes).isPresent()) {
+      return renewEach(request);
+    }
+    return leases
+        .renewMany(request.leases())
+        .whenComplete((_, _) -> otherRequests.giveBack(bytes))
+        .thenCompose(
+            reply -> RenewalReplies.collectPending(request, reply, this::submit, part(), part()));
+  }
+
+  /** The renewals reach the part as one task, so they share a wake-up and a round. */
+  private CompletableFuture<RegistryReply> renewEach(RenewAll request) {
     var tasks = new ArrayList<Runnable>(request.leases().size());
     Function<Renew, CompletableFuture<RegistryReply>> start = it -> renew(it, tasks::add);
     var result =

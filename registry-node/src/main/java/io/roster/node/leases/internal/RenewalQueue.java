@@ -50,6 +50,10 @@ final class RenewalQueue {
     this.leases = leases;
   }
 
+  synchronized boolean isBusy() {
+    return running >= BUSY;
+  }
+
   /** Whether many leases wait too long. A few say nothing about this node. */
   synchronized boolean isBehind() {
     return byLease.size() >= BUSY
@@ -76,7 +80,7 @@ final class RenewalQueue {
         String detail = "the limit of " + WAITING_MAX + " waiting renewals of a lease is reached";
         return CompletableFuture.completedFuture(new Failed(Problem.FULL, detail));
       }
-      if (lease.running > 0 && running >= BUSY) {
+      if (lease.running > 0 && isBusy()) {
         lease.waiting.add(result);
         return result;
       }

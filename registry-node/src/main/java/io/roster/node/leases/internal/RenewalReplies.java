@@ -8,6 +8,7 @@ import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.net.wire.RegistryReply.Renewed;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryRequest.RenewAll;
+import io.roster.node.leases.internal.protocol.LeaseReplies;
 import io.roster.node.leases.internal.protocol.LeaseTimes;
 import java.time.Duration;
 import java.util.Arrays;
@@ -41,13 +42,31 @@ final class RenewalReplies {
       Function<Renew, CompletableFuture<RegistryReply>> renew,
       Ticker ticker,
       Timers timers) {
-    var all = new RenewalReplies(request.leases().size(), ticker, timers);
-    for (int i = 0; i < all.replies.length; i++) {
+    return collectPending(
+        request, LeaseReplies.pending(request.leases().size()), renew, ticker, timers);
+  }
+
+  /** Renews only the leases that an earlier reply has left {@code Pending}. */
+  static CompletableFuture<RegistryReply> collectPending(
+      RenewAll request,
+      RegistryReply earlier,
+      Function<Renew, CompletableFuture<RegistryReply>> renew,
+      Ticker ticker,
+      Timers timers) {
+    if (!(earlier instanceof Renewed(List<RegistryReply> replies))) {
+      return CompletableFuture.completedFuture(earlier);
+    }
+    var all = new RenewalReplies(replies.size(), ticker, timers);
+    for (int i = 0; i < replies.size(); i++) {
       int index = i;
-      var _ =
-          renew
-              .apply(new Renew(request.leases().get(i)))
-              .thenAccept(reply -> all.add(index, reply));
+      if (replies.get(i) instanceof RegistryReply.Pending) {
+        var _ =
+            renew
+                .apply(new Renew(request.leases().get(i)))
+                .thenAccept(reply -> all.add(index, reply));
+      } else {
+        all.add(i, replies.get(i));
+      }
     }
     return all.result;
   }

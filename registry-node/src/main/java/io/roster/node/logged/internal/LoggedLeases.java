@@ -102,6 +102,8 @@ final class LoggedLeases implements LeaseEngine {
       case ClientLeaseInput.Request(long ticket, Acquire it) when it.waitMillis() > 0 ->
           waits.start(ticket, it);
       case ClientLeaseInput.Request(long ticket, OfLease it) -> serve(it, replyTo(ticket));
+      case ClientLeaseInput.RenewMany(long ticket, List<String> leases) ->
+          replyTo(ticket).accept(LeaseReplies.pending(leases.size()));
       case ClientLeaseInput.Cancel(long ticket) -> waits.cancel(ticket);
       case ClientLeaseInput.Turn(long ticket) -> {
         waits.turn(ticket);

@@ -53,6 +53,21 @@ class RenewalRepliesTest {
   }
 
   @Test
+  void only_the_pending_leases_of_an_earlier_reply_are_renewed_again() {
+    var reply =
+        RenewalReplies.collectPending(
+            new RenewAll(List.of("first", "second")),
+            new Renewed(List.of(new Done(), new Pending())),
+            it -> CompletableFuture.completedFuture(new Failed(Problem.ENDED, it.lease())),
+            () -> 0,
+            (_, _) -> () -> false);
+
+    assertThat(reply)
+        .isCompletedWithValue(
+            new Renewed(List.of(new Done(), new Failed(Problem.ENDED, "second"))));
+  }
+
+  @Test
   void an_end_waits_for_no_other_lease() {
     first.complete(new Failed(Problem.ENDED, "why"));
 

@@ -7,6 +7,7 @@ import io.roster.core.machine.Scheduler;
 import io.roster.core.naming.Registration;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryWire;
 import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.leases.internal.message.LeaseBatch;
@@ -24,6 +25,7 @@ import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -67,6 +69,27 @@ final class SimClientLeases implements LeaseResources {
   void ask(LongFunction<ClientLeaseInput> withTicket, Consumer<RegistryReply> then) {
     pending.put(++lastTicket, then);
     send(withTicket.apply(lastTicket));
+  }
+
+  /** Like {@link #ask}, but serves every third renewal as a busy node without voters does. */
+  void askAsIfBusy(LongFunction<ClientLeaseInput> withTicket, Consumer<RegistryReply> then) {
+    if (node.log.isEmpty()
+        && lastTicket % 3 == 0
+        && withTicket.apply(0) instanceof ClientLeaseInput.Request(_, Renew(String lease))) {
+      ask(
+          ticket -> new ClientLeaseInput.RenewMany(ticket, List.of(lease)),
+          all -> {
+            RegistryReply reply =
+                all instanceof RegistryReply.Renewed(var each) ? each.getFirst() : all;
+            if (reply instanceof RegistryReply.Pending) {
+              ask(withTicket, then);
+            } else {
+              then.accept(reply);
+            }
+          });
+    } else {
+      ask(withTicket, then);
+    }
   }
 
   int pendingCount() {

@@ -259,7 +259,7 @@ final class SimHolder {
           }
         };
     if (cluster.isReachable(target)) {
-      cluster.nodes.get(target).clients.ask(input, once);
+      cluster.nodes.get(target).clients.askAsIfBusy(input, once);
     }
     cluster.after(
         timeoutMillis,

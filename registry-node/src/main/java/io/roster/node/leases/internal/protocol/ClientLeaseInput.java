@@ -11,6 +11,7 @@ import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.names.claim.Claim;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -24,6 +25,13 @@ public sealed interface ClientLeaseInput {
 
   /** A valid request of a holder. */
   record Request(long ticket, OfLease request) implements ClientLeaseInput {}
+
+  /**
+   * Renewals that share one reply, which costs a fraction of a {@link Request} for each. It is
+   * {@code Failed}, or {@code Renewed} with {@code Pending} for each lease that needs its own
+   * request.
+   */
+  record RenewMany(long ticket, List<String> leases) implements ClientLeaseInput {}
 
   /** Ends the wait of a request. An attempt that was sent to the host can still succeed. */
   record Cancel(long ticket) implements ClientLeaseInput {}

@@ -92,6 +92,10 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   private final LeaseMoves moves;
   private LeaseSummary.Observer observer = new LeaseSummary.Observer() {};
   private long sessions;
+
+  /** When messages stop waiting for a tick, which can be behind seconds of inputs. */
+  private long sendNanos = NEVER;
+
   private long pulseNanos;
 
   public ClientLeases(NodeId self, LeaseResources resources, long nowNanos) {
@@ -155,6 +159,11 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
   public List<ClientLeaseEffect> handle(ClientLeaseInput input, long nowNanos) {
     advance(nowNanos);
     apply(input);
+    if (sendNanos == NEVER) {
+      sendNanos = wakeNanos() <= nowNanos ? nowNanos + LeaseTimes.ROUND_REVIEW : NEVER;
+    } else if (nowNanos >= sendNanos) {
+      send(nowNanos);
+    }
     return takeEffects();
   }
 
@@ -167,6 +176,12 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
         replication.upload(channel, key -> rounds.uploaded(channel, key));
       }
     }
+    send(nowNanos);
+    return takeEffects();
+  }
+
+  private void send(long nowNanos) {
+    sendNanos = NEVER;
     rounds.flush(router.standIn::flush);
     for (LeaseChannel channel : List.copyOf(peers.channels())) {
       if (channel.needsRestart()) {
@@ -176,7 +191,6 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       channel.flush(
           nowNanos, batch -> effects.add(new ClientLeaseEffect.Send(channel.peer, batch)));
     }
-    return takeEffects();
   }
 
   @Override
@@ -217,6 +231,8 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
           router.audit(audit, replyTo(ticket));
       case ClientLeaseInput.Request(long ticket, OfLease request) ->
           router.route(request, replyTo(ticket));
+      case ClientLeaseInput.RenewMany(long ticket, List<String> leases) ->
+          router.renewMany(leases, replyTo(ticket));
       case ClientLeaseInput.Cancel(long ticket) -> waits.cancel(ticket);
       case ClientLeaseInput.Received(NodeId from, LeaseBatch batch) ->
           peers.channel(from).ifPresent(channel -> receive(channel, batch));

@@ -157,6 +157,15 @@ final class HostedLease {
     }
   }
 
+  /** Returns false, and does nothing, if a renewal needs more than a new deadline. */
+  boolean renewAtOnce() {
+    boolean isPlain = !isStarting() && checks == 0 && record.lost.isEmpty() && !peers.isSick();
+    if (isPlain) {
+      extend();
+    }
+    return isPlain;
+  }
+
   private void extend() {
     deadlineNanos = agenda.now() + record.ttlNanos;
   }

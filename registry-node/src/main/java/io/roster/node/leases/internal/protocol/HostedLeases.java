@@ -31,9 +31,6 @@ final class HostedLeases {
   /** The adoptions at a time, which is all of them that a round can wait behind. */
   static final int BIDS_MAX = 256;
 
-  /** So many overdue bids count as one. Beside older nodes, renewals wait for them. */
-  private static final int BID_WEIGHT = 24;
-
   private final LeasePeers peers;
   private final Agenda agenda;
   private final LeaseRecords records;
@@ -62,7 +59,7 @@ final class HostedLeases {
     this.table = table;
     this.resources = resources;
     this.effects = effects;
-    bids = new WorkWindow(BID_WEIGHT * peers.limits.of(BIDS_MAX, 1));
+    bids = new WorkWindow(peers.limits.of(BIDS_MAX, 1));
   }
 
   Optional<HostedLease> find(LeaseKey key) {
@@ -211,7 +208,6 @@ final class HostedLeases {
       Consumer<RegistryReply> reply) {
     HostedLease lease = host(record, after.next(process));
     LeaseTerm rival = record.promised;
-    long overdueNanos = agenda.now() + record.ttlNanos / 8;
     Runnable done = table.displaceRestore();
     bids.request(
         () -> {
@@ -220,7 +216,7 @@ final class HostedLeases {
             reply.accept(LeaseReplies.NOT_HERE);
           } else {
             lease.writer.bid(after);
-            occupyWindow(agenda.now() < overdueNanos ? BID_WEIGHT : 1);
+            occupyWindow();
             confirmBid(lease, remainingNanos, reply);
           }
           rounds.confirm(_ -> done.run());
@@ -229,9 +225,9 @@ final class HostedLeases {
   }
 
   /** These rounds wait for no transfer of names, so large leases cannot hold the window. */
-  private void occupyWindow(int weight) {
-    bids.take(weight);
-    rounds.confirm(_ -> rounds.confirm(_ -> bids.giveBack(weight)));
+  private void occupyWindow() {
+    bids.take(1);
+    rounds.confirm(_ -> rounds.confirm(_ -> bids.giveBack(1)));
   }
 
   /**

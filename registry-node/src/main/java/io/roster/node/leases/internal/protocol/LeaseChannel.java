@@ -97,6 +97,7 @@ final class LeaseChannel {
   private final int partNames;
   private long unsentBytes;
   private long unsentBytesMax;
+  private long openingBytes;
   private long session;
   private long sent;
   private long acknowledged;
@@ -136,6 +137,7 @@ final class LeaseChannel {
     sliceEnds.clear();
     downloads.resume();
     opening.run();
+    openingBytes = unsentBytes;
     unsentBytesMax = unsentBytes + queueBytesMax;
   }
 
@@ -212,13 +214,13 @@ final class LeaseChannel {
         sent += RENEWAL_BYTES;
         messages.add(renewals.removeFirst());
       }
-      while (!unsent.isEmpty() && from - acknowledged < windowBytes && sent - from < batchBytes) {
+      while (!unsent.isEmpty() && from - acknowledged < window() && sent - from < batchBytes) {
         sent += bytes(unsent.getFirst());
         messages.add(unsent.removeFirst());
       }
       unsentBytes -= sent - from;
       probeNanos = nowNanos + LeaseTimes.PROBE;
-      boolean wantsAck = sent - acknowledged >= windowBytes / 2 || !sliceEnds.isEmpty();
+      boolean wantsAck = sent - acknowledged >= window() / 2 || !sliceEnds.isEmpty();
       send.accept(batch(from, wantsAck, messages));
     }
     // A lost frame shows only as a gap before the next one.
@@ -236,8 +238,13 @@ final class LeaseChannel {
     return sent > acknowledged ? probeNanos : Machine.NEVER;
   }
 
+  /** Thousands of records at once would keep both nodes from their renewals. */
+  private int window() {
+    return sent < openingBytes ? windowBytes / 4 : windowBytes;
+  }
+
   private boolean maySend() {
-    return (!unsent.isEmpty() && sent - acknowledged < windowBytes)
+    return (!unsent.isEmpty() && sent - acknowledged < window())
         || (!renewals.isEmpty() && sent - acknowledged < 2L * windowBytes);
   }
 

@@ -8,6 +8,7 @@ import io.roster.net.wire.RegistryReply.Failed;
 import io.roster.net.wire.RegistryReply.Problem;
 import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.leases.internal.protocol.LeaseRounds.Outcome;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -27,6 +28,11 @@ public final class LeaseReplies {
   static Consumer<Outcome> afterRound(
       RegistryReply ifConfirmed, RegistryReply ifFailed, Consumer<RegistryReply> reply) {
     return outcome -> reply.accept(outcome == Outcome.FAILED ? ifFailed : ifConfirmed);
+  }
+
+  /** None of so many leases is renewed yet. */
+  public static RegistryReply.Renewed pending(int leases) {
+    return new RegistryReply.Renewed(Collections.nCopies(leases, new RegistryReply.Pending()));
   }
 
   public static Failed unavailable(String why) {

@@ -1,5 +1,6 @@
 package io.roster.node.leases.internal.protocol;
 
+import io.roster.core.identity.NodeId;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.core.internal.pace.Doubling;
 import io.roster.core.machine.Machine;
@@ -54,6 +55,9 @@ final class LeaseRounds {
   private long inTouchUntilNanos = Long.MIN_VALUE;
   private long lastDurationNanos;
 
+  /** When a peer last answered a further round. */
+  private long answeredNanos = Long.MIN_VALUE;
+
   LeaseRounds(LeasePeers peers, Agenda agenda) {
     this.peers = peers;
     this.agenda = agenda;
@@ -92,6 +96,11 @@ final class LeaseRounds {
     return isInTouch;
   }
 
+  /** Whether a round has ended that this peer has not answered yet. */
+  boolean isBehind(NodeId peer) {
+    return peers.channel(peer).filter(it -> it.seen < lastClosed).isPresent();
+  }
+
   /** How much longer than among healthy nodes a round takes now. */
   long delayNanos() {
     long oldest = open.isEmpty() ? 0 : agenda.now() - open.getFirst().startNanos;
@@ -113,6 +122,7 @@ final class LeaseRounds {
   }
 
   void seen(LeaseChannel channel, long round) {
+    answeredNanos = round > channel.seen ? agenda.now() : answeredNanos;
     channel.seen = round;
     while (!channel.uploaded.isEmpty() && channel.uploaded.firstEntry().getValue() <= round) {
       channel.uploaded.pollFirstEntry();
@@ -150,11 +160,18 @@ final class LeaseRounds {
     while (!open.isEmpty()) {
       Round round = open.getFirst();
       boolean isConfirmed = isConfirmed(round, null);
-      if (!isConfirmed && agenda.now() - round.startNanos < LeaseTimes.ROUND_TIMEOUT) {
+      if (!isConfirmed && !isTimedOut(round)) {
         return;
       }
       close(isConfirmed ? success(round, null) : Outcome.FAILED);
     }
+  }
+
+  /** A peer that answers the earlier rounds is only busy, and a repeat would add to its work. */
+  private boolean isTimedOut(Round round) {
+    long since =
+        Math.clamp(answeredNanos, round.startNanos, round.startNanos + LeaseTimes.ROUND_TIMEOUT);
+    return agenda.now() - since >= LeaseTimes.ROUND_TIMEOUT;
   }
 
   private void review(Straggler straggler) {

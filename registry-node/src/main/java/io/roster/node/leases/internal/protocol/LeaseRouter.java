@@ -116,10 +116,20 @@ final class LeaseRouter {
           forwarded.values().stream()
               .takeWhile(it -> agenda.now() - it.nanos >= LeaseTimes.PATIENCE)
               .toList();
-      boolean isCrowd = late.size() >= peers.limits.of(HostedLeases.BIDS_MAX, 1);
+      boolean isCrowd = isCrowd(late.size());
       nextReviewNanos = agenda.now() + (isCrowd ? LeaseTimes.IN_TOUCH : LeaseTimes.RETRY);
-      late.forEach(it -> it.route.review(it, isCrowd));
+      late.forEach(it -> it.route.review(it, isCrowd || standIn.isInUse()));
     }
+  }
+
+  private boolean isCrowd(int requests) {
+    return requests >= peers.limits.of(HostedLeases.BIDS_MAX, 1);
+  }
+
+  /** The renewals that already wait for such a host show whether it has failed. */
+  private boolean isHostBehind(LeaseRecord record) {
+    return standIn.isHostCatchingUp(record)
+        || (isCrowd(forwarded.size()) && rounds.isBehind(record.promised.node()));
   }
 
   /** Serves a request only if this node hosts the lease. */
@@ -141,6 +151,21 @@ final class LeaseRouter {
     } else {
       lease.get().serve(request, since, reply);
     }
+  }
+
+  void renewMany(List<String> leases, Consumer<RegistryReply> reply) {
+    if (pauses == 0) {
+      standIn.renewMany(leases, reply);
+      return;
+    }
+    rounds.confirm(
+        outcome -> {
+          if (outcome == LeaseRounds.Outcome.FAILED) {
+            reply.accept(LeaseReplies.UNCONFIRMED);
+          } else {
+            renewMany(leases, reply);
+          }
+        });
   }
 
   /** Serves no lease until this node knows whether another has adopted it meanwhile. */
@@ -275,7 +300,7 @@ final class LeaseRouter {
       boolean wouldWait =
           needsBid
               ? !hosted.bids.hasRoom()
-              : lease == null && (isInLateCrowd || standIn.isHostCatchingUp(record));
+              : lease == null && (isInLateCrowd || isHostBehind(record));
       if (request instanceof Renew && wouldWait && standIn.mayRenew(record)) {
         isInLateCrowd = false;
         standIn.renew(record, this::onReply);

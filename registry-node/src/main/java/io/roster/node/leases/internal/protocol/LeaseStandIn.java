@@ -7,6 +7,7 @@ import com.google.common.collect.Multiset;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Renewed;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage.Keep;
 import io.roster.node.leases.internal.message.LeaseTerm;
@@ -18,9 +19,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Rule STAND_IN: confirms renewals in place of a failed host, while this node has no room to adopt
- * their leases. That takes one round and a few bytes for each, so thousands of leases outlast
- * adoptions that take longer than their time to live.
+ * Rule STAND_IN: confirms renewals in place of a host that is behind, or that has failed with more
+ * leases than this node can adopt at once. That takes one round and a few bytes for each, so
+ * thousands of leases outlast adoptions that take longer than their time to live.
  */
 final class LeaseStandIn {
   private static final int KEYS_MAX = 1_024;
@@ -37,6 +38,7 @@ final class LeaseStandIn {
   private final SequencedMap<LeaseKey, LeaseTerm> backlog = new LinkedHashMap<>();
 
   private final BooleanSupplier adopter = this::adoptNext;
+  private long inUseUntilNanos = Long.MIN_VALUE;
 
   LeaseStandIn(
       LeasePeers peers,
@@ -52,9 +54,11 @@ final class LeaseStandIn {
   }
 
   boolean mayRenew(LeaseRecord record) {
-    return record.lost.isEmpty()
-        && peers.hasFailover()
-        && peers.channels().stream().allMatch(it -> it.readsKeep);
+    return record.lost.isEmpty() && doAllReadKeep();
+  }
+
+  private boolean doAllReadKeep() {
+    return peers.hasFailover() && peers.channels().stream().allMatch(it -> it.readsKeep);
   }
 
   /** A host that has returned serves nothing before it has exchanged all records. */
@@ -66,24 +70,83 @@ final class LeaseStandIn {
             .isPresent();
   }
 
+  /** Whether it has lately had to renew any lease. */
+  boolean isInUse() {
+    return agenda.now() < inUseUntilNanos;
+  }
+
   void renew(LeaseRecord record, Consumer<RegistryReply> reply) {
-    keep(record);
-    unsent.add(record.key);
-    unconfirmed.add(record.key);
+    inUseUntilNanos = agenda.now() + LeaseTimes.ROUND_TIMEOUT;
+    announce(record);
     rounds.confirm(
         record.key,
+        outcome ->
+            reply.accept(
+                settle(record, outcome != LeaseRounds.Outcome.FAILED)
+                    ? LeaseReplies.DONE
+                    : LeaseReplies.NOT_HERE));
+  }
+
+  /** Renews the leases of this node, and stands in for the hosts of the others. */
+  void renewMany(List<String> leases, Consumer<RegistryReply> reply) {
+    var replies = new ArrayList<>(LeaseReplies.pending(leases.size()).replies());
+    var announced = new LinkedHashMap<Integer, LeaseRecord>();
+    boolean mayStandIn = doAllReadKeep();
+    for (int i = 0; i < leases.size(); i++) {
+      LeaseKey key = hosted.keyOf(leases.get(i));
+      HostedLease lease = hosted.find(key).orElse(null);
+      LeaseRecord record = records.live(key).orElse(null);
+      if (lease != null && lease.renewAtOnce()) {
+        replies.set(i, LeaseReplies.DONE);
+      } else if (mayStandIn && record != null && (lease == null || lease.isStarting())) {
+        announce(record);
+        announced.put(i, record);
+      }
+    }
+    if (announced.isEmpty()) {
+      reply.accept(new Renewed(replies));
+      return;
+    }
+    rounds.confirm(
         outcome -> {
-          boolean isIntact =
-              records
-                  .live(record.key)
-                  .filter(it -> it.equals(record) && it.lost.isEmpty())
-                  .isPresent();
-          unconfirmed.remove(record.key);
-          reply.accept(
-              isIntact && outcome != LeaseRounds.Outcome.FAILED
-                  ? LeaseReplies.DONE
-                  : LeaseReplies.NOT_HERE);
+          boolean isConfirmed = outcome != LeaseRounds.Outcome.FAILED;
+          announced.forEach(
+              (i, record) -> {
+                if (settle(record, isConfirmed && !isTransferring(record.key))) {
+                  replies.set(i, LeaseReplies.DONE);
+                } else if (!isConfirmed) {
+                  replies.set(i, LeaseReplies.UNCONFIRMED);
+                }
+              });
+          reply.accept(new Renewed(replies));
         });
+  }
+
+  private boolean isTransferring(LeaseKey key) {
+    for (LeaseChannel channel : peers.channels()) {
+      if (channel.isTransferring(key)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void announce(LeaseRecord record) {
+    unsent.add(record.key);
+    unconfirmed.add(record.key);
+  }
+
+  /** A renewal counts here only now, so that it cannot undo an expiry that was on its way. */
+  private boolean settle(LeaseRecord record, boolean isConfirmed) {
+    unconfirmed.remove(record.key);
+    boolean isRenewed =
+        isConfirmed
+            && record.lost.isEmpty()
+            && record.equals(records.live(record.key).orElse(null));
+    if (isRenewed) {
+      keep(record);
+    }
+    return isRenewed;
   }
 
   void adoptLater(LeaseRecord record) {

@@ -12,10 +12,10 @@ public final class LeaseTimes {
   /** How long a round waits for the peers that it does not need. */
   static final long COURTESY = MILLISECONDS.toNanos(200);
 
-  /** When a round fails. */
+  /** When a round fails. Answers to earlier rounds can double it. */
   static final long ROUND_TIMEOUT = MILLISECONDS.toNanos(4_000);
 
-  /** How often open rounds look at the clock. */
+  /** How often open rounds look at the clock, and how long messages wait for a late tick. */
   static final long ROUND_REVIEW = MILLISECONDS.toNanos(100);
 
   /** How long rounds skip a peer that was late twice. It doubles with each relapse. */
@@ -99,7 +99,7 @@ public final class LeaseTimes {
     // A node that has started a round in order to bid asks again while the result still counts.
     verify(RETRY < IN_TOUCH);
     // The limit of a request leaves room for the longest patience and both rounds of an adoption.
-    verify(2 * PATIENCE_MAX + 2 * ROUND_TIMEOUT < REQUEST_TIMEOUT);
+    verify(2 * PATIENCE_MAX + 4 * ROUND_TIMEOUT < REQUEST_TIMEOUT);
   }
 
   private LeaseTimes() {}

@@ -74,6 +74,7 @@ final class LeasesSwitch implements LeaseEngine.Front {
     switch (input) {
       case ClientLeaseInput.Open it -> ask(it.ticket(), it);
       case ClientLeaseInput.Evict it -> ask(it.ticket(), it);
+      case ClientLeaseInput.RenewMany it -> ask(it.ticket(), it);
       case ClientLeaseInput.Request it -> ask(it.ticket(), it);
       case ClientLeaseInput.Cancel(long ticket) when !inputs.isRunning() -> inputs.fail(ticket);
       case ClientLeaseInput.LinkUp it ->

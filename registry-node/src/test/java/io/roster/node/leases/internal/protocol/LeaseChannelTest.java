@@ -80,6 +80,16 @@ class LeaseChannelTest {
   }
 
   @Test
+  void the_records_of_a_new_session_fill_only_a_quarter_of_the_window() {
+    LeaseChannel channel = open(7);
+    var grant = new Grant(record.key, 0, grant(0));
+
+    channel.restart(2, () -> IntStream.range(0, 2_000).forEach(_ -> channel.add(grant)));
+
+    assertThat(flush(channel)).hasSize(Math.ceilDiv(256 << 10, grant.name().bytes()));
+  }
+
+  @Test
   void renewals_pass_a_full_window_in_one_frame_and_are_bounded_too() {
     LeaseChannel channel = open(7);
     var grant = new Grant(record.key, 0, grant(0));

@@ -10,6 +10,8 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
+import io.roster.net.wire.RegistryReply.Pending;
+import io.roster.net.wire.RegistryReply.Renewed;
 import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
@@ -74,7 +76,9 @@ class LeaseStandInTest {
   @ValueSource(booleans = {true, false})
   void only_a_final_end_of_the_host_overrides_the_renewal(boolean isFinal) {
     renewBehindABid(8);
+    receive(PEER, new Seen(lastRound));
     handle(new ClientLeaseInput.LinkUp(HOST, 8));
+    assertThat(sent.get(HOST)).contains(new Keep(List.of(KEY), true));
 
     receive(HOST, end(isFinal));
 
@@ -98,9 +102,7 @@ class LeaseStandInTest {
     handle(new ClientLeaseInput.LinkDown(PEER));
     receive(HOST, new Seen(lastRound));
 
-    assertThat(sent.get(HOST))
-        .containsSubsequence(
-            new Keep(List.of(KEY), false), new Keep(List.of(KEY), true), new Mark(2));
+    assertThat(sent.get(HOST)).containsSubsequence(new Keep(List.of(KEY), false), new Mark(2));
     assertThat(replies).containsExactly(new Done());
   }
 
@@ -181,6 +183,90 @@ class LeaseStandInTest {
 
     assertThat(machine.handle(new ClientLeaseInput.Cancel(0), nowNanos)).isEmpty();
     assertThat(machine.tick(nowNanos)).anyMatch(ClientLeaseEffect.Reply.class::isInstance);
+  }
+
+  @Test
+  void further_renewals_do_not_queue_for_a_host_that_is_behind() {
+    link(8);
+    receive(HOST, record("first"), record("id"));
+    handle(new ClientLeaseInput.Request(1, new Renew("first")));
+    handle(new ClientLeaseInput.Evict(2, LeaseKey.of("other")));
+    advance(LeaseTimes.COURTESY);
+    receive(PEER, new Seen(lastRound));
+    replies.clear();
+
+    handle(new ClientLeaseInput.Request(3, new Renew("id")));
+    receive(PEER, new Seen(lastRound));
+
+    assertThat(replies).containsExactly(new Done());
+    assertThat(Iterables.filter(sent.get(HOST), Call.class)).hasSize(1);
+  }
+
+  @Test
+  void a_round_outlasts_its_timeout_while_the_peer_answers_earlier_ones() {
+    renewBehindABid(8);
+    long round = lastRound;
+    advance(LeaseTimes.ROUND_TIMEOUT - STEP);
+    receive(PEER, new Seen(round - 1));
+    advance(LeaseTimes.ROUND_TIMEOUT - STEP);
+
+    receive(PEER, new Seen(round));
+
+    assertThat(replies).containsExactly(new Done());
+  }
+
+  @Test
+  void a_backlog_of_inputs_does_not_hold_the_answer_to_a_round() {
+    link(8);
+    var mark = new LeaseBatch(1, 1, 0, 0, 0, 0, false, List.of(new Mark(7)));
+    assertThat(machine.handle(new ClientLeaseInput.Received(PEER, mark), 0)).isEmpty();
+
+    var effects = machine.handle(new ClientLeaseInput.Cancel(0), LeaseTimes.ROUND_REVIEW);
+
+    assertThat(Iterables.filter(effects, ClientLeaseEffect.Send.class))
+        .flatExtracting(it -> it.batch().messages())
+        .containsExactly(new Seen(7));
+  }
+
+  @Test
+  void many_renewals_share_one_message_and_one_round() {
+    host();
+    receive(PEER, record("other"));
+    replies.clear();
+
+    handle(new ClientLeaseInput.RenewMany(2, List.of("id", "other", "unknown")));
+
+    assertThat(sent.get(PEER))
+        .endsWith(new Keep(List.of(LeaseKey.of("other")), false), new Mark(lastRound));
+    assertThat(replies).isEmpty();
+    receive(PEER, new Seen(lastRound));
+    assertThat(replies)
+        .containsExactly(new Renewed(List.of(new Done(), new Done(), new Pending())));
+  }
+
+  @Test
+  void a_late_renewal_does_not_undo_an_expiry_that_is_on_its_way() {
+    link(8);
+    receive(HOST, record("id"));
+    handle(new ClientLeaseInput.RenewMany(1, List.of("id")));
+
+    receive(HOST, end(false), new Seen(lastRound));
+    receive(PEER, new Seen(lastRound));
+
+    assertThat(replies).containsExactly(LeaseReplies.pending(1));
+    assertThat(isLive()).isFalse();
+  }
+
+  @Test
+  void after_a_pause_many_renewals_wait_for_the_objections() {
+    host();
+    replies.clear();
+    nowNanos += TTL / 2;
+
+    handle(new ClientLeaseInput.RenewMany(2, List.of("id")));
+    receive(PEER, end(true), new Seen(lastRound));
+
+    assertThat(replies).containsExactly(LeaseReplies.pending(1));
   }
 
   private void host() {
