@@ -44,6 +44,10 @@ public final class RegistryService implements AutoCloseable {
   private static final Range<Long> TTL_MILLIS = Range.closed(1_000L, 3_600_000L);
   private static final int PENDING_MAX = 65_536;
   private static final long RENEWAL_BYTES = 256;
+
+  /** So many renewals are worth a command of their own in the voters' log. */
+  private static final int MANY = 32;
+
   private static final Failed NO_ID = new Failed(Problem.ENDED, "this is not the id of a lease");
 
   private final Predicate<ProcessName> isWorker;
@@ -152,17 +156,17 @@ public final class RegistryService implements AutoCloseable {
     return request instanceof Renew renew ? renewals.submit(renew) : admit(request, isSilent);
   }
 
-  /** A busy node without voters does not take each renewal to its host. */
+  /** Many renewals reach the engine as one input, because state for each would overload a node. */
   CompletableFuture<RegistryReply> renewAll(RenewAll request) {
-    if (hasVoters || !renewals.isBusy()) {
+    if (hasVoters ? request.leases().size() < MANY : !renewals.isBusy()) {
       return renewEach(request);
     }
     long bytes = request.leases().stream().mapToLong(it -> RENEWAL_BYTES + it.length()).sum();
     if (otherRequests.take(bytes).isPresent()) {
       return renewEach(request);
     }
-    return leases
-        .renewMany(request.leases())
+    return renewals
+        .track(request.leases().size(), leases.renewMany(request.leases()))
         .whenComplete((_, _) -> otherRequests.giveBack(bytes))
         .thenCompose(
             reply -> RenewalReplies.collectPending(request, reply, this::submit, part(), part()));

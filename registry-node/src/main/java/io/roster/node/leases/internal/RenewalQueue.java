@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -35,6 +36,11 @@ final class RenewalQueue {
   private final SequencedMap<String, OfLease> byLease = new LinkedHashMap<>();
   private int running;
 
+  /** The requests whose renewals share a reply, oldest first. */
+  private final Map<CompletableFuture<?>, Shared> shared = new LinkedHashMap<>();
+
+  private record Shared(int leases, long sinceNanos) {}
+
   private static final class OfLease {
     final List<CompletableFuture<RegistryReply>> waiting = new ArrayList<>();
     int running;
@@ -56,13 +62,32 @@ final class RenewalQueue {
 
   /** Whether many leases wait too long. A few say nothing about this node. */
   synchronized boolean isBehind() {
-    return byLease.size() >= BUSY
-        && isLate(byLease.firstEntry().getValue())
-        && isLate(Iterables.get(byLease.values(), BUSY - 1));
+    int missing = BUSY;
+    for (Shared request : shared.values()) {
+      if (missing <= 0 || !isLate(request.sinceNanos)) {
+        break;
+      }
+      missing -= request.leases;
+    }
+    return missing <= 0
+        || (byLease.size() >= missing
+            && isLate(byLease.firstEntry().getValue().sinceNanos)
+            && isLate(Iterables.get(byLease.values(), missing - 1).sinceNanos));
   }
 
-  private boolean isLate(OfLease lease) {
-    return ticker.nowNanos() - lease.sinceNanos >= LATE.toNanos();
+  private boolean isLate(long sinceNanos) {
+    return ticker.nowNanos() - sinceNanos >= LATE.toNanos();
+  }
+
+  /** Counts renewals that bypass this queue toward {@link #isBehind}, until their reply. */
+  synchronized CompletableFuture<RegistryReply> track(
+      int count, CompletableFuture<RegistryReply> reply) {
+    shared.put(reply, new Shared(count, ticker.nowNanos()));
+    return reply.whenComplete((_, _) -> untrack(reply));
+  }
+
+  private synchronized void untrack(CompletableFuture<?> reply) {
+    shared.keySet().remove(reply);
   }
 
   CompletableFuture<RegistryReply> submit(Renew request) {

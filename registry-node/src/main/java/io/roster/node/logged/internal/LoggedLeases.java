@@ -103,7 +103,9 @@ final class LoggedLeases implements LeaseEngine {
           waits.start(ticket, it);
       case ClientLeaseInput.Request(long ticket, OfLease it) -> serve(it, replyTo(ticket));
       case ClientLeaseInput.RenewMany(long ticket, List<String> leases) ->
-          replyTo(ticket).accept(LeaseReplies.pending(leases.size()));
+          renewals.propose(
+              leases.stream().map(LeaseKey::of).toList(),
+              all -> replyTo(ticket).accept(new RegistryReply.Renewed(all)));
       case ClientLeaseInput.Cancel(long ticket) -> waits.cancel(ticket);
       case ClientLeaseInput.Turn(long ticket) -> {
         waits.turn(ticket);
@@ -122,9 +124,6 @@ final class LoggedLeases implements LeaseEngine {
   private void serve(OfLease request, Consumer<RegistryReply> reply) {
     var key = LeaseKey.of(request.lease());
     switch (request) {
-      // After a restart, the log's time runs before the voters grant tenures.
-      case Renew _ when !parts.queue().holdsQuorum() && parts.log().status().leader().isEmpty() ->
-          reply.accept(LeaseReplies.NO_QUORUM);
       case Renew _ -> renewals.add(key, reply);
       case Acquire it -> new Attempts(key).attempt(it, () -> true, reply);
       case Release it -> release(new Drop(key, LeasedName.of(it), it.generation()), reply);

@@ -14,6 +14,7 @@ import io.roster.node.logged.internal.format.RegistryFormat;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -79,30 +80,43 @@ final class RenewalBatches {
   }
 
   private void propose(List<Renewal> renewals) {
-    var command = new RenewLeases(Lists.transform(renewals, Renewal::key));
+    propose(
+        Lists.transform(renewals, Renewal::key),
+        replies -> {
+          for (int i = 0; i < renewals.size(); i++) {
+            renewals.get(i).reply.accept(replies.get(i));
+          }
+        });
+  }
+
+  /** Logs these at once, as one command. Only its bytes stay in memory until the replies. */
+  void propose(List<LeaseKey> keys, Consumer<List<RegistryReply>> then) {
+    int count = keys.size();
+    // After a restart, the log's time runs before the voters grant tenures.
+    if (!parts.queue().holdsQuorum() && parts.log().status().leader().isEmpty()) {
+      then.accept(Collections.nCopies(count, LeaseReplies.NO_QUORUM));
+      return;
+    }
     parts
         .log()
         .propose(
-            RegistryFormat.COMMANDS.encode(command),
+            RegistryFormat.COMMANDS.encode(new RenewLeases(keys)),
             TenureTiming.HOLD,
-            outcome -> {
-              RegistryDecision decision = TenureQueue.decisionOf(outcome);
-              for (int i = 0; i < renewals.size(); i++) {
-                renewals.get(i).reply.accept(replyTo(i, decision));
-              }
-            });
+            outcome -> then.accept(repliesOf(TenureQueue.decisionOf(outcome), count)));
   }
 
-  private static RegistryReply replyTo(int position, RegistryDecision decision) {
-    return switch (decision) {
-      case Renewed(var ended, long keptToken) ->
-          ended.entrySet().stream()
-              .filter(it -> it.getValue().contains(position))
-              .findAny()
-              .<RegistryReply>map(it -> LeaseReplies.ended(it.getKey()))
-              .orElse(new RegistryReply.Done(keptToken));
-      case Unknown(String cause) -> LeaseReplies.unavailable(cause);
-      default -> LoggedLeases.replyOf(decision);
-    };
+  private static List<RegistryReply> repliesOf(RegistryDecision decision, int count) {
+    RegistryReply usual =
+        switch (decision) {
+          case Renewed it -> new RegistryReply.Done(it.keptToken());
+          case Unknown(String cause) -> LeaseReplies.unavailable(cause);
+          default -> LoggedLeases.replyOf(decision);
+        };
+    var replies = new ArrayList<>(Collections.nCopies(count, usual));
+    if (decision instanceof Renewed(var ended, _)) {
+      ended.forEach(
+          (why, positions) -> positions.forEach(it -> replies.set(it, LeaseReplies.ended(why))));
+    }
+    return List.copyOf(replies);
   }
 }

@@ -25,6 +25,19 @@ class RenewalQueueTest {
   private long nowNanos;
 
   @Test
+  void renewals_that_share_a_reply_count_as_late_until_it_comes() {
+    var reply = new CompletableFuture<RegistryReply>();
+    var _ = queue.track(RenewalQueue.BUSY - 1, new CompletableFuture<>());
+    nowNanos += RenewalQueue.LATE.toNanos();
+    var _ = queue.track(1, reply);
+    assertThat(queue.isBehind()).isFalse();
+    nowNanos += RenewalQueue.LATE.toNanos();
+    assertThat(queue.isBehind()).isTrue();
+    reply.complete(new Done());
+    assertThat(queue.isBehind()).isFalse();
+  }
+
+  @Test
   void a_node_is_behind_only_while_many_leases_are_late() {
     for (int i = 1; i < RenewalQueue.BUSY; i++) {
       var _ = renew("early" + i, 1);

@@ -13,8 +13,10 @@ import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseSummary;
+import io.roster.node.leases.internal.message.ReleasedTexts;
 import io.roster.node.leases.internal.protocol.ClientLeaseEffect;
 import io.roster.node.leases.internal.protocol.ClientLeaseInput;
+import io.roster.node.leases.internal.protocol.LeaseReplies;
 import io.roster.node.leases.internal.protocol.LeaseResources;
 import io.roster.node.logged.internal.format.RegistryCommand.Drain;
 import io.roster.node.logged.internal.format.RegistryCommand.MoveLease;
@@ -24,6 +26,7 @@ import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.turns.LineTable;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
@@ -87,6 +90,18 @@ class LoggedOverloadTest {
         .hasSize(TenureQueue.SENT_MAX)
         .filteredOn(it -> it.command() instanceof MoveLease)
         .hasSize(LeaseHomes.MOVES_MAX);
+  }
+
+  @Test
+  void many_renewals_pass_as_one_command_and_each_gets_its_own_result() {
+    rig.proposed.clear();
+    leases.handle(new ClientLeaseInput.RenewMany(0, List.of("lease1", "unknown", "lease2")));
+    assertThat(rig.proposed).hasSize(1);
+    rig.commit();
+
+    var results =
+        List.of(LeaseReplies.DONE, LeaseReplies.ended(ReleasedTexts.ORPHANED), LeaseReplies.DONE);
+    assertThat(replies).isEqualTo(Map.of(0L, new RegistryReply.Renewed(results)));
   }
 
   @Test
