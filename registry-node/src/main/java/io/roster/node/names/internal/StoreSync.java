@@ -48,6 +48,9 @@ final class StoreSync {
   private static final long PAUSE_NANOS = 500_000_000L;
   private static final int RELEASE_ATTEMPTS_MAX = 60;
 
+  /** As in {@link Claim#first}. */
+  private static final long EPOCHS_PER_MILLI = 1_000;
+
   private final TableState state;
   private final int inFlightMax;
   private final Map<Long, Consumer<StoreAnswer>> callbacks = new HashMap<>();
@@ -290,7 +293,9 @@ final class StoreSync {
     var current = state.own.claim(claim.name()).orElseThrow();
     switch (answer) {
       case StoreAnswer.Granted(Claim stored) -> {
-        if (stored.epoch() > current.epoch() && Claim.isLock(claim.name())) {
+        if (stored.epoch() > current.epoch()
+            && Claim.isLock(claim.name())
+            && !isRaisedByFormerHost(current, stored)) {
           // Another process has held the lock since, so this token is stale.
           Optional<Claim> rival =
               state.index.winner(claim.name()).filter(it -> !it.equals(current));
@@ -311,6 +316,15 @@ final class StoreSync {
       }
       case StoreAnswer.Released() -> throw new IllegalStateException("invariant: not a release");
     }
+  }
+
+  /**
+   * A lease's former host raises the epoch too, until it learns of the adoption. That takes small
+   * steps, while another holder's epoch starts at a later millisecond.
+   */
+  private boolean isRaisedByFormerHost(Claim current, Claim stored) {
+    return current.epoch() > state.index.table.tokenOf(current)
+        && current.epoch() / EPOCHS_PER_MILLI == stored.epoch() / EPOCHS_PER_MILLI;
   }
 
   /**

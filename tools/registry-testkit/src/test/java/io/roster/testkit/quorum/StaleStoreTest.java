@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a lease's former hosts have left in the name store must not end it. */
 class StaleStoreTest {
@@ -54,6 +56,27 @@ class StaleStoreTest {
                 .table()
                 .claimOf(LOCK.value(), script.cluster.nodes.get(1).id))
         .isPresent();
+  }
+
+  /** A former host raises the epoch by small steps, and a grant 1 ms later by a thousand. */
+  @ParameterizedTest
+  @CsvSource({"2, true", "1000, false"})
+  void an_adopted_lease_loses_its_lock_only_to_the_tombstone_of_a_later_grant(
+      long raise, boolean isKept) {
+    var script = new LeaseScript(0);
+    Claim former = lock(script);
+    SimQuorumNode adopter = script.cluster.nodes.get(1);
+    script.cluster.crash(0);
+    var _ = script.renew(1, LEASE);
+    script.run(8_000);
+
+    submit(
+        script, new StoreOperation.WriteBack(former.withEpoch(former.epoch() + raise), Set.of()));
+    submit(script, new StoreOperation.Release(LOCK, former.id()));
+    script.run(70_000); // beyond the routine write-back
+
+    assertThat(adopter.table.table().claimOf(LOCK.value(), adopter.id).isPresent())
+        .isEqualTo(isKept);
   }
 
   private static Claim lock(LeaseScript script) {
