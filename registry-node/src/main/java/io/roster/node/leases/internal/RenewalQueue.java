@@ -37,7 +37,9 @@ final class RenewalQueue {
   private int running;
 
   /** The requests whose renewals share a reply, oldest first. */
-  private final Map<CompletableFuture<?>, Shared> shared = new LinkedHashMap<>();
+  private final Map<Long, Shared> shared = new LinkedHashMap<>();
+
+  private long lastShared;
 
   private record Shared(int leases, long sinceNanos) {}
 
@@ -82,12 +84,13 @@ final class RenewalQueue {
   /** Counts renewals that bypass this queue toward {@link #isBehind}, until their reply. */
   synchronized CompletableFuture<RegistryReply> track(
       int count, CompletableFuture<RegistryReply> reply) {
-    shared.put(reply, new Shared(count, ticker.nowNanos()));
-    return reply.whenComplete((_, _) -> untrack(reply));
+    long id = ++lastShared;
+    shared.put(id, new Shared(count, ticker.nowNanos()));
+    return reply.whenComplete((_, _) -> untrack(id));
   }
 
-  private synchronized void untrack(CompletableFuture<?> reply) {
-    shared.keySet().remove(reply);
+  private synchronized void untrack(long id) {
+    shared.remove(id);
   }
 
   CompletableFuture<RegistryReply> submit(Renew request) {
