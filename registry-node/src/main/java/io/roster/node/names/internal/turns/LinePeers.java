@@ -51,7 +51,7 @@ final class LinePeers {
   }
 
   void setAside(Set<NodeName> nodes) {
-    current.keySet().stream().filter(it -> aside.contains(it.name())).forEach(this::pardon);
+    current.keySet().stream().filter(this::isAside).forEach(this::pardon);
     aside = nodes;
   }
 
@@ -65,12 +65,13 @@ final class LinePeers {
     return older;
   }
 
+  boolean isAside(NodeId node) {
+    return aside.contains(node.name());
+  }
+
   boolean isHeeded(NodeId node, long nowNanos) {
     Peer peer = current.get(node);
-    return peer != null
-        && !peer.owesReply
-        && nowNanos >= peer.heededNanos
-        && !aside.contains(node.name());
+    return peer != null && !peer.owesReply && nowNanos >= peer.heededNanos && !isAside(node);
   }
 
   void lapsed(NodeId node, long nowNanos) {

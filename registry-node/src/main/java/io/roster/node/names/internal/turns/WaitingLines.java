@@ -302,8 +302,12 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
     effects.add(new LineEffect.Turn(waiter.request.id()));
   }
 
+  /** A node that is set aside goes last, because all would wait for its late release. */
   private @Nullable LinePlace headOf(WaitingLine line) {
-    return line.first(node -> node.equals(self) || peers.isHeeded(node, nowNanos));
+    LinePlace healthy = peers.isAside(self) ? line.first(node -> !peers.isAside(node)) : null;
+    return healthy != null
+        ? healthy
+        : line.first(node -> node.equals(self) || peers.isHeeded(node, nowNanos));
   }
 
   private void remove(NodeId node, Left left) {
@@ -335,7 +339,8 @@ public final class WaitingLines implements Machine<LineInput, LineEffect> {
     LinePlace before = line.head;
     LinePlace head = headOf(line);
     line.head = head;
-    if (head == null || owner.isPresent()) {
+    // A node that is set aside gets its news late, so it cannot tell that a peer is silent.
+    if (head == null || owner.isPresent() || (peers.isAside(self) && !head.node().equals(self))) {
       line.offeredNanos = NEVER;
       return NEVER;
     }

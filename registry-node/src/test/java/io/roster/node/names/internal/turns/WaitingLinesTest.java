@@ -100,6 +100,23 @@ class WaitingLinesTest {
   }
 
   @Test
+  void a_node_that_is_set_aside_takes_a_turn_only_when_no_healthy_node_waits() {
+    join(1);
+    var later = new Joined(7, NAME, 100, "remote", true);
+    handle(new LineInput.Received(PEER, new Waiters(List.of(later), false, false)));
+    handle(new LineInput.Aside(Set.of(SELF.name())));
+    setOwner(Optional.empty());
+    now += 10 * SECOND;
+    perform(lines.tick(now));
+    assertThat(turns).isEmpty();
+    assertThat(table.ownerIfBehind(NAME, SELF, 1)).isPresent();
+
+    peerHas(0);
+
+    assertThat(turns).containsExactly(1L);
+  }
+
+  @Test
   void a_release_wakes_one_waiter_who_goes_to_the_back_after_a_second_of_silence() {
     LongStream.of(1, 2, 3).forEach(this::join);
     setOwner(Optional.empty());
