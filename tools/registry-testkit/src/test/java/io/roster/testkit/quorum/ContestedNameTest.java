@@ -142,8 +142,7 @@ class ContestedNameTest {
 
   @Test
   void a_process_that_exits_while_it_waits_gives_way_to_the_next() {
-    var _ = b.stallVoter();
-    Runnable resume = c.stallVoter();
+    List<Runnable> resumes = List.of(b.stallVoter(), c.stallVoter());
     var first = register(a);
     var second = register(a);
     runFor(100);
@@ -151,7 +150,7 @@ class ContestedNameTest {
     a.kill(first.pid);
 
     assertThat(outcome(first, 10)).isEqualTo(new Registration.NotAlive(NAME, first.pid));
-    resume.run();
+    resumes.forEach(Runnable::run);
     granted(second, 2_000);
   }
 

@@ -87,6 +87,7 @@ class DoubtsTest {
   @Test
   void a_node_without_a_leader_doubts_all_names() {
     List.of(b, c).forEach(SimQuorumNode::stallVoter);
+    runFor(3_000); // until then, the stalled voters count as busy and keep their leader
     runFor(2_000);
 
     assertThat(a.status.isHeld()).isTrue();
