@@ -74,7 +74,8 @@
     <playwright.version>1.64.0</playwright.version>
     <postgresql.version>42.7.15</postgresql.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <protobuf.version>4.37.1</protobuf.version>
+    <!-- Compiled against 4.37, the generated classes call a makeMutableCopy that earlier runtimes lack. -->
+    <protobuf.version>4.36.2</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <sqlite.version>3.55.0.0</sqlite.version>

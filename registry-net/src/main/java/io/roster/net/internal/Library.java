@@ -38,7 +38,7 @@ public record Library(
               "com.google.protobuf:protobuf-java",
               "com.google.protobuf.Message",
               "4.33.2",
-              "4.37.1",
+              "4.36.2",
               "protobuf-java.version"));
 
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
