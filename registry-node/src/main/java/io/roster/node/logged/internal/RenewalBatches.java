@@ -38,6 +38,14 @@ final class RenewalBatches {
   /** A second renewal within this time may be a repeat, and is not held. */
   private static final long REPEAT_NANOS = 500_000_000L;
 
+  /**
+   * Many renewals can be the load that delays them. A late reply still counts, while repeats would
+   * add to that load.
+   */
+  private static final Duration TIMEOUT_OF_MANY = Duration.ofSeconds(10);
+
+  private static final int MANY = 32;
+
   private final EngineParts parts;
   private final Set<LeaseKey> recent = new HashSet<>();
   private List<Renewal> batch = new ArrayList<>();
@@ -101,7 +109,7 @@ final class RenewalBatches {
         .log()
         .propose(
             RegistryFormat.COMMANDS.encode(new RenewLeases(keys)),
-            TenureTiming.HOLD,
+            count < MANY ? TenureTiming.HOLD : TIMEOUT_OF_MANY,
             outcome -> then.accept(repliesOf(TenureQueue.decisionOf(outcome), count)));
   }
 

@@ -44,7 +44,7 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
   static final NodeId SELF = new NodeId(new NodeName("a"), 1);
   static final NodeId OTHER = new NodeId(new NodeName("b"), 2);
 
-  record Proposed(RegistryCommand command, Consumer<LogOutcome> then) {}
+  record Proposed(RegistryCommand command, Duration timeout, Consumer<LogOutcome> then) {}
 
   final Queue<Proposed> proposed = new ArrayDeque<>();
   final List<NamesEffect> effects = new ArrayList<>();
@@ -127,7 +127,7 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
 
   @Override
   public void propose(ByteString command, Duration timeout, Consumer<LogOutcome> then) {
-    proposed.add(new Proposed(RegistryFormat.COMMANDS.decode(command), then));
+    proposed.add(new Proposed(RegistryFormat.COMMANDS.decode(command), timeout, then));
   }
 
   @Override

@@ -25,6 +25,7 @@ import io.roster.node.logged.internal.format.RegistryCommand.RenewLeases;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.turns.LineTable;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +103,16 @@ class LoggedOverloadTest {
     var results =
         List.of(LeaseReplies.DONE, LeaseReplies.ended(ReleasedTexts.ORPHANED), LeaseReplies.DONE);
     assertThat(replies).isEqualTo(Map.of(0L, new RegistryReply.Renewed(results)));
+  }
+
+  @Test
+  void many_renewals_wait_longer_for_the_log_than_a_few() {
+    rig.proposed.clear();
+
+    leases.handle(new ClientLeaseInput.RenewMany(0, Collections.nCopies(31, "lease1")));
+    leases.handle(new ClientLeaseInput.RenewMany(-1, Collections.nCopies(32, "lease1")));
+
+    assertThat(rig.proposed).extracting(it -> it.timeout().toSeconds()).containsExactly(3L, 10L);
   }
 
   @Test
