@@ -126,9 +126,9 @@ class RaftScheduleTest {
       // A bare majority must recover from whatever the faults have left.
       var minority = cluster.voters().subList(0, (cluster.named.size() - 1) / 2);
       minority.forEach(SimLogNode::crash);
-      if (cluster.outsider().sees().troubles().contains("slow")) {
-        cluster.runMillis(SYNC_MILLIS_MAX); // The last slow sync may still be under way.
-      }
+      cluster.await(
+          "the last slow sync has ended",
+          () -> cluster.voters().stream().noneMatch(it -> it.isUp() && it.voterThread.isBusy()));
       cluster.settle();
       minority.forEach(cluster::restart);
     }

@@ -25,6 +25,10 @@ final class SimDiskThread implements Scheduler {
     }
   }
 
+  boolean isBusy() {
+    return busyUntil > base.nowNanos();
+  }
+
   /** How much later an effect of the running task happens. */
   Duration ahead() {
     return Duration.ofNanos(isRunning ? nowNanos() - base.nowNanos() : 0);
@@ -51,7 +55,7 @@ final class SimDiskThread implements Scheduler {
   }
 
   private void drain() {
-    while (!isRunning && !waiting.isEmpty() && busyUntil <= base.nowNanos()) {
+    while (!isRunning && !waiting.isEmpty() && !isBusy()) {
       isRunning = true;
       waiting.remove().run();
       isRunning = false;
