@@ -4,9 +4,9 @@ package io.roster.node.quorum.internal.protocol;
  * How far a node is on its way to the voters' log. Nodes send the ordinal.
  *
  * <p>The log is in use if a node is past {@link #DEFAULT_MODE}, or a voter has a batch on its disk.
- * An {@link #EMPTY} node that learns this awaits all imports, and then skips to {@link #ON_LOG}. So
- * does a voter with the quorum if nobody has anything to import. Otherwise the node joins those in
- * the default mode, but serves only while most voters report an unused log.
+ * An {@link #EMPTY} node that learns this awaits all imports, and then skips to {@link #ON_LOG}. A
+ * voter with the quorum also skips there if no node has anything to import. Otherwise the node
+ * joins those in the default mode, but serves only while most voters report an unused log.
  */
 public enum HandoverStage {
   /** It has voters, and has just started. It decides nothing. */
