@@ -53,7 +53,8 @@ final class RenewalReplies {
       Function<Renew, CompletableFuture<RegistryReply>> renew,
       Ticker ticker,
       Timers timers) {
-    if (!(earlier instanceof Renewed(List<RegistryReply> replies))) {
+    if (!(earlier instanceof Renewed(List<RegistryReply> replies))
+        || replies.stream().noneMatch(RegistryReply.Pending.class::isInstance)) {
       return CompletableFuture.completedFuture(earlier);
     }
     var all = new RenewalReplies(replies.size(), ticker, timers);

@@ -68,6 +68,7 @@ final class LoggedLeases implements LeaseEngine {
   private final NameContests contests;
   private final NameBudget budget;
   private final RenewalBatches renewals;
+  private final BulkRenewals bulkRenewals;
 
   LoggedLeases(EngineParts parts, Ports ports, NameContests contests, NameBudget budget) {
     this.parts = parts;
@@ -76,6 +77,7 @@ final class LoggedLeases implements LeaseEngine {
     this.budget = budget;
     homes = new LeaseHomes(parts, ports);
     renewals = new RenewalBatches(parts);
+    bulkRenewals = new BulkRenewals(renewals);
     waits =
         new NameWaits(
             parts.self(),
@@ -103,7 +105,7 @@ final class LoggedLeases implements LeaseEngine {
           waits.start(ticket, it);
       case ClientLeaseInput.Request(long ticket, OfLease it) -> serve(it, replyTo(ticket));
       case ClientLeaseInput.RenewMany(long ticket, List<String> leases) ->
-          renewals.propose(
+          bulkRenewals.add(
               leases.stream().map(LeaseKey::of).toList(),
               all -> replyTo(ticket).accept(new RegistryReply.Renewed(all)));
       case ClientLeaseInput.Cancel(long ticket) -> waits.cancel(ticket);

@@ -38,14 +38,6 @@ final class RenewalBatches {
   /** A second renewal within this time may be a repeat, and is not held. */
   private static final long REPEAT_NANOS = 500_000_000L;
 
-  /**
-   * Many renewals can be the load that delays them. A late reply still counts, while repeats would
-   * add to that load.
-   */
-  private static final Duration TIMEOUT_OF_MANY = Duration.ofSeconds(10);
-
-  private static final int MANY = 32;
-
   private final EngineParts parts;
   private final Set<LeaseKey> recent = new HashSet<>();
   private List<Renewal> batch = new ArrayList<>();
@@ -90,6 +82,7 @@ final class RenewalBatches {
   private void propose(List<Renewal> renewals) {
     propose(
         Lists.transform(renewals, Renewal::key),
+        TenureTiming.HOLD,
         replies -> {
           for (int i = 0; i < renewals.size(); i++) {
             renewals.get(i).reply.accept(replies.get(i));
@@ -98,10 +91,9 @@ final class RenewalBatches {
   }
 
   /** Logs these at once, as one command. Only its bytes stay in memory until the replies. */
-  void propose(List<LeaseKey> keys, Consumer<List<RegistryReply>> then) {
+  void propose(List<LeaseKey> keys, Duration timeout, Consumer<List<RegistryReply>> then) {
     int count = keys.size();
-    // After a restart, the log's time runs before the voters grant tenures.
-    if (!parts.queue().holdsQuorum() && parts.log().status().leader().isEmpty()) {
+    if (isCutOff()) {
       then.accept(Collections.nCopies(count, LeaseReplies.NO_QUORUM));
       return;
     }
@@ -109,8 +101,13 @@ final class RenewalBatches {
         .log()
         .propose(
             RegistryFormat.COMMANDS.encode(new RenewLeases(keys)),
-            count < MANY ? TenureTiming.HOLD : TIMEOUT_OF_MANY,
+            timeout,
             outcome -> then.accept(repliesOf(TenureQueue.decisionOf(outcome), count)));
+  }
+
+  /** A leader is enough, because after a restart the log's time runs before any tenure begins. */
+  boolean isCutOff() {
+    return !parts.queue().holdsQuorum() && parts.log().status().leader().isEmpty();
   }
 
   private static List<RegistryReply> repliesOf(RegistryDecision decision, int count) {

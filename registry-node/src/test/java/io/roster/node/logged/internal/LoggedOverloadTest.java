@@ -24,6 +24,7 @@ import io.roster.node.logged.internal.format.RegistryCommand.OpenLease;
 import io.roster.node.logged.internal.format.RegistryCommand.RenewLeases;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.turns.LineTable;
+import io.roster.node.quorum.internal.protocol.TenureTiming;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
@@ -106,13 +107,51 @@ class LoggedOverloadTest {
   }
 
   @Test
-  void many_renewals_wait_longer_for_the_log_than_a_few() {
+  void many_renewals_wait_longer_for_the_log_than_a_single_one() {
     rig.proposed.clear();
 
-    leases.handle(new ClientLeaseInput.RenewMany(0, Collections.nCopies(31, "lease1")));
+    leases.handle(new ClientLeaseInput.Request(0, new Renew("lease1")));
+    rig.pass(Duration.ZERO);
     leases.handle(new ClientLeaseInput.RenewMany(-1, Collections.nCopies(32, "lease1")));
 
     assertThat(rig.proposed).extracting(it -> it.timeout().toSeconds()).containsExactly(3L, 10L);
+  }
+
+  @Test
+  void waiting_renewals_of_a_lease_become_one_and_share_nothing_with_an_earlier_command() {
+    fillLogWithRenewals();
+    leases.handle(new ClientLeaseInput.RenewMany(-1, List.of("lease1", "unknown")));
+    leases.handle(new ClientLeaseInput.RenewMany(-2, List.of("unknown", "lease2", "lease1")));
+    assertThat(rig.proposed).hasSize(1);
+
+    rig.timeOut();
+    assertThat(rig.proposed)
+        .flatExtracting(it -> ((RenewLeases) it.command()).keys())
+        .containsExactly(LeaseKey.of("lease1"), LeaseKey.of("unknown"), LeaseKey.of("lease2"));
+    rig.commit();
+
+    RegistryReply done = LeaseReplies.DONE;
+    RegistryReply ended = LeaseReplies.ended(ReleasedTexts.ORPHANED);
+    assertThat(replies)
+        .containsEntry(-1L, new RegistryReply.Renewed(List.of(done, ended)))
+        .containsEntry(-2L, new RegistryReply.Renewed(List.of(ended, done, done)));
+  }
+
+  @Test
+  void a_node_that_is_cut_off_refuses_renewals_instead_of_making_them_wait() {
+    fillLogWithRenewals();
+    rig.pass(TenureTiming.HOLD);
+
+    leases.handle(new ClientLeaseInput.RenewMany(-1, List.of("lease1")));
+
+    assertThat(replies)
+        .containsEntry(-1L, new RegistryReply.Renewed(List.of(LeaseReplies.NO_QUORUM)));
+  }
+
+  private void fillLogWithRenewals() {
+    rig.proposed.clear();
+    leases.handle(
+        new ClientLeaseInput.RenewMany(0, Collections.nCopies(BulkRenewals.SENT_MAX, "lease1")));
   }
 
   @Test
