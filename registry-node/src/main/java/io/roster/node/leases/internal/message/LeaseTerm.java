@@ -1,5 +1,7 @@
 package io.roster.node.leases.internal.message;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 
@@ -8,6 +10,13 @@ import io.roster.core.identity.Pid;
  * says that the process has resigned, so any bid that follows its term is higher.
  */
 public record LeaseTerm(long number, Pid process) implements Comparable<LeaseTerm> {
+  /** Each record has up to 16 terms, and a decoded one would keep its own copy of a node's id. */
+  private static final Interner<NodeId> NODES = Interners.newWeakInterner();
+
+  public LeaseTerm {
+    process = new Pid(NODES.intern(process.node()), process.serial());
+  }
+
   public NodeId node() {
     return process.node();
   }
