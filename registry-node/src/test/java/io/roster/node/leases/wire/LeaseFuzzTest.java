@@ -25,6 +25,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
 import io.roster.node.leases.internal.message.LeaseMessage.Head;
 import io.roster.node.leases.internal.message.LeaseMessage.Keep;
+import io.roster.node.leases.internal.message.LeaseMessage.KeepAhead;
 import io.roster.node.leases.internal.message.LeaseMessage.Mark;
 import io.roster.node.leases.internal.message.LeaseMessage.Merged;
 import io.roster.node.leases.internal.message.LeaseMessage.Names;
@@ -80,6 +81,7 @@ class LeaseFuzzTest {
               new Promised(KEY, TERM),
               new Query(KEY),
               new Keep(List.of(KEY), true),
+              new KeepAhead(3, List.of(KEY)),
               new Synced(),
               new Merged(),
               new Mark(4),

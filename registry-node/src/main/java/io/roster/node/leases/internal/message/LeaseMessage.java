@@ -97,7 +97,7 @@ public sealed interface LeaseMessage {
   record Offer(long id, LeaseKey key, LeaseTerm term, long remainingNanos)
       implements LeaseMessage {}
 
-  /** The reply to a {@link Call} or an {@link Offer}. */
+  /** The reply to a {@link Call}, an {@link Offer} or a {@link KeepAhead}. */
   record Answer(long id, RegistryReply reply) implements LeaseMessage {}
 
   /**
@@ -106,6 +106,9 @@ public sealed interface LeaseMessage {
    * @param isForHost whether it only passes that on to the host
    */
   record Keep(List<LeaseKey> keys, boolean isForHost) implements LeaseMessage {}
+
+  /** A {@link Keep} that overtakes the records of a new session, and gets its own answer. */
+  record KeepAhead(long id, List<LeaseKey> keys) implements LeaseMessage {}
 
   /** A change of no name. It records the holder's generation. */
   record Touch(LeaseKey key, long generation, LeaseVersion version) implements LeaseMessage {}

@@ -31,6 +31,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
 import io.roster.node.leases.internal.message.LeaseMessage.Head;
 import io.roster.node.leases.internal.message.LeaseMessage.Keep;
+import io.roster.node.leases.internal.message.LeaseMessage.KeepAhead;
 import io.roster.node.leases.internal.message.LeaseMessage.Mark;
 import io.roster.node.leases.internal.message.LeaseMessage.Merged;
 import io.roster.node.leases.internal.message.LeaseMessage.Names;
@@ -335,6 +336,7 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
       case End end -> replication.ended(from, end);
       case Promised(LeaseKey key, LeaseTerm term) -> replication.promised(from, key, term);
       case Keep keep -> router.standIn.received(from, keep);
+      case KeepAhead keep -> router.standIn.received(channel, keep);
       case Query(LeaseKey key) -> replication.queried(from, key);
       case Synced() -> channel.downloads.whenIdle(() -> synced(channel));
       case Merged() -> channel.downloads.whenIdle(() -> merged(from));

@@ -102,6 +102,11 @@ final class HostedLease {
     return phase == Phase.STARTING;
   }
 
+  /** Whether a decision, such as its expiry, waits for a round. */
+  boolean isInDoubt() {
+    return checks > 0;
+  }
+
   boolean isRunning() {
     return agenda.now() < deadlineNanos;
   }
@@ -123,7 +128,7 @@ final class HostedLease {
       return;
     }
     if (phase == Phase.STARTING
-        || checks > 0
+        || isInDoubt()
         || (phase == Phase.DRAINING && request instanceof Change)) {
       reply.accept(LeaseReplies.NOT_HERE);
       return;
@@ -139,7 +144,7 @@ final class HostedLease {
   }
 
   private void renew(Consumer<RegistryReply> reply) {
-    if (checks > 0 || writer.isOver()) {
+    if (isInDoubt() || writer.isOver()) {
       reply.accept(LeaseReplies.NOT_HERE);
       return;
     }
@@ -159,7 +164,7 @@ final class HostedLease {
 
   /** Returns false, and does nothing, if a renewal needs more than a new deadline. */
   boolean renewAtOnce() {
-    boolean isPlain = !isStarting() && checks == 0 && record.lost.isEmpty() && !peers.isSick();
+    boolean isPlain = !isStarting() && !isInDoubt() && record.lost.isEmpty() && !peers.isSick();
     if (isPlain) {
       extend();
     }

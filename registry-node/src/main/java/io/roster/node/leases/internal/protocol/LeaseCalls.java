@@ -11,6 +11,7 @@ import io.roster.net.wire.RegistryWire;
 import io.roster.node.leases.internal.message.LeaseMessage;
 import io.roster.node.leases.internal.message.LeaseMessage.Answer;
 import io.roster.node.leases.internal.message.LeaseMessage.Call;
+import io.roster.node.leases.internal.message.LeaseMessage.KeepAhead;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -38,7 +39,7 @@ final class LeaseCalls {
   long send(NodeId node, LongFunction<LeaseMessage> withId, Consumer<RegistryReply> then) {
     long id = pending.add(node, () -> noReply(node), then);
     LeaseMessage message = withId.apply(id);
-    if (message instanceof Call call && call.request() instanceof Renew) {
+    if (message instanceof KeepAhead || message instanceof Call(_, Renew _, _, _)) {
       peers.channel(node).ifPresent(it -> it.addRenewal(message));
     } else {
       peers.send(node, message);

@@ -3,11 +3,13 @@ package io.roster.node.leases.internal.protocol;
 import com.google.common.collect.Iterables;
 import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Machine;
+import io.roster.net.wire.RegistryReply.Renewed;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseBatch;
 import io.roster.node.leases.internal.message.LeaseKey;
 import io.roster.node.leases.internal.message.LeaseMessage;
+import io.roster.node.leases.internal.message.LeaseMessage.Answer;
 import io.roster.node.leases.internal.message.LeaseMessage.Call;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseMessage.Delivered;
@@ -15,6 +17,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Grant;
 import io.roster.node.leases.internal.message.LeaseMessage.Head;
 import io.roster.node.leases.internal.message.LeaseMessage.Keep;
+import io.roster.node.leases.internal.message.LeaseMessage.KeepAhead;
 import io.roster.node.leases.internal.message.LeaseMessage.Names;
 import io.roster.node.leases.internal.message.LeaseMessage.Piece;
 import io.roster.node.leases.internal.message.LeaseMessage.Want;
@@ -45,6 +48,7 @@ final class LeaseChannel {
   private static final int BATCH_BYTES = 128 << 10;
   private static final int WINDOW_BYTES = 1 << 20;
   private static final int RENEWAL_BYTES = 64;
+  private static final int KEY_BYTES = 24;
   private static final int SLICES_MAX = 2;
   private static final int PART_NAMES = 8;
   private static final int HEADS_PROTOCOL = 7;
@@ -152,7 +156,7 @@ final class LeaseChannel {
 
   void addRenewal(LeaseMessage callOrAnswer) {
     renewals.add(callOrAnswer);
-    unsentBytes += RENEWAL_BYTES;
+    unsentBytes += renewalBytes(callOrAnswer);
   }
 
   void addWhole(Copy copy, Collection<LeasedName> all) {
@@ -211,7 +215,7 @@ final class LeaseChannel {
       var messages = new ArrayList<LeaseMessage>();
       long from = sent;
       while (!renewals.isEmpty() && sent - from < batchBytes) {
-        sent += RENEWAL_BYTES;
+        sent += renewalBytes(renewals.getFirst());
         messages.add(renewals.removeFirst());
       }
       while (!unsent.isEmpty() && from - acknowledged < window() && sent - from < batchBytes) {
@@ -254,6 +258,15 @@ final class LeaseChannel {
         peer.incarnation(), session, from, sent, peerSession, received, wantsAck, messages);
   }
 
+  private static int renewalBytes(LeaseMessage message) {
+    return RENEWAL_BYTES
+        + switch (message) {
+          case KeepAhead keep -> KEY_BYTES * keep.keys().size();
+          case Answer(_, Renewed(var replies)) -> KEY_BYTES * replies.size();
+          default -> 0;
+        };
+  }
+
   private static int bytes(LeaseMessage message) {
     return switch (message) {
       case Names(var names) -> 64 + names.stream().mapToInt(LeasedName::bytes).sum();
@@ -267,7 +280,7 @@ final class LeaseChannel {
       case Copy copy ->
           128 + 64 * copy.history().size() + copy.origin().map(LeaseOrigin::bytes).orElse(0);
       case End end -> 128 + 64 * end.history().size();
-      case Keep keep -> 64 + 24 * keep.keys().size();
+      case Keep keep -> 64 + KEY_BYTES * keep.keys().size();
       default -> 256;
     };
   }

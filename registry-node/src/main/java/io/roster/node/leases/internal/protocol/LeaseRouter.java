@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,7 @@ final class LeaseRouter {
     this.rounds = rounds;
     this.hosted = hosted;
     this.calls = calls;
-    standIn = new LeaseStandIn(peers, agenda, records, rounds, hosted);
+    standIn = new LeaseStandIn(peers, agenda, records, rounds, hosted, calls);
   }
 
   /** Never replies {@code Elsewhere}. */
@@ -154,6 +155,20 @@ final class LeaseRouter {
   }
 
   void renewMany(List<String> leases, Consumer<RegistryReply> reply) {
+    var isAnswered = new AtomicBoolean();
+    Consumer<RegistryReply> first =
+        result -> {
+          if (!isAnswered.getAndSet(true)) {
+            reply.accept(result);
+          }
+        };
+    renewInOrder(leases, first);
+    if (!isAnswered.get()) {
+      standIn.renewAhead(leases, first);
+    }
+  }
+
+  private void renewInOrder(List<String> leases, Consumer<RegistryReply> reply) {
     if (pauses == 0) {
       standIn.renewMany(leases, reply);
       return;
@@ -163,7 +178,7 @@ final class LeaseRouter {
           if (outcome == LeaseRounds.Outcome.FAILED) {
             reply.accept(LeaseReplies.UNCONFIRMED);
           } else {
-            renewMany(leases, reply);
+            renewInOrder(leases, reply);
           }
         });
   }

@@ -7,9 +7,12 @@ import com.google.common.collect.Multiset;
 import io.roster.core.identity.NodeId;
 import io.roster.core.internal.pace.Agenda;
 import io.roster.net.wire.RegistryReply;
+import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryReply.Renewed;
 import io.roster.node.leases.internal.message.LeaseKey;
+import io.roster.node.leases.internal.message.LeaseMessage.Answer;
 import io.roster.node.leases.internal.message.LeaseMessage.Keep;
+import io.roster.node.leases.internal.message.LeaseMessage.KeepAhead;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -31,6 +34,7 @@ final class LeaseStandIn {
   private final LeaseRecords records;
   private final LeaseRounds rounds;
   private final HostedLeases hosted;
+  private final LeaseCalls calls;
   private final List<LeaseKey> unsent = new ArrayList<>();
   private final Multiset<LeaseKey> unconfirmed = LinkedHashMultiset.create();
 
@@ -45,12 +49,14 @@ final class LeaseStandIn {
       Agenda agenda,
       LeaseRecords records,
       LeaseRounds rounds,
-      HostedLeases hosted) {
+      HostedLeases hosted,
+      LeaseCalls calls) {
     this.peers = peers;
     this.agenda = agenda;
     this.records = records;
     this.rounds = rounds;
     this.hosted = hosted;
+    this.calls = calls;
   }
 
   boolean mayRenew(LeaseRecord record) {
@@ -120,6 +126,58 @@ final class LeaseStandIn {
               });
           reply.accept(new Renewed(replies));
         });
+  }
+
+  /**
+   * While all links are new, no round ends before all records have crossed one of them. So this
+   * asks each peer directly whether it still has these leases. It replies only if most are renewed.
+   */
+  void renewAhead(List<String> leases, Consumer<RegistryReply> reply) {
+    var asked = List.copyOf(peers.channels());
+    if (asked.stream().anyMatch(it -> it.seen > 0) || !doAllReadKeep()) {
+      return;
+    }
+    var keys = leases.stream().map(hosted::keyOf).toList();
+    var answers = new ArrayList<Renewed>();
+    Consumer<RegistryReply> collect =
+        answer -> {
+          if (answer instanceof Renewed renewed) {
+            answers.add(renewed);
+            if (answers.size() == asked.size() && !peers.awaitsLink(asked.size())) {
+              settleAhead(keys, answers, reply);
+            }
+          }
+        };
+    asked.forEach(it -> calls.send(it.peer, id -> new KeepAhead(id, keys), collect));
+  }
+
+  private void settleAhead(
+      List<LeaseKey> keys, List<Renewed> answers, Consumer<RegistryReply> reply) {
+    var replies = new ArrayList<RegistryReply>();
+    for (LeaseKey key : keys) {
+      int index = replies.size();
+      boolean isRenewed =
+          isSound(key) && answers.stream().allMatch(it -> it.replies().get(index) instanceof Done);
+      if (isRenewed) {
+        keep(records.live(key).orElseThrow());
+      }
+      replies.add(doneIf(isRenewed));
+    }
+    // The others are repeated one by one, which many would make slower than the round.
+    if (2 * replies.stream().filter(Done.class::isInstance).count() > keys.size()) {
+      reply.accept(new Renewed(replies));
+    }
+  }
+
+  /** Whether this node has the lease, and knows of nothing that may end it. */
+  private boolean isSound(LeaseKey key) {
+    return records.live(key).filter(it -> it.lost.isEmpty()).isPresent()
+        && hosted.find(key).filter(HostedLease::isInDoubt).isEmpty()
+        && !isTransferring(key);
+  }
+
+  private static RegistryReply doneIf(boolean isRenewed) {
+    return isRenewed ? LeaseReplies.DONE : new RegistryReply.Pending();
   }
 
   private boolean isTransferring(LeaseKey key) {
@@ -214,6 +272,12 @@ final class LeaseStandIn {
       }
     }
     peers.channels().forEach(channel -> send(channel, byHost.get(channel.peer), true));
+  }
+
+  void received(LeaseChannel channel, KeepAhead keep) {
+    received(channel.peer, new Keep(keep.keys(), false));
+    var replies = keep.keys().stream().map(it -> doneIf(isSound(it))).toList();
+    channel.addRenewal(new Answer(keep.id(), new Renewed(replies)));
   }
 
   private static void send(LeaseChannel channel, List<LeaseKey> keys, boolean isForHost) {

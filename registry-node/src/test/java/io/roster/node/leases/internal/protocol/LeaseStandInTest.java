@@ -21,6 +21,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.Call;
 import io.roster.node.leases.internal.message.LeaseMessage.Copy;
 import io.roster.node.leases.internal.message.LeaseMessage.End;
 import io.roster.node.leases.internal.message.LeaseMessage.Keep;
+import io.roster.node.leases.internal.message.LeaseMessage.KeepAhead;
 import io.roster.node.leases.internal.message.LeaseMessage.Mark;
 import io.roster.node.leases.internal.message.LeaseMessage.Seen;
 import io.roster.node.leases.internal.message.LeaseOrigin;
@@ -28,6 +29,7 @@ import io.roster.node.leases.internal.message.LeaseTerm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -267,6 +269,55 @@ class LeaseStandInTest {
     receive(PEER, end(true), new Seen(lastRound));
 
     assertThat(replies).containsExactly(LeaseReplies.pending(1));
+  }
+
+  @Test
+  void while_all_links_are_new_renewals_need_the_answer_of_each_peer_but_no_round() {
+    link(8);
+    receive(HOST, record("id"), record("other"), record("doubted"));
+    handle(new ClientLeaseInput.RenewMany(1, List.of("id", "other", "doubted")));
+
+    answerAhead(HOST, new Done(), new Done(), new Pending());
+    assertThat(replies).isEmpty();
+    answerAhead(PEER, new Done(), new Done(), new Done());
+    List.of(HOST, PEER).forEach(it -> receive(it, new Seen(lastRound)));
+
+    assertThat(replies)
+        .containsExactly(new Renewed(List.of(new Done(), new Done(), new Pending())));
+  }
+
+  @Test
+  void an_end_that_arrives_before_those_answers_prevents_the_confirmation() {
+    link(8);
+    receive(HOST, record("id"));
+    handle(new ClientLeaseInput.RenewMany(1, List.of("id")));
+
+    answerAhead(HOST, new Done());
+    receive(HOST, end(true));
+    answerAhead(PEER, new Done());
+
+    assertThat(replies).isEmpty();
+  }
+
+  @Test
+  void such_a_question_and_its_answer_overtake_the_records_of_a_new_session() {
+    handle(new ClientLeaseInput.LinkUp(HOST, 8));
+    receive(HOST, IntStream.range(0, 3_000).mapToObj(i -> record("id" + i)).toArray(Copy[]::new));
+    handle(new ClientLeaseInput.LinkUp(PEER, 8));
+
+    handle(new ClientLeaseInput.RenewMany(1, List.of("id1")));
+    receive(PEER, new KeepAhead(7, List.of(LeaseKey.of("id2"), LeaseKey.of("unknown"))));
+
+    assertThat(sent.get(PEER))
+        .doesNotContain(new LeaseMessage.Synced())
+        .anyMatch(KeepAhead.class::isInstance)
+        .endsWith(new Answer(7, new Renewed(List.of(new Done(), new Pending()))));
+    assertThat(sent.get(HOST)).endsWith(new Keep(List.of(LeaseKey.of("id2")), true));
+  }
+
+  private void answerAhead(NodeId from, RegistryReply... each) {
+    KeepAhead question = Iterables.getLast(Iterables.filter(sent.get(from), KeepAhead.class));
+    receive(from, new Answer(question.id(), new Renewed(List.of(each))));
   }
 
   private void host() {
