@@ -430,10 +430,7 @@ public final class LinkMachine implements Machine<LinkInput, LinkEffect> {
     return Optional.empty();
   }
 
-  /**
-   * Tries a direct connection for the next relayed lane. A version 1 node treats it as a new link
-   * and closes the relayed one; the next link is then direct.
-   */
+  /** Tries a direct connection for the next relayed lane. */
   private void dialShortcut(Link link) {
     var target = slot(link.peer).target;
     if (target != null && link.isOutbound && !link.isDiallingShortcut && link.relay().isPresent()) {
