@@ -35,7 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -51,6 +51,9 @@ import java.util.function.Supplier;
  */
 public final class Lease implements AutoCloseable {
   private static final Duration RENEWAL_GAP_MAX = Duration.ofSeconds(1);
+
+  /** A longer wait is a series of requests, which keep their place in the line. */
+  private static final Duration SINGLE_WAIT_MAX = Duration.ofSeconds(10).plusMillis(1);
 
   /** The delay before a renewal or revocation is repeated, by then often through another node. */
   private static final Duration REPEAT = Duration.ofMillis(250);
@@ -391,7 +394,12 @@ public final class Lease implements AutoCloseable {
     var attempts =
         new Attempts(
             wait,
-            millis -> new Acquire(id, name, isLock, metadata.get(), millis, generation.get()));
+            left -> {
+              boolean keepsPlace = left.compareTo(SINGLE_WAIT_MAX) > 0;
+              long millis = ReleasedPeers.waitMillis(left, keepsPlace);
+              return new Acquire(
+                  id, name, isLock, metadata.get(), millis, generation.get(), keepsPlace, false);
+            });
     if (isLock && wait.isPositive()) {
       waits.put(attempts, name);
       var unused = attempts.result.thenRun(() -> waits.remove(attempts));
@@ -402,7 +410,7 @@ public final class Lease implements AutoCloseable {
   private CompletableFuture<RegistryReply> release(String name, boolean isLock) {
     loneGrants.forget(new Held(name, isLock));
     var attempts =
-        new Attempts(Duration.ZERO, waitMillis -> new Release(id, name, isLock, generation.get()));
+        new Attempts(Duration.ZERO, left -> new Release(id, name, isLock, generation.get()));
     if (isLock && endWaits(name)) {
       // A wait may have been granted, or still be on its way.
       attempts.isInDoubt = true;
@@ -445,13 +453,13 @@ public final class Lease implements AutoCloseable {
   private final class Attempts {
     final CompletableFuture<RegistryReply> result = new CompletableFuture<>();
     private final Duration wait;
-    private final LongFunction<Change> withWaitMillis;
+    private final Function<Duration, Change> withWaitLeft;
     private final long startNanos = ticker.nowNanos();
     private boolean isInDoubt;
 
-    Attempts(Duration wait, LongFunction<Change> withWaitMillis) {
+    Attempts(Duration wait, Function<Duration, Change> withWaitLeft) {
       this.wait = wait;
-      this.withWaitMillis = withWaitMillis;
+      this.withWaitLeft = withWaitLeft;
     }
 
     CompletableFuture<RegistryReply> start() {
@@ -474,7 +482,7 @@ public final class Lease implements AutoCloseable {
         result.complete(new Failed(Problem.ENDED, ended.join()));
         return;
       }
-      Change request = withWaitMillis.apply(ReleasedPeers.nextWaitMillis(wait.minus(spent())));
+      Change request = withWaitLeft.apply(wait.minus(spent()));
       // After the generation is read, so that a wait never has that of the release that ended it.
       if (!result.isDone()) {
         var unused =

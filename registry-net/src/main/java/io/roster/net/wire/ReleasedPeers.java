@@ -59,10 +59,8 @@ public final class ReleasedPeers {
     return new NodeId(new NodeName("voters"), 1 + Integer.toUnsignedLong(hash));
   }
 
-  /** The wait of a client's next request. It keeps its place unless it is the last one. */
-  public static long nextWaitMillis(Duration left) {
-    return left.compareTo(Duration.ofMillis(KEEPS_PLACE_MILLIS + 1)) > 0
-        ? KEEPS_PLACE_MILLIS
-        : Math.clamp(left.toMillis(), 0, KEEPS_PLACE_MILLIS - 1);
+  /** The wait of a request, from which a released node reads the same {@code keepsPlace}. */
+  public static long waitMillis(Duration left, boolean keepsPlace) {
+    return keepsPlace ? KEEPS_PLACE_MILLIS : Math.clamp(left.toMillis(), 0, KEEPS_PLACE_MILLIS - 1);
   }
 }

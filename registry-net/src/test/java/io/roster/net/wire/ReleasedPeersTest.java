@@ -2,7 +2,9 @@ package io.roster.net.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,5 +33,23 @@ class ReleasedPeersTest {
     assertThat(read.keepsPlace()).isEqualTo(keepsPlace);
     assertThat(read.isOutOfTurn()).isEqualTo(isOutOfTurn);
     assertThat(RELEASED.decode(RegistryWire.REQUESTS.encode(read))).isEqualTo(sent);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"60000, true, 10000", "10000, false, 9999", "500, false, 500", "-1, false, 0"})
+  void a_client_sends_a_special_wait_only_beside_its_flag(
+      long leftMillis, boolean keepsPlace, long sentMillis) {
+    assertThat(ReleasedPeers.waitMillis(Duration.ofMillis(leftMillis), keepsPlace))
+        .isEqualTo(sentMillis);
+  }
+
+  @Test
+  void a_current_node_needs_no_special_wait_to_read_the_flag() throws WireException {
+    var sent = new RegistryRequest.Acquire("id", "x", true, Map.of(), 500, 3, true, false);
+
+    var read =
+        (RegistryRequest.Acquire) RegistryWire.REQUESTS.decode(RegistryWire.REQUESTS.encode(sent));
+
+    assertThat(read.keepsPlace()).isTrue();
   }
 }
