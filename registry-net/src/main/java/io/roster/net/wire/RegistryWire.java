@@ -7,8 +7,8 @@ import io.roster.net.codec.TypeCodec;
 import io.roster.net.wire.RegistryRequest.OfLease;
 
 /**
- * Encodes the registry's requests and replies like the messages of users. So a record keeps its
- * name, and gains components only at its end.
+ * Encodes the registry's requests, replies and log like the messages of users. So a record keeps
+ * its name, and gains components only at its end.
  */
 public final class RegistryWire<T> {
   private static final MessageTypes TYPES = MessageTypes.standard();
@@ -32,8 +32,12 @@ public final class RegistryWire<T> {
   public record Replicated(byte[] batch) implements BetweenNodes {}
 
   public RegistryWire(Class<T> type) {
+    this(type, TYPES);
+  }
+
+  public RegistryWire(Class<T> type, MessageTypes types) {
     this.type = type;
-    codec = TYPES.codecOf(type);
+    codec = types.codecOf(type);
   }
 
   /** Throws {@link IllegalArgumentException} for a value that cannot be encoded. */
@@ -50,6 +54,15 @@ public final class RegistryWire<T> {
       return type.cast(codec.decode(bytes, IdentityWire.NO_REPLIES));
     } catch (CodecException e) {
       throw new WireException("malformed or unknown registry message: " + e.getMessage(), e);
+    }
+  }
+
+  /** Throws {@link IllegalArgumentException}, because a node that skips an entry would diverge. */
+  public T decodeLogged(ByteString bytes) {
+    try {
+      return type.cast(codec.decode(bytes, IdentityWire.NO_REPLIES));
+    } catch (CodecException e) {
+      throw new IllegalArgumentException("cannot read the voters' log: " + e.getMessage(), e);
     }
   }
 }

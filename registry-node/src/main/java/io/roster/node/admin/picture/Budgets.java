@@ -3,7 +3,7 @@ package io.roster.node.admin.picture;
 import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import io.roster.core.internal.budget.ByteBudget;
-import java.nio.charset.StandardCharsets;
+import io.roster.node.common.internal.Words;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -59,9 +59,7 @@ final class Budgets {
 
   /** A label can be any text, and a frame cannot carry half of a surrogate pair. */
   static String shorten(String name) {
-    return new String(
-        Ascii.truncate(name, NAME_MAX, "…").getBytes(StandardCharsets.UTF_8),
-        StandardCharsets.UTF_8);
+    return Words.encodable(Ascii.truncate(name, NAME_MAX, "…"));
   }
 
   void add(String node, BudgetStatus status, long nowMillis) {

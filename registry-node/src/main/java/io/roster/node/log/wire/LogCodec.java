@@ -2,10 +2,8 @@ package io.roster.node.log.wire;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.roster.net.codec.CodecException;
 import io.roster.net.codec.MessageTypes;
-import io.roster.net.codec.TypeCodec;
-import io.roster.net.wire.IdentityWire;
+import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
 import io.roster.node.log.internal.message.LogImage;
 import io.roster.node.log.internal.message.LogMessage;
@@ -18,7 +16,7 @@ import io.roster.node.quorum.wire.VoterFrame;
  * Encodes the log's records as Protobuf, like the states of workers. Disks keep these bytes, so a
  * record keeps its name, and gains components only at its end.
  */
-public final class LogCodec<T> {
+public final class LogCodec {
   private static final MessageTypes TYPES =
       MessageTypes.builder()
           .codec(
@@ -35,43 +33,21 @@ public final class LogCodec<T> {
               it -> SpilledBytes.of(UnsafeByteOperations.unsafeWrap(it)))
           .build();
 
-  public static final LogCodec<LogRecord> RECORDS = new LogCodec<>(LogRecord.class);
-  public static final LogCodec<LogStep> STEPS = new LogCodec<>(LogStep.class);
-  public static final LogCodec<LogImage> IMAGES = new LogCodec<>(LogImage.class);
-  private static final LogCodec<LogMessage> MESSAGES = new LogCodec<>(LogMessage.class);
+  public static final RegistryWire<LogRecord> RECORDS = new RegistryWire<>(LogRecord.class, TYPES);
+  public static final RegistryWire<LogStep> STEPS = new RegistryWire<>(LogStep.class, TYPES);
+  public static final RegistryWire<LogImage> IMAGES = new RegistryWire<>(LogImage.class, TYPES);
+  private static final RegistryWire<LogMessage> MESSAGES =
+      new RegistryWire<>(LogMessage.class, TYPES);
 
-  private final Class<T> type;
-  private final TypeCodec codec;
-
-  private LogCodec(Class<T> type) {
-    this.type = type;
-    codec = TYPES.codecOf(type);
-  }
-
-  public ByteString write(T value) {
-    try {
-      return codec.encode(value);
-    } catch (CodecException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
-  }
-
-  /** Throws {@link IllegalArgumentException} for malformed bytes. */
-  public T read(ByteString bytes) {
-    try {
-      return type.cast(codec.decode(bytes, IdentityWire.NO_REPLIES));
-    } catch (CodecException e) {
-      throw new IllegalArgumentException("cannot read the voters' log: " + e.getMessage(), e);
-    }
-  }
+  private LogCodec() {}
 
   public static ByteString encode(LogMessage message) {
-    return VoterFrame.LOG.wrap(MESSAGES.write(message));
+    return VoterFrame.LOG.wrap(MESSAGES.encode(message));
   }
 
   public static LogMessage decode(ByteString bytes) throws WireException {
     try {
-      return MESSAGES.read(VoterFrame.LOG.unwrap(bytes));
+      return MESSAGES.decodeLogged(VoterFrame.LOG.unwrap(bytes));
     } catch (IllegalArgumentException e) {
       throw new WireException(String.valueOf(e.getMessage()), e);
     }

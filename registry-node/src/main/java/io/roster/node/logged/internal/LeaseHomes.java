@@ -7,6 +7,7 @@ import io.roster.core.identity.NodeId;
 import io.roster.core.identity.Pid;
 import io.roster.core.signal.ExitReason;
 import io.roster.net.wire.RegistryReply;
+import io.roster.node.common.internal.Words;
 import io.roster.node.leases.internal.LeaseEngine;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.LeaseKey;
@@ -19,7 +20,6 @@ import io.roster.node.logged.internal.format.RegistryCommand.MoveLease;
 import io.roster.node.logged.internal.format.RegistryCommand.OpenLease;
 import io.roster.node.logged.internal.format.RegistryDecision.Done;
 import io.roster.node.logged.internal.format.RegistryDecision.Unknown;
-import io.roster.node.logged.internal.format.RegistryFormat;
 import io.roster.node.logged.internal.state.RegistryData.LiveLease;
 import io.roster.node.logged.internal.state.RegistryData.NodeTenure;
 import java.time.Duration;
@@ -135,7 +135,7 @@ final class LeaseHomes {
           reason instanceof ExitReason.Shutdown(String text) && !text.isEmpty()
               ? text
               : "its process exited with " + reason;
-      String stored = RegistryFormat.encodable(Ascii.truncate(why, REASON_CHARS_MAX, "…"));
+      String stored = Words.encodable(Ascii.truncate(why, REASON_CHARS_MAX, "…"));
       parts
           .queue()
           .insist(new EndLease(key, EndCause.LOST, stored, Optional.of(pid)), () -> true, _ -> {});

@@ -225,7 +225,7 @@ public final class LoggedRegistry {
 
     @Override
     public void apply(ByteString bytes) {
-      RegistryChange change = RegistryFormat.CHANGES.decode(bytes);
+      RegistryChange change = RegistryFormat.CHANGES.decodeLogged(bytes);
       latest = change;
       if (replay != null
           && change instanceof RegistryChange.TenureSet it

@@ -85,7 +85,7 @@ final class TenureQueue {
 
   static RegistryDecision decisionOf(LogOutcome outcome) {
     return switch (outcome) {
-      case LogOutcome.Applied(ByteString reply) -> RegistryFormat.DECISIONS.decode(reply);
+      case LogOutcome.Applied(ByteString reply) -> RegistryFormat.DECISIONS.decodeLogged(reply);
       case LogOutcome.Refused(String cause) -> new Refused(NodeCondition.UNDECIDED + cause);
       case LogOutcome.Unknown(String cause) -> new Unknown(NodeCondition.UNDECIDED + cause);
     };

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.roster.core.identity.NodeId;
 import io.roster.core.identity.NodeName;
 import io.roster.fuzz.Fuzz;
+import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
 import io.roster.node.log.internal.message.Lineage;
 import io.roster.node.log.internal.message.LogImage;
@@ -119,11 +120,11 @@ class LogCodecFuzzTest {
     }
   }
 
-  private static <T> void fuzz(LogCodec<T> codec, T sample) {
-    assertThat(codec.read(codec.write(sample))).isEqualTo(sample);
+  private static <T> void fuzz(RegistryWire<T> codec, T sample) {
+    assertThat(codec.decodeLogged(codec.encode(sample))).isEqualTo(sample);
     Fuzz.decoder(
-        List.of(codec.write(sample).toByteArray()),
-        bytes -> codec.read(ByteString.copyFrom(bytes)),
+        List.of(codec.encode(sample).toByteArray()),
+        bytes -> codec.decodeLogged(ByteString.copyFrom(bytes)),
         IllegalArgumentException.class);
   }
 }

@@ -87,7 +87,7 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
         state.apply(
             proposer,
             RegistryFormat.COMMANDS.encode(command),
-            it -> parts.data().apply(RegistryFormat.CHANGES.decode(it)));
+            it -> parts.data().apply(RegistryFormat.CHANGES.decodeLogged(it)));
     tenures.review();
     shown.review();
     return reply;
@@ -127,7 +127,7 @@ final class EngineRig implements ReplicatedLog, Scheduler, RegistryData.Observer
 
   @Override
   public void propose(ByteString command, Duration timeout, Consumer<LogOutcome> then) {
-    proposed.add(new Proposed(RegistryFormat.COMMANDS.decode(command), timeout, then));
+    proposed.add(new Proposed(RegistryFormat.COMMANDS.decodeLogged(command), timeout, then));
   }
 
   @Override

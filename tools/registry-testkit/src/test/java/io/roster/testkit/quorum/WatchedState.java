@@ -18,7 +18,7 @@ record WatchedState(LogState state, Owners owners) implements LogState {
   }
 
   private void report(ByteString change) {
-    if (RegistryFormat.CHANGES.decode(change) instanceof RegistryChange.NameSetTo claim) {
+    if (RegistryFormat.CHANGES.decodeLogged(change) instanceof RegistryChange.NameSetTo claim) {
       owners.claimed(claim.owner());
     }
   }

@@ -132,7 +132,7 @@ class LogFeedTest {
         node -> {
           var batch =
               new Batch(new NodeId(outsider.name, node), 1, List.of(Ledger.bytes(1, Long.BYTES)));
-          applied.apply(LogCodec.STEPS.write(new LogStep(0, List.of(batch))), _ -> {}, _ -> {});
+          applied.apply(LogCodec.STEPS.encode(new LogStep(0, List.of(batch))), _ -> {}, _ -> {});
         };
     LongStream.rangeClosed(1, 1025).forEach(propose);
 

@@ -1,10 +1,10 @@
 package io.roster.node.fleet.internal.mail;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Comparator.comparing;
 
 import com.google.common.base.Ascii;
 import io.roster.net.internal.mail.Packed;
+import io.roster.node.common.internal.Words;
 import io.roster.node.fleet.internal.mail.IndexedList.Index;
 import java.time.Instant;
 import java.util.List;
@@ -47,7 +47,7 @@ public record DeadLetter(
 
   /** Shortens a reason, and replaces a surrogate without its partner, which cannot be encoded. */
   public static String storable(String reason) {
-    return new String(Ascii.truncate(reason, REASON_CHARS_MAX, "…").getBytes(UTF_8), UTF_8);
+    return Words.encodable(Ascii.truncate(reason, REASON_CHARS_MAX, "…"));
   }
 
   /** The time for which its timer was set, which is part of {@link StoredTimer#messageId}. */

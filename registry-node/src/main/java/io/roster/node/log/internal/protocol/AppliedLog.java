@@ -38,7 +38,7 @@ public final class AppliedLog {
     this.state = state;
     if (!snapshot.lineage().isEmpty()) {
       List<ByteString> chunks = ByteRecords.split(snapshot.image());
-      LogImage image = LogCodec.IMAGES.read(chunks.removeFirst());
+      LogImage image = LogCodec.IMAGES.decodeLogged(chunks.removeFirst());
       nanos = image.nanos();
       position = image.position();
       image.receipts().forEach(it -> receipts.put(it.proposer(), it));
@@ -48,7 +48,7 @@ public final class AppliedLog {
 
   /** Applies an encoded {@link LogStep}. */
   public void apply(ByteString entry, Consumer<ByteString> changes, Consumer<Receipt> replies) {
-    LogStep step = LogCodec.STEPS.read(entry);
+    LogStep step = LogCodec.STEPS.decodeLogged(entry);
     Consumer<ByteString> counted = changes.andThen(_ -> position++);
     nanos += step.elapsedNanos();
     state.advance(nanos, counted);
@@ -83,7 +83,8 @@ public final class AppliedLog {
 
   /** The present image in parts, each encoded when it is read. */
   public Iterator<ByteString> image() {
-    var head = LogCodec.IMAGES.write(new LogImage(nanos, position, List.copyOf(receipts.values())));
+    var head =
+        LogCodec.IMAGES.encode(new LogImage(nanos, position, List.copyOf(receipts.values())));
     return Iterators.transform(
         Iterators.concat(List.of(head).iterator(), state.frozen()), ByteRecords::withLength);
   }

@@ -188,7 +188,7 @@ public final class LogClient implements ReplicatedLog {
 
   private void restore(LogSnapshot snapshot) {
     List<ByteString> chunks = ByteRecords.split(snapshot.image());
-    LogImage image = LogCodec.IMAGES.read(chunks.removeFirst());
+    LogImage image = LogCodec.IMAGES.decodeLogged(chunks.removeFirst());
     boolean isNewLog = !snapshot.lineage().equals(lineage);
     download = null;
     if (isNewLog || image.position() > position) {

@@ -255,7 +255,7 @@ final class RaftHost {
     public Object getNewTermOperation() {
       repairs.elected();
       lastTerm = new RaftLeader(node, context.scheduler(), later);
-      return LogCodec.STEPS.write(new LogStep(0, List.of()));
+      return LogCodec.STEPS.encode(new LogStep(0, List.of()));
     }
 
     @Override

@@ -93,7 +93,7 @@ final class RaftLeader {
         && change.get().index() == node.getCommittedMembers().getLogIndex()) {
       var _ = node.replicate(change.get().at(last.getIndex() + 1));
     } else if (next.isReady(now)) {
-      var _ = node.replicate(LogCodec.STEPS.write(next.take(now)));
+      var _ = node.replicate(LogCodec.STEPS.encode(next.take(now)));
     } else if (next.delayNanos(now) > 0) {
       // Each turn ends here.
       wakeUp = clock.after(Duration.ofNanos(next.delayNanos(now)), () -> turn.execute(() -> {}));

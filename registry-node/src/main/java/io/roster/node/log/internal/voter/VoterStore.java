@@ -62,11 +62,12 @@ final class VoterStore {
             .folder()
             .map(it -> new LogFile(it, context.cluster(), node, LogFile.BYTES_MAX))
             .orElse(null);
-    ByteString first = LogCodec.RECORDS.write(voter);
+    ByteString first = LogCodec.RECORDS.encode(voter);
     var records = new AtomicReference<List<ByteString>>(List.of());
     try {
       write(it -> records.set(it.open(first)));
-      Objects.requireNonNull(records.get()).forEach(it -> remember(LogCodec.RECORDS.read(it)));
+      Objects.requireNonNull(records.get())
+          .forEach(it -> remember(LogCodec.RECORDS.decodeLogged(it)));
     } catch (Throwable e) {
       close();
       throw e;
@@ -103,14 +104,14 @@ final class VoterStore {
     if (!isUsed && checkedIndex < snapshot.index()) {
       isUsed =
           !LogCodec.IMAGES
-              .read(ByteRecords.split(snapshot.image()).getFirst())
+              .decodeLogged(ByteRecords.split(snapshot.image()).getFirst())
               .receipts()
               .isEmpty();
       checkedIndex = snapshot.index();
     }
     while (!isUsed && checkedIndex < lastIndex()) {
       RaftEntry next = entries.get((int) (checkedIndex++ - snapshot.index()));
-      isUsed = !LogCodec.STEPS.read(next.step()).batches().isEmpty();
+      isUsed = !LogCodec.STEPS.decodeLogged(next.step()).batches().isEmpty();
     }
     return isUsed;
   }
@@ -132,7 +133,7 @@ final class VoterStore {
   /** Durable only after {@link #sync}. */
   void append(LogRecord record) {
     remember(record);
-    write(it -> it.append(LogCodec.RECORDS.write(record)));
+    write(it -> it.append(LogCodec.RECORDS.encode(record)));
   }
 
   private void remember(LogRecord record) {
@@ -203,7 +204,7 @@ final class VoterStore {
 
   private ByteString nextStep(LogRecord record) {
     watch.progressed();
-    return LogCodec.RECORDS.write(record);
+    return LogCodec.RECORDS.encode(record);
   }
 
   void close() {

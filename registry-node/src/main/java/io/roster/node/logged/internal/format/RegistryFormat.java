@@ -1,13 +1,12 @@
 package io.roster.node.logged.internal.format;
 
 import static com.google.common.base.Preconditions.checkArgument;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import io.roster.net.wire.RegistryWire;
-import io.roster.net.wire.WireException;
+import io.roster.node.common.internal.Words;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -22,49 +21,26 @@ import java.util.stream.Stream;
  * <p>Disks keep these bytes. So a record keeps its name, records and enums grow only at their end,
  * and a command keeps its effect. A node proposes something new only when all nodes know it.
  */
-public final class RegistryFormat<T> {
+public final class RegistryFormat {
 
-  public static final RegistryFormat<RegistryCommand> COMMANDS =
-      new RegistryFormat<>(RegistryCommand.class);
-  public static final RegistryFormat<RegistryDecision> DECISIONS =
-      new RegistryFormat<>(RegistryDecision.class);
-  public static final RegistryFormat<RegistryChange> CHANGES =
-      new RegistryFormat<>(RegistryChange.class);
-  private static final RegistryFormat<SnapshotItem> ITEMS =
-      new RegistryFormat<>(SnapshotItem.class);
+  public static final RegistryWire<RegistryCommand> COMMANDS =
+      new RegistryWire<>(RegistryCommand.class);
+  public static final RegistryWire<RegistryDecision> DECISIONS =
+      new RegistryWire<>(RegistryDecision.class);
+  public static final RegistryWire<RegistryChange> CHANGES =
+      new RegistryWire<>(RegistryChange.class);
+  private static final RegistryWire<SnapshotItem> ITEMS = new RegistryWire<>(SnapshotItem.class);
 
   private static final int VERSION = 1;
 
   /** The last item of a chunk exceeds this by a few kilobytes. */
   private static final int CHUNK_BYTES = 32 << 10;
 
-  private final RegistryWire<T> wire;
-
-  private RegistryFormat(Class<T> type) {
-    wire = new RegistryWire<>(type);
-  }
-
-  public ByteString encode(T value) {
-    return wire.encode(value);
-  }
-
-  /** Throws {@link IllegalArgumentException}, because a node that skips an entry would diverge. */
-  public T decode(ByteString bytes) {
-    try {
-      return wire.decode(bytes);
-    } catch (WireException e) {
-      throw unreadable(e);
-    }
-  }
-
-  /** Replaces lone surrogates, which have no encoding. */
-  public static String encodable(String text) {
-    return new String(text.getBytes(UTF_8), UTF_8);
-  }
+  private RegistryFormat() {}
 
   public static Map<String, String> encodable(Map<String, String> metadata) {
     var result = new HashMap<String, String>();
-    metadata.forEach((key, value) -> result.put(encodable(key), encodable(value)));
+    metadata.forEach((key, value) -> result.put(Words.encodable(key), Words.encodable(value)));
     return result;
   }
 
@@ -105,15 +81,10 @@ public final class RegistryFormat<T> {
       checkArgument(
           version == VERSION, "expected a snapshot of version %s, got: %s", VERSION, version);
       while (!in.isAtEnd()) {
-        items.accept(ITEMS.decode(in.readBytes()));
+        items.accept(ITEMS.decodeLogged(in.readBytes()));
       }
     } catch (IOException e) {
-      throw unreadable(e);
+      throw new IllegalArgumentException("cannot read the voters' log: " + e.getMessage(), e);
     }
-  }
-
-  private static IllegalArgumentException unreadable(Exception cause) {
-    return new IllegalArgumentException(
-        "cannot read the registry's log: " + cause.getMessage(), cause);
   }
 }

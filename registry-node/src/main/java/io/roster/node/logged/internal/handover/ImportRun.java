@@ -99,7 +99,7 @@ final class ImportRun {
     if (!(outcome instanceof LogOutcome.Applied(ByteString reply))) {
       hasFailed = true;
     } else if (!reply.isEmpty()
-        && RegistryFormat.DECISIONS.decode(reply)
+        && RegistryFormat.DECISIONS.decodeLogged(reply)
             instanceof RegistryDecision.Granted(long number)) {
       tenure = number;
     }

@@ -99,7 +99,7 @@ final class StagedView implements LogView {
     if (apart == null) {
       shown.apply(change);
     } else {
-      apart.apply(RegistryFormat.CHANGES.decode(change));
+      apart.apply(RegistryFormat.CHANGES.decodeLogged(change));
     }
     if (!isUsed) {
       isUsed = true;

@@ -152,7 +152,7 @@ public final class RegistryState implements LogState {
   public ByteString apply(NodeId proposer, ByteString command, Consumer<ByteString> changes) {
     this.changes = changes;
     return RegistryFormat.DECISIONS.encode(
-        decide(proposer, RegistryFormat.COMMANDS.decode(command)));
+        decide(proposer, RegistryFormat.COMMANDS.decodeLogged(command)));
   }
 
   private RegistryDecision decide(NodeId proposer, RegistryCommand command) {

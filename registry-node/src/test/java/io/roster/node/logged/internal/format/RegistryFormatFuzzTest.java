@@ -12,6 +12,7 @@ import io.roster.core.identity.NodeName;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.fuzz.Fuzz;
+import io.roster.net.wire.RegistryWire;
 import io.roster.node.leases.internal.message.EndCause;
 import io.roster.node.leases.internal.message.FrozenLease;
 import io.roster.node.leases.internal.message.LeaseKey;
@@ -145,10 +146,10 @@ class RegistryFormatFuzzTest {
     fuzz(RegistryFormat.CHANGES, CHANGES);
   }
 
-  private static <T> void fuzz(RegistryFormat<T> format, List<T> samples) {
+  private static <T> void fuzz(RegistryWire<T> format, List<T> samples) {
     Fuzz.codec(
         samples.stream().map(it -> format.encode(it).toByteArray()).toList(),
-        bytes -> format.decode(ByteString.copyFrom(bytes)),
+        bytes -> format.decodeLogged(ByteString.copyFrom(bytes)),
         it -> format.encode(it).toByteArray(),
         IllegalArgumentException.class);
   }

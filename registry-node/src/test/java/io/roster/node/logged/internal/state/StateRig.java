@@ -65,7 +65,7 @@ final class StateRig {
 
   RegistryDecision run(NodeId proposer, RegistryCommand command) {
     ByteString bytes = RegistryFormat.COMMANDS.encode(command);
-    return RegistryFormat.DECISIONS.decode(
+    return RegistryFormat.DECISIONS.decodeLogged(
         onBoth((it, changes) -> it.apply(proposer, bytes, changes)));
   }
 
@@ -84,7 +84,7 @@ final class StateRig {
     T result = step.apply(state, changes::add);
     assertThat(step.apply(twin, ofTwin::add)).isEqualTo(result);
     assertThat(ofTwin).isEqualTo(changes);
-    changes.forEach(it -> view.apply(RegistryFormat.CHANGES.decode(it)));
+    changes.forEach(it -> view.apply(RegistryFormat.CHANGES.decodeLogged(it)));
     return result;
   }
 

@@ -92,7 +92,7 @@ class VoterReplicaTest {
     store.adopt(new LogSnapshot(new Lineage(List.of(1L)), 0, 1, seats, image), 1);
     var replica = new VoterReplica(context, store, (_, _) -> {}, Runnable::run, heapMib << 20);
     var log = RaftLog.create(100);
-    var step = LogCodec.STEPS.write(new LogStep(0, batches));
+    var step = LogCodec.STEPS.encode(new LogStep(0, batches));
 
     for (int index = 1; index <= 2 * entries; index++) {
       log.appendEntry(new RaftEntry(index, 1, step, Optional.empty()));

@@ -65,9 +65,9 @@ class VoterStoreTest {
     assertThat(store.voter()).isEqualTo(voter);
     assertThat(store.snapshot().withImage(ByteString.EMPTY)).isEqualTo(snapshot(9, 2));
     var chunks = ByteRecords.split(store.snapshot().image());
-    assertThat(LogCodec.IMAGES.read(chunks.removeFirst())).isEqualTo(image);
+    assertThat(LogCodec.IMAGES.decodeLogged(chunks.removeFirst())).isEqualTo(image);
     assertThat(chunks).isEqualTo(ITEMS);
-    assertThat(LogCodec.STEPS.read(store.entries().getFirst().step())).isEqualTo(step);
+    assertThat(LogCodec.STEPS.decodeLogged(store.entries().getFirst().step())).isEqualTo(step);
     assertThat(store.entries()).hasSize(2).endsWith(change);
   }
 
@@ -98,11 +98,11 @@ class VoterStoreTest {
 
   private static RaftEntry entryWith(int term, Batch... batches) {
     return new RaftEntry(
-        2, term, LogCodec.STEPS.write(new LogStep(1, List.of(batches))), Optional.empty());
+        2, term, LogCodec.STEPS.encode(new LogStep(1, List.of(batches))), Optional.empty());
   }
 
   private static ByteString imageWith(Receipt... receipts) {
-    return ByteRecords.withLength(LogCodec.IMAGES.write(new LogImage(1, 0, List.of(receipts))));
+    return ByteRecords.withLength(LogCodec.IMAGES.encode(new LogImage(1, 0, List.of(receipts))));
   }
 
   @Test
