@@ -12,4 +12,8 @@ public final class WireException extends Exception {
   public WireException(String message, Throwable cause) {
     super(message, cause);
   }
+
+  public static WireException expected(String what, Exception cause) {
+    return new WireException("expected " + what + ", got: " + cause.getMessage(), cause);
+  }
 }

@@ -11,12 +11,12 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.WireException;
 import io.roster.node.health.internal.SickNodes;
 import io.roster.node.names.internal.NameStore;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
-import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.StoreFrame;
 import java.util.Comparator;
 import java.util.List;
@@ -121,7 +121,7 @@ public final class ForwardingNameStore implements NameStore {
         case StoreFrame.Submit asked -> submitter.execute(() -> submitFor(from, asked));
         case StoreFrame.Answer(long request, var answer) -> forwarded.complete(request, answer);
       }
-    } catch (MalformedNamesException e) {
+    } catch (WireException e) {
       LOG.warn("node {}: {}", from, e.getMessage());
     }
   }

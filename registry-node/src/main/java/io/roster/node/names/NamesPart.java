@@ -24,6 +24,7 @@ import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
 import io.roster.net.wire.ReleasedPeers;
+import io.roster.net.wire.WireException;
 import io.roster.node.common.internal.EndedShare;
 import io.roster.node.common.internal.RecentMap;
 import io.roster.node.common.internal.SharedWrites;
@@ -58,7 +59,6 @@ import io.roster.node.names.internal.table.WorkerNames;
 import io.roster.node.names.internal.turns.LineHost;
 import io.roster.node.names.internal.turns.LineInput;
 import io.roster.node.names.internal.turns.LineTable;
-import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.NamesCodec;
 import io.roster.node.quorum.internal.Tenure;
 import io.roster.node.quorum.wire.VoterFrame;
@@ -437,7 +437,7 @@ final class NamesPart {
     }
     try {
       dispatch(from, NamesCodec.decode(frame.payload()));
-    } catch (MalformedNamesException e) {
+    } catch (WireException e) {
       LOG.warn("node {}: {}", from, e.getMessage());
     }
   }

@@ -33,7 +33,7 @@ public record GroupChange(ProcessName scope, ProcessName group, boolean isLeave,
           .map(change -> decode(from, change))
           .toList();
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new WireException("expected changes of groups, got: " + e.getMessage(), e);
+      throw WireException.expected("changes of groups", e);
     }
   }
 

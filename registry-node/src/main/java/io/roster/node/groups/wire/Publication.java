@@ -23,7 +23,7 @@ public record Publication(String topic, String type, ByteString value, long seri
       return new Publication(
           parsed.getTopic(), parsed.getType(), parsed.getValue(), parsed.getSerial());
     } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected a publication, got: " + e.getMessage(), e);
+      throw WireException.expected("a publication", e);
     }
   }
 }

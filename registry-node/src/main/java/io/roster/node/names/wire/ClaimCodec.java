@@ -24,6 +24,10 @@ final class ClaimCodec {
 
   private ClaimCodec() {}
 
+  static IllegalArgumentException unknownKind() {
+    return new IllegalArgumentException("an unknown kind");
+  }
+
   static io.roster.proto.names.Claim encode(Claim claim) {
     var builder =
         io.roster.proto.names.Claim.newBuilder()

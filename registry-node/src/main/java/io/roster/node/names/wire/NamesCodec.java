@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
+import io.roster.net.wire.WireException;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.NamesMessage;
@@ -132,7 +133,7 @@ public final class NamesCodec {
         Optional.of(in.getReleasing()).filter(it -> !it.isEmpty()).map(ProcessName::new));
   }
 
-  public static NamesMessage decode(ByteString bytes) throws MalformedNamesException {
+  public static NamesMessage decode(ByteString bytes) throws WireException {
     try {
       var frame = NamesFrame.parseFrom(bytes);
       if (!frame.getScope().equals(SCOPE)) {
@@ -140,7 +141,7 @@ public final class NamesCodec {
       }
       return decode(frame);
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new MalformedNamesException("a message about names", e);
+      throw WireException.expected("a message about names", e);
     }
   }
 
@@ -221,7 +222,7 @@ public final class NamesCodec {
       case UNREGISTER_ANSWER ->
           new NamesMessage.UnregisterAnswer(
               frame.getUnregisterAnswer().getRequest(), frame.getUnregisterAnswer().getHeld());
-      case MESSAGE_NOT_SET -> throw MalformedNamesException.unknownKind();
+      case MESSAGE_NOT_SET -> throw ClaimCodec.unknownKind();
     };
   }
 
@@ -251,7 +252,7 @@ public final class NamesCodec {
           new Change.Lost(
               ClaimCodec.decode(change.getLost().getLost()),
               ClaimCodec.decode(change.getLost().getWinner()));
-      case KIND_NOT_SET -> throw MalformedNamesException.unknownKind();
+      case KIND_NOT_SET -> throw ClaimCodec.unknownKind();
     };
   }
 
@@ -329,7 +330,7 @@ public final class NamesCodec {
               new Registration.NotAlive(name, ClaimCodec.decode(answer.getNotAlive()));
           case REFUSED -> new Registration.Refused(name, answer.getRefused());
           case UNKNOWN -> new Registration.Unknown(name, answer.getUnknown());
-          case OUTCOME_NOT_SET -> throw MalformedNamesException.unknownKind();
+          case OUTCOME_NOT_SET -> throw ClaimCodec.unknownKind();
         };
     return new NamesMessage.TransferAnswer(answer.getRequest(), registration);
   }

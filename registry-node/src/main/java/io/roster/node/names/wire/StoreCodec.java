@@ -3,6 +3,7 @@ package io.roster.node.names.wire;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.roster.core.identity.ProcessName;
+import io.roster.net.wire.WireException;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.internal.StoreAnswer;
@@ -43,7 +44,7 @@ public final class StoreCodec {
             == io.roster.proto.names.StoredName.FREED_FIELD_NUMBER;
   }
 
-  public static StoredName decodeStored(byte[] bytes) throws MalformedNamesException {
+  public static StoredName decodeStored(byte[] bytes) throws WireException {
     try {
       var stored = io.roster.proto.names.StoredName.parseFrom(bytes);
       return switch (stored.getStateCase()) {
@@ -53,10 +54,10 @@ public final class StoreCodec {
                 new ProcessName(stored.getFreed().getName()),
                 stored.getFreed().getEpoch(),
                 ClaimCodec.decode(stored.getFreed().getId()));
-        case STATE_NOT_SET -> throw MalformedNamesException.unknownKind();
+        case STATE_NOT_SET -> throw ClaimCodec.unknownKind();
       };
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new MalformedNamesException("a name store record", e);
+      throw WireException.expected("a name store record", e);
     }
   }
 
@@ -84,15 +85,15 @@ public final class StoreCodec {
     return builder.build();
   }
 
-  public static StoreOperation decodeOperation(byte[] bytes) throws MalformedNamesException {
+  public static StoreOperation decodeOperation(byte[] bytes) throws WireException {
     try {
       return fromProto(io.roster.proto.names.StoreOperation.parseFrom(bytes));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new MalformedNamesException("a name store operation", e);
+      throw WireException.expected("a name store operation", e);
     }
   }
 
-  public static List<StoreOperation> decodeOperations(byte[] bytes) throws MalformedNamesException {
+  public static List<StoreOperation> decodeOperations(byte[] bytes) throws WireException {
     try {
       var operations = new ArrayList<StoreOperation>();
       for (var operation : StoreOperations.parseFrom(bytes).getOperationsList()) {
@@ -100,7 +101,7 @@ public final class StoreCodec {
       }
       return operations;
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new MalformedNamesException("name store operations", e);
+      throw WireException.expected("name store operations", e);
     }
   }
 
@@ -118,7 +119,7 @@ public final class StoreCodec {
               new ProcessName(operation.getRelease().getName()),
               ClaimCodec.decode(operation.getRelease().getId()));
       case FIND -> new StoreOperation.Find(new ProcessName(operation.getFind()));
-      case KIND_NOT_SET -> throw MalformedNamesException.unknownKind();
+      case KIND_NOT_SET -> throw ClaimCodec.unknownKind();
     };
   }
 
@@ -144,7 +145,7 @@ public final class StoreCodec {
   }
 
   public static List<StoreAnswer> decodeAnswers(List<StoreOperation> operations, byte[] bytes)
-      throws MalformedNamesException {
+      throws WireException {
     try {
       var parsed = StoreAnswers.parseFrom(bytes).getAnswersList();
       if (parsed.size() != operations.size()) {
@@ -161,7 +162,7 @@ public final class StoreCodec {
       }
       return answers;
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new MalformedNamesException("name store replies", e);
+      throw WireException.expected("name store replies", e);
     }
   }
 
@@ -188,11 +189,11 @@ public final class StoreCodec {
     return builder.build();
   }
 
-  public static StoreAnswer decodeAnswer(byte[] bytes) throws MalformedNamesException {
+  public static StoreAnswer decodeAnswer(byte[] bytes) throws WireException {
     try {
       return fromProto(io.roster.proto.names.StoreAnswer.parseFrom(bytes));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new MalformedNamesException("a name store reply", e);
+      throw WireException.expected("a name store reply", e);
     }
   }
 
@@ -204,7 +205,7 @@ public final class StoreCodec {
           new StoreAnswer.Ended(
               ClaimCodec.decode(answer.getEnded().getId()), answer.getEnded().getEpoch());
       case RELEASED -> new StoreAnswer.Released();
-      case GRANTED_EPOCH, KIND_NOT_SET -> throw MalformedNamesException.unknownKind();
+      case GRANTED_EPOCH, KIND_NOT_SET -> throw ClaimCodec.unknownKind();
     };
   }
 

@@ -2,6 +2,7 @@ package io.roster.node.names.wire;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.roster.net.wire.WireException;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 
@@ -27,7 +28,7 @@ public sealed interface StoreFrame {
     return frame.build().toByteString();
   }
 
-  static StoreFrame decode(ByteString bytes) throws MalformedNamesException {
+  static StoreFrame decode(ByteString bytes) throws WireException {
     try {
       var frame = io.roster.proto.names.StoreFrame.parseFrom(bytes);
       long request = frame.getRequest();
@@ -40,10 +41,10 @@ public sealed interface StoreFrame {
             new Answer(request, new StoreAnswer.Unavailable(frame.getUnavailable()));
         case INDETERMINATE ->
             new Answer(request, new StoreAnswer.Indeterminate(frame.getIndeterminate()));
-        case KIND_NOT_SET -> throw MalformedNamesException.unknownKind();
+        case KIND_NOT_SET -> throw ClaimCodec.unknownKind();
       };
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new MalformedNamesException("a name store frame", e);
+      throw WireException.expected("a name store frame", e);
     }
   }
 }

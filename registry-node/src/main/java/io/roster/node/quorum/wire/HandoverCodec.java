@@ -39,7 +39,7 @@ public final class HandoverCodec {
       }
       return new Progress(STAGES.get(frame.getStage()), voters);
     } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected a stage and voters, got: " + e.getMessage(), e);
+      throw WireException.expected("a stage and voters", e);
     }
   }
 }

@@ -40,7 +40,7 @@ public final class QuorumCodec {
       var frame = QuorumFrame.parseFrom(VoterFrame.QUORUM.unwrap(bytes));
       return new Addressed(frame.getTo(), decode(frame));
     } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected a message of the quorum, got: " + e.getMessage(), e);
+      throw WireException.expected("a message of the quorum", e);
     }
   }
 

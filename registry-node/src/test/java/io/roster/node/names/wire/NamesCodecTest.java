@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.roster.core.naming.Registration;
 import io.roster.net.wire.ReleasedPeers;
+import io.roster.net.wire.WireException;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
 import io.roster.node.names.claim.SampleClaims;
@@ -155,7 +156,7 @@ class NamesCodecTest {
   @Test
   void an_empty_frame_is_refused() {
     assertThatThrownBy(() -> NamesCodec.decode(ByteString.EMPTY))
-        .isInstanceOf(MalformedNamesException.class)
+        .isInstanceOf(WireException.class)
         .hasMessageContaining("expected a message about names");
   }
 
@@ -173,7 +174,7 @@ class NamesCodecTest {
             .build();
 
     assertThatThrownBy(() -> NamesCodec.decode(frame.toByteString()))
-        .isInstanceOf(MalformedNamesException.class)
+        .isInstanceOf(WireException.class)
         .hasMessageContaining("control characters");
   }
 }

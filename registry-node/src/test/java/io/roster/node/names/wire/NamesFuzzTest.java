@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.roster.fuzz.Fuzz;
+import io.roster.net.wire.WireException;
 import io.roster.node.names.claim.SampleClaims;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
@@ -22,7 +23,7 @@ class NamesFuzzTest {
         NamesCodecTest.messages().map(message -> NamesCodec.encode(message).toByteArray()).toList(),
         bytes -> NamesCodec.decode(ByteString.copyFrom(bytes)),
         message -> NamesCodec.encode(message).toByteArray(),
-        MalformedNamesException.class);
+        WireException.class);
   }
 
   @Test
@@ -31,7 +32,7 @@ class NamesFuzzTest {
         NamesCodecTest.operations().map(StoreCodec::encode).toList(),
         StoreCodec::decodeOperation,
         StoreCodec::encode,
-        MalformedNamesException.class);
+        WireException.class);
   }
 
   @Test
@@ -45,7 +46,7 @@ class NamesFuzzTest {
             .toList(),
         StoreCodec::decodeStored,
         StoreCodec::encode,
-        MalformedNamesException.class);
+        WireException.class);
   }
 
   @Test
@@ -62,7 +63,7 @@ class NamesFuzzTest {
             .toList(),
         StoreCodec::decodeAnswer,
         StoreCodec::encode,
-        MalformedNamesException.class);
+        WireException.class);
   }
 
   @Test
@@ -83,12 +84,12 @@ class NamesFuzzTest {
         List.of(StoreCodec.encodeOperations(operations)),
         StoreCodec::decodeOperations,
         StoreCodec::encodeOperations,
-        MalformedNamesException.class);
+        WireException.class);
     Fuzz.codec(
         List.of(encoded),
         bytes -> StoreCodec.decodeAnswers(operations, bytes),
         decoded -> StoreCodec.encodeAnswers(operations, decoded),
-        MalformedNamesException.class);
+        WireException.class);
   }
 
   @Test
@@ -102,6 +103,6 @@ class NamesFuzzTest {
             .toList(),
         bytes -> StoreFrame.decode(ByteString.copyFrom(bytes)),
         frame -> frame.encode().toByteArray(),
-        MalformedNamesException.class);
+        WireException.class);
   }
 }

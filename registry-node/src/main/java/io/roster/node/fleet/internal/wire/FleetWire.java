@@ -61,7 +61,7 @@ public final class FleetWire {
     try {
       return Optional.ofNullable(decode(FleetFrame.parseFrom(payload)));
     } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected a frame of the workers, got: " + e.getMessage(), e);
+      throw WireException.expected("a frame of the workers", e);
     }
   }
 

@@ -133,7 +133,7 @@ public final class ShardWire {
     try {
       return Optional.ofNullable(read(ShardFrame.parseFrom(payload)));
     } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected a shard frame, got: " + e.getMessage(), e);
+      throw WireException.expected("a shard frame", e);
     }
   }
 

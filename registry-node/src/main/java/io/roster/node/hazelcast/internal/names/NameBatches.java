@@ -1,13 +1,13 @@
 package io.roster.node.hazelcast.internal.names;
 
 import com.hazelcast.map.impl.MapService;
+import io.roster.net.wire.WireException;
 import io.roster.node.hazelcast.internal.HazelcastInternals;
 import io.roster.node.hazelcast.internal.MapBatches;
 import io.roster.node.hazelcast.internal.MemberAttributes;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
-import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.StoreCodec;
 import java.util.List;
 import java.util.concurrent.CompletionException;
@@ -39,7 +39,7 @@ final class NameBatches extends MapBatches<StoredName, StoreOperation, StoreAnsw
   private static List<StoreAnswer> decode(List<StoreOperation> operations, byte[] bytes) {
     try {
       return StoreCodec.decodeAnswers(operations, bytes);
-    } catch (MalformedNamesException e) {
+    } catch (WireException e) {
       throw new CompletionException(e);
     }
   }

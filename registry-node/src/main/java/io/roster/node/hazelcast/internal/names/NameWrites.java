@@ -9,12 +9,12 @@ import com.hazelcast.nio.ObjectDataOutput;
 import com.hazelcast.spi.impl.operationservice.BackupAwareOperation;
 import com.hazelcast.spi.impl.operationservice.MutatingOperation;
 import com.hazelcast.spi.impl.operationservice.Operation;
+import io.roster.net.wire.WireException;
 import io.roster.node.hazelcast.internal.Batch;
 import io.roster.node.hazelcast.internal.TypeIds;
 import io.roster.node.names.internal.StoreAnswer;
 import io.roster.node.names.internal.StoreOperation;
 import io.roster.node.names.internal.StoredName;
-import io.roster.node.names.wire.MalformedNamesException;
 import io.roster.node.names.wire.StoreCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -133,7 +133,7 @@ public final class NameWrites extends MapOperation
     super.readInternal(in);
     try {
       operations = StoreCodec.decodeOperations(Batch.readBytes(in));
-    } catch (MalformedNamesException e) {
+    } catch (WireException e) {
       throw new IOException(e);
     }
   }

@@ -45,7 +45,7 @@ public final class DesiredWire {
     try {
       return decode(FleetFrame.parseFrom(payload));
     } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected a frame of the workers, got: " + e.getMessage(), e);
+      throw WireException.expected("a frame of the workers", e);
     }
   }
 

@@ -33,7 +33,7 @@ public final class RecordWire {
     try {
       return fromProto(io.roster.proto.records.WorkerRecord.parseFrom(bytes));
     } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected a worker's record, got: " + e.getMessage(), e);
+      throw WireException.expected("a worker's record", e);
     }
   }
 
@@ -99,7 +99,7 @@ public final class RecordWire {
         case KIND_NOT_SET -> throw new WireException("expected an operation, got: an unknown kind");
       };
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new WireException("expected an operation on a record, got: " + e.getMessage(), e);
+      throw WireException.expected("an operation on a record", e);
     }
   }
 
@@ -182,7 +182,7 @@ public final class RecordWire {
         case KIND_NOT_SET -> throw new WireException("expected a reply, got: an unknown kind");
       };
     } catch (InvalidProtocolBufferException e) {
-      throw new WireException("expected a reply of a record, got: " + e.getMessage(), e);
+      throw WireException.expected("a reply of a record", e);
     }
   }
 
