@@ -63,7 +63,7 @@ final class GossipCounters {
     return counts;
   }
 
-  GossipStats stats(int localHealth, int suspects, int pendingRumors) {
+  GossipStats stats(int suspects, int pendingRumors) {
     return new GossipStats(
         datagramsSent.sum(),
         datagramsReceived.sum(),
@@ -74,7 +74,6 @@ final class GossipCounters {
         rejected(),
         detection(),
         new GossipStats.Pauses(pauses.sum(), Duration.ofNanos(pausedNanos.sum())),
-        localHealth,
         suspects,
         pendingRumors);
   }

@@ -268,8 +268,8 @@ public final class GossipMembership implements Membership, AutoCloseable {
   /** The current counters. Waits for the gossip thread. */
   public GossipStats stats() {
     return closed.get()
-        ? counters.stats(0, 0, 0)
-        : query(() -> counters.stats(swim.localHealth(), swim.suspicions(), swim.pendingRumors()));
+        ? counters.stats(0, 0)
+        : query(() -> counters.stats(swim.suspicions(), swim.pendingRumors()));
   }
 
   private <T> T query(Supplier<T> query) {

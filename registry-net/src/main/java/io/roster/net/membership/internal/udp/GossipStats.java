@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Gossip counters since startup, and three gauges. Byte counts include streams and envelopes.
+ * Gossip counters since startup, and two gauges. Byte counts include streams and envelopes.
  * Received traffic counts only if it is authentic.
  */
 public record GossipStats(
@@ -18,7 +18,6 @@ public record GossipStats(
     Map<Rejection, Long> rejected,
     Detection detection,
     Pauses pauses,
-    int localHealth,
     int suspects,
     int pendingRumors) {
 

@@ -180,8 +180,7 @@ final class Handovers {
 
   private ShardEnvironment.Moving describe(Move move) {
     boolean isLeaving = move.ownership.isOwnedBy(host.self());
-    return new ShardEnvironment.Moving(
-        move.ownership.shard(), move.peer, isLeaving, move.workers, move.startNanos);
+    return new ShardEnvironment.Moving(move.peer, isLeaving, move.workers, move.startNanos);
   }
 
   // The source

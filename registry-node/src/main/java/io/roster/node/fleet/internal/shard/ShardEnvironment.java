@@ -18,8 +18,7 @@ public interface ShardEnvironment extends Shard.Host {
   record Type(boolean isPerId, boolean holdsAnswers, boolean isMovable) {}
 
   /** A hand-over to or from {@code peer}. */
-  record Moving(
-      ShardId shard, NodeId peer, boolean isLeaving, List<ProcessName> workers, long startNanos) {}
+  record Moving(NodeId peer, boolean isLeaving, List<ProcessName> workers, long startNanos) {}
 
   NodeId self();
 

@@ -36,7 +36,6 @@ class GossipMetricsTest {
                 Map.of(Rejection.FORGED, 7L),
                 new GossipStats.Detection(8, 9, 10, 11),
                 new GossipStats.Pauses(14, Duration.ofMillis(1_500)),
-                12,
                 13,
                 100 * asked.incrementAndGet()),
         now::get);
