@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
+import io.roster.node.cli.internal.launch.ChildJvm;
 import io.roster.node.config.NodeOptions;
 import io.roster.testkit.network.NetnsNetwork;
 import io.roster.testkit.requirement.Requirement;
@@ -127,20 +128,19 @@ class HealthCheckIT {
     var files = new NodeEnvironment(root);
     files.writeSecret("/secret");
     files.writeCertificates("/certs");
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-Xmx256m",
-        "-XX:TieredStopAtLevel=1",
-        "-Duser.home=" + root,
-        "--class-path=" + System.getProperty("java.class.path"),
-        Main.class.getName(),
-        "node",
-        "--name=a",
-        "--admin-bind=" + adminBind,
-        "--admin-port=7777",
-        "--data-dir=" + root,
-        "--secret-file=" + files.resolve("/secret"),
-        "--certs=" + files.resolve("/certs"));
+    var arguments =
+        List.of(
+            "node",
+            "--name=a",
+            "--admin-bind=" + adminBind,
+            "--admin-port=7777",
+            "--data-dir=" + root,
+            "--secret-file=" + files.resolve("/secret"),
+            "--certs=" + files.resolve("/certs"));
+    return new ChildJvm()
+        .options(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-Duser.home=" + root))
+        .builder(Main.class.getName(), arguments)
+        .command();
   }
 
   private List<String> script(String name, String... variables) {

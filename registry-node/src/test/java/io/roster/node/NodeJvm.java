@@ -6,10 +6,10 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.roster.core.internal.patience.PatientTests;
 import io.roster.node.cli.Main;
+import io.roster.node.cli.internal.launch.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,30 +54,26 @@ final class NodeJvm implements AutoCloseable {
   static NodeJvm startThrough(
       String perl, Path folder, Map<String, String> environment, Class<?> main, String... arguments)
       throws IOException {
-    var command =
-        new ArrayList<>(
-            List.of("perl", "-e", "$SIG{$_} = 'DEFAULT' for qw(HUP INT QUIT TERM); " + perl));
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(argument -> argument.startsWith("--"))
-        .forEach(command::add);
-    command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-    command.add(PatientTests.jvmOption());
+    var jvm =
+        new ChildJvm()
+            .inherit("--")
+            .options(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"))
+            .options(List.of(PatientTests.jvmOption()))
+            .withhold(variable -> variable.startsWith("ROSTER_"));
     // A test can put service files into the folder.
     String classPath = System.getProperty("java.class.path") + File.pathSeparator + folder;
     // From .ci/class-cache. The class path must begin with the jars of the cache.
     String cache = System.getProperty("nodes.classCache", "");
     if (!cache.isEmpty()) {
-      command.addAll(List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off,cds*=off"));
+      jvm.options(List.of("-XX:AOTCache=" + cache, "-Xlog:aot*=off,cds*=off"));
       classPath = read(Path.of(cache + ".jars")).strip() + File.pathSeparator + classPath;
     }
-    command.addAll(List.of("-cp", classPath, main.getName()));
-    command.addAll(List.of(arguments));
     var out = Files.createTempFile(folder, "jvm", ".out");
     var err = Files.createTempFile(folder, "jvm", ".err");
-    var builder =
-        new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
-    builder.environment().keySet().removeIf(variable -> variable.startsWith("ROSTER_"));
+    var builder = jvm.classPath(classPath).builder(main.getName(), List.of(arguments));
+    String script = "$SIG{$_} = 'DEFAULT' for qw(HUP INT QUIT TERM); " + perl;
+    builder.command().addAll(0, List.of("perl", "-e", script));
+    builder.redirectOutput(out.toFile()).redirectError(err.toFile());
     builder.environment().put("PERL_BADLANG", "0"); // no warning about a missing locale
     builder.environment().putAll(environment);
     return new NodeJvm(builder.start(), out, err);

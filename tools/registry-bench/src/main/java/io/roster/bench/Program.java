@@ -2,13 +2,12 @@ package io.roster.bench;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.roster.node.cli.internal.launch.ChildJvm;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,14 +76,8 @@ public final class Program implements AutoCloseable {
   public static Map<String, Rounds> runJava(
       Class<?> main, List<String> flags, List<String> arguments)
       throws IOException, InterruptedException {
-    var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(flag -> flag.startsWith("--add-opens"))
-        .forEach(command::add);
-    command.addAll(flags);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
-    command.addAll(arguments);
+    var jvm = new ChildJvm().inherit("--add-opens").options(flags);
+    List<String> command = jvm.builder(main.getName(), arguments).command();
     try (var program = new Program()) {
       return ResultLines.parse(program.run(Duration.ofMinutes(8), command));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.node.RosterNode;
+import io.roster.node.cli.internal.launch.ChildJvm;
 import io.roster.node.config.NodeOptions;
 import io.roster.worker.Worker;
 import io.roster.worker.WorkerRef;
@@ -12,6 +13,7 @@ import io.roster.worker.WorkerType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,15 +59,9 @@ class SmallHeapIT {
   private static void run(Class<?> main, String heap, Path folder) throws Exception {
     Path log = folder.resolve("node.log");
     var node =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                heap,
-                "-XX:+ExitOnOutOfMemoryError",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                main.getName(),
-                "jdbc:sqlite:" + folder.resolve("workers.db"))
+        new ChildJvm()
+            .options(List.of(heap, "-XX:+ExitOnOutOfMemoryError", "-XX:TieredStopAtLevel=1"))
+            .builder(main.getName(), List.of("jdbc:sqlite:" + folder.resolve("workers.db")))
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();

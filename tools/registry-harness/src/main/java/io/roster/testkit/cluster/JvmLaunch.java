@@ -1,6 +1,7 @@
 package io.roster.testkit.cluster;
 
 import io.roster.node.cli.Main;
+import io.roster.node.cli.internal.launch.ChildJvm;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * The command line of a child JVM. It inherits this JVM's executable, class path and module flags.
@@ -20,6 +22,11 @@ public record JvmLaunch(
   /** Makes a JVM log like a node. Without it, Logback prints every debug line. */
   public static final String NODE_LOGGING =
       "-Dlogback.configurationFile=io/roster/node/cli/logback.xml";
+
+  /** Times, limits, and the login for a database that is given with {@code --store}. */
+  private static final Pattern INHERITED =
+      Pattern.compile(
+          "ROSTER_(TRACE|CLUSTER_PRESET|STOP_.+|.+_(MAX|AFTER)|STORE_(SHARDS|USER|PASSWORD.*))");
 
   public JvmLaunch {
     arguments = List.copyOf(arguments);
@@ -106,5 +113,20 @@ public record JvmLaunch(
 
   public JvmLaunch withPlace(Place elsewhere) {
     return new JvmLaunch(name, mainClass, arguments, jvmOptions, elsewhere);
+  }
+
+  /** A killed node leaves its admin token behind, so {@code home} replaces the user's home. */
+  public ChildJvm jvm(Path home) {
+    return new ChildJvm()
+        .inherit("--add-", "--enable-native-access", "--sun-misc-unsafe-memory-access")
+        .options(jvmOptions)
+        .options(List.of("-Duser.home=" + home))
+        .usersCollector()
+        .withhold(JvmLaunch::isSettingOfAnotherNode);
+  }
+
+  /** An operator's shell can name the seeds, database and data directory of a real node. */
+  static boolean isSettingOfAnotherNode(String variable) {
+    return variable.startsWith("ROSTER_") && !INHERITED.matcher(variable).matches();
   }
 }

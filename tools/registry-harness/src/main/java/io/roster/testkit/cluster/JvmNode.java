@@ -1,6 +1,5 @@
 package io.roster.testkit.cluster;
 
-import io.roster.testkit.internal.JvmCommand;
 import io.roster.testkit.internal.Signals;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -46,8 +45,7 @@ public final class JvmNode implements NodeHandle {
       Consumer<String> listener)
       throws IOException {
     Path home = Objects.requireNonNull(log.toAbsolutePath().getParent());
-    var builder =
-        JvmCommand.builder(launch.jvmOptions(), launch.mainClass(), launch.arguments(), home);
+    var builder = launch.jvm(home).builder(launch.mainClass(), launch.arguments());
     builder.command(launch.place().command(builder.command()));
     builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
     var node = new JvmNode(launch.name(), log, children.start(builder));

@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigValueFactory;
+import io.roster.node.cli.internal.launch.ChildJvm;
 import io.roster.testkit.cluster.ChildProcesses;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.cluster.ReadyLine;
@@ -115,7 +116,6 @@ final class Lab implements AutoCloseable {
     var arguments =
         new ArrayList<>(
             List.of(
-                "io.roster.node.cli.Main",
                 "node",
                 "--json",
                 "--ready-within=0",
@@ -127,13 +127,12 @@ final class Lab implements AutoCloseable {
     for (var seed : seeds) {
       arguments.add("--seeds=" + gossipAddress(seed));
     }
-    var jvm = start(build, name, build.classPath(), arguments);
+    var jvm = start(build, name, build.classPath(), "io.roster.node.cli.Main", arguments);
     return new Node(jvm, new AdminPort("127.0.0.1:" + (ports.of(name) + 200)));
   }
 
   Jvm run(Build build, Class<?> main, List<String> arguments) throws IOException {
-    var command = Stream.concat(Stream.of(main.getName()), arguments.stream()).toList();
-    return start(build, main.getSimpleName(), withPrograms(build), command);
+    return start(build, main.getSimpleName(), withPrograms(build), main.getName(), arguments);
   }
 
   int port(String node) {
@@ -157,30 +156,24 @@ final class Lab implements AutoCloseable {
     children.close();
   }
 
-  private Jvm start(Build build, String name, List<String> classPath, List<String> arguments)
+  private Jvm start(
+      Build build, String name, List<String> classPath, String main, List<String> arguments)
       throws IOException {
-    var command =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@" + build.jvmArguments(),
-                "-Xmx512m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                JvmLaunch.NODE_LOGGING,
-                "-Duser.home=" + folder,
-                "-cp",
-                String.join(File.pathSeparator, classPath)));
-    command.addAll(arguments);
+    var jvm =
+        new ChildJvm()
+            .classPath(String.join(File.pathSeparator, classPath))
+            .options(List.of("@" + build.jvmArguments(), JvmLaunch.NODE_LOGGING))
+            .options(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"))
+            .options(List.of("-Duser.home=" + folder))
+            .withhold(variable -> variable.startsWith("ROSTER_"));
     var file = "%02d-%s-%s".formatted(++started, build.label(), name);
     var out = folder.resolve(file + ".out");
     var log = folder.resolve(file + ".log");
     var builder =
-        new ProcessBuilder(command)
+        jvm.builder(main, arguments)
             .directory(folder.toFile())
             .redirectOutput(out.toFile())
             .redirectError(log.toFile());
-    builder.environment().keySet().removeIf(variable -> variable.startsWith("ROSTER_"));
     return new Jvm(children.start(builder), out, log);
   }
 

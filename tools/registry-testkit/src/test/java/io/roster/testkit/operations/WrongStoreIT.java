@@ -8,12 +8,12 @@ import static io.roster.testkit.operations.OperatedNodes.use;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.roster.node.cli.Main;
+import io.roster.node.cli.internal.launch.ChildJvm;
 import io.roster.node.config.HostPort;
 import io.roster.testkit.cluster.ChildProcesses;
 import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.testkit.requirement.Requirement;
 import io.roster.testkit.requirement.Requires;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,19 +88,15 @@ class WrongStoreIT {
 
   /** Runs {@code roster node}, and returns its output without the notice about the secret. */
   private static List<String> failingNode(Path folder, List<String> arguments) throws Exception {
-    var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(argument -> argument.startsWith("--"))
-        .forEach(command::add);
-    command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp"));
-    command.addAll(List.of(System.getProperty("java.class.path"), Main.class.getName()));
-    command.addAll(List.of("node", "--name", "b", "--port", "0"));
-    command.addAll(arguments);
+    var builder =
+        new ChildJvm()
+            .inherit("--")
+            .options(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"))
+            .withhold(name -> name.matches("ROSTER_.*|.*JAVA.*_OPTIONS"))
+            .builder(Main.class.getName(), List.of("node", "--name", "b", "--port", "0"));
+    builder.command().addAll(arguments);
     Path output = folder.resolve("output");
-    var builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.redirectOutput(output.toFile());
-    builder.environment().keySet().removeIf(name -> name.matches("ROSTER_.*|.*JAVA.*_OPTIONS"));
+    builder.redirectErrorStream(true).redirectOutput(output.toFile());
     try (var children = ChildProcesses.open()) {
       Process node = children.start(builder);
       assertThat(node.waitFor(TIMEOUT.multipliedBy(2))).as(Files.readString(output)).isTrue();

@@ -19,11 +19,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
@@ -39,7 +37,7 @@ import java.util.function.Consumer;
 public record ChildNode(Process process, Path log, long logStart, Optional<ChildGroup> group) {
 
   /** The arguments before the flags. */
-  public static final List<String> COMMAND = List.of("node", "--json", "--ready-within=0");
+  private static final List<String> COMMAND = List.of("node", "--json", "--ready-within=0");
 
   /** The launch scripts set it to a file with the JVM options of a node. */
   private static final String NODE_ARGS = "roster.node.args";
@@ -77,18 +75,26 @@ public record ChildNode(Process process, Path log, long logStart, Optional<Child
   }
 
   static ChildNode start(String jvmOption, List<String> flags, Path log) throws IOException {
-    List<String> command = java();
-    command.add(jvmOption);
-    command.add(ChildNode.class.getName());
-    command.addAll(COMMAND);
-    command.addAll(flags);
-    var builder = new ProcessBuilder(command);
-    withheldVariables().forEach(builder.environment()::remove);
-    return start(builder, log);
+    String file = System.getProperty(NODE_ARGS, "");
+    var jvm =
+        new ChildJvm()
+            // Module options and properties. This JVM's collector and caches would not suit a node.
+            .inherit("--", "-D")
+            .options(WORDS.splitToList(System.getProperty(NODE_OPTIONS, "")))
+            .options(List.of(file.isEmpty() ? "-Xmx512m" : "@" + file))
+            .usersCollector()
+            .options(WORDS.splitToList(System.getenv().getOrDefault("ROSTER_JAVA_OPTS", "")))
+            .options(List.of(jvmOption))
+            .withhold(withheldVariables()::contains);
+    return start(jvm, flags, ProcessBuilder.Redirect.PIPE, log);
   }
 
-  /** Starts a JVM whose main class is this one. */
-  public static ChildNode start(ProcessBuilder builder, Path log) throws IOException {
+  /** {@code flags} are those of {@code roster node}. Its standard error goes to {@code log}. */
+  public static ChildNode start(
+      ChildJvm jvm, List<String> flags, ProcessBuilder.Redirect output, Path log)
+      throws IOException {
+    var builder = jvm.builder(ChildNode.class.getName(), COMMAND).redirectOutput(output);
+    builder.command().addAll(flags);
     builder.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
     long logStart = log.toFile().length();
     return new ChildNode(builder.start(), log, logStart, Optional.empty());
@@ -101,26 +107,6 @@ public record ChildNode(Process process, Path log, long logStart, Optional<Child
         .filter(System.getenv()::containsKey)
         .sorted()
         .toList();
-  }
-
-  private static List<String> java() {
-    var command = new ArrayList<String>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // Module options and properties. This JVM's collector and caches would not suit a node.
-    ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(option -> option.startsWith("--") || option.startsWith("-D"))
-        .forEach(command::add);
-    Collections.addAll(command, "-cp", System.getProperty("java.class.path"));
-    command.addAll(WORDS.splitToList(System.getProperty(NODE_OPTIONS, "")));
-    String file = System.getProperty(NODE_ARGS, "");
-    command.add(file.isEmpty() ? "-Xmx512m" : "@" + file);
-    // The launch scripts name the user's collector, which replaces that of the file.
-    String collector = System.getProperty("roster.collector");
-    if (collector != null) {
-      Collections.addAll(command, "-XX:-UseG1GC", "-XX:+Use" + collector + "GC");
-    }
-    command.addAll(WORDS.splitToList(System.getenv().getOrDefault("ROSTER_JAVA_OPTS", "")));
-    return command;
   }
 
   /** Blocks until the node's standard output ends. {@code others} gets what its modules print. */
@@ -183,7 +169,7 @@ public record ChildNode(Process process, Path log, long logStart, Optional<Child
       in.skipNBytes(logStart);
       var lines = new BufferedReader(new InputStreamReader(in, UTF_8));
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.contains("no secret is set") || line.contains(" waits for the quorum: ")) {
+        if (NodeCommand.isNotice(line)) {
           continue;
         }
         if (line.startsWith(ERROR)) {

@@ -52,6 +52,9 @@ public final class NodeCommand implements RosterCommand {
   /** A node whose voters are up gets the quorum within this time. */
   private static final Duration QUIET_WAIT = Duration.ofSeconds(6);
 
+  private static final String NO_SECRET = "no secret is set";
+  private static final String NO_QUORUM = " waits for the quorum: ";
+
   @Spec private CommandSpec spec;
 
   @Option(
@@ -108,7 +111,9 @@ public final class NodeCommand implements RosterCommand {
     }
     if (options.security().secret().isDevelopment()) {
       note(
-          "roster: no secret is set, so this node listens only on loopback and trusts every"
+          "roster: "
+              + NO_SECRET
+              + ", so this node listens only on loopback and trusts every"
               + " local program (set ROSTER_CLUSTER_SECRET or --secret-file)");
     }
     return run(node, stopRequested, limit);
@@ -199,9 +204,7 @@ public final class NodeCommand implements RosterCommand {
         deadline = waitsForQuorum ? now + limit.toNanos() : deadline;
         if (!hasTold && now - start >= QUIET_WAIT.toNanos()) {
           hasTold = true;
-          note(
-              "roster: node %s waits for the quorum: %s"
-                  .formatted(node.id().name(), obstacle.get()));
+          note("roster: node " + node.id().name() + NO_QUORUM + obstacle.get());
         }
       }
       if (stopRequested.await(20, TimeUnit.MILLISECONDS)) {
@@ -266,5 +269,10 @@ public final class NodeCommand implements RosterCommand {
 
   private static String text(InetSocketAddress address) {
     return HostPort.of(address).toString();
+  }
+
+  /** Whether a line of a node's log is a notice, although it may begin like an error. */
+  static boolean isNotice(String line) {
+    return line.contains(NO_SECRET) || line.contains(NO_QUORUM);
   }
 }

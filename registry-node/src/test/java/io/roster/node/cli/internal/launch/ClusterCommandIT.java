@@ -259,18 +259,12 @@ class ClusterCommandIT {
 
   private ProcessBuilder command(String... words) throws IOException {
     String quick = "-XX:TieredStopAtLevel=1";
+    Path nodeArgs = Files.writeString(folder.resolve("node.args"), quick);
     var builder =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            quick,
-            "-Djava.io.tmpdir=" + folder,
-            "-Duser.home=" + folder,
-            "-Droster.node.args=" + Files.writeString(folder.resolve("node.args"), quick),
-            "-cp",
-            System.getProperty("java.class.path"),
-            Main.class.getName(),
-            "cluster",
-            "--port=" + PORT);
+        new ChildJvm()
+            .options(List.of(quick, "-Djava.io.tmpdir=" + folder, "-Duser.home=" + folder))
+            .options(List.of("-Droster.node.args=" + nodeArgs))
+            .builder(Main.class.getName(), List.of("cluster", "--port=" + PORT));
     builder.command().addAll(List.of(words));
     return builder;
   }

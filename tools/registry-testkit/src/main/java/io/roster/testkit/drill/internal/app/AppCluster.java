@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkState;
 import com.google.common.base.Splitter;
 import io.roster.node.admin.internal.probe.NodeProbe;
 import io.roster.node.cli.internal.console.AdminClient;
+import io.roster.node.cli.internal.launch.ChildJvm;
 import io.roster.node.cli.internal.launch.ChildNode;
 import io.roster.node.cli.internal.launch.ClusterLayout;
 import io.roster.node.cli.internal.launch.ClusterLayout.Port;
@@ -15,7 +16,6 @@ import io.roster.node.http.internal.HttpToken.Verb;
 import io.roster.node.http.internal.HttpTokens;
 import io.roster.testkit.cluster.JvmLaunch;
 import io.roster.testkit.drill.Poll;
-import io.roster.testkit.internal.JvmCommand;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -162,12 +162,11 @@ final class AppCluster implements AutoCloseable {
     if (!nodes.command().isEmpty()) {
       return EmbeddedLaunch.start(nodes.command(), flags, network.detourOf(name), log);
     }
-    flags.addAll(0, ChildNode.COMMAND);
-    var builder = JvmCommand.builder(jvmOptions(name), ChildNode.class.getName(), flags, logs);
-    return ChildNode.start(builder.redirectOutput(logs.resolve(name + ".out").toFile()), log);
+    var output = ProcessBuilder.Redirect.to(logs.resolve(name + ".out").toFile());
+    return ChildNode.start(jvm(name), flags, output, log);
   }
 
-  private List<String> jvmOptions(String name) {
+  private ChildJvm jvm(String name) {
     String usersOptions = System.getenv().getOrDefault("ROSTER_JAVA_OPTS", "");
     return JvmLaunch.node(name, List.of())
         .withJvmOptions(
@@ -182,7 +181,7 @@ final class AppCluster implements AutoCloseable {
                 .splitToStream(usersOptions)
                 .filter(it -> it.matches("-(D|Xm|Xss).+"))
                 .toList())
-        .jvmOptions();
+        .jvm(logs);
   }
 
   private Running node(String name) {
