@@ -1,5 +1,6 @@
 package io.roster.bench;
 
+import io.roster.testkit.internal.SearchPath;
 import java.util.Map;
 import java.util.Set;
 
@@ -21,7 +22,7 @@ public record ClusterPeer(String title, boolean isInstalled, Run run) implements
   }
 
   public static Peer etcd(Run run) {
-    return new ClusterPeer("etcd", Program.areInstalled("etcd"), run);
+    return new ClusterPeer("etcd", SearchPath.has("etcd"), run);
   }
 
   @Override

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Runs external programs in a temporary directory. */
 public final class Program implements AutoCloseable {
@@ -23,14 +22,6 @@ public final class Program implements AutoCloseable {
 
   public Program() throws IOException {
     folder = Files.createTempDirectory("roster-bench");
-  }
-
-  /** Whether all of {@code programs} are on the path. */
-  public static boolean areInstalled(String... programs) {
-    String[] folders = System.getenv().getOrDefault("PATH", "").split(":", -1);
-    return Stream.of(programs)
-        .allMatch(
-            program -> Stream.of(folders).anyMatch(on -> Files.isExecutable(Path.of(on, program))));
   }
 
   /** Copies a resource of {@code owner} into the directory. */

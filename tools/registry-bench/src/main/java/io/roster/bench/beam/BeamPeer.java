@@ -5,6 +5,7 @@ import io.roster.bench.Peer;
 import io.roster.bench.Program;
 import io.roster.bench.ResultLines;
 import io.roster.bench.Rounds;
+import io.roster.testkit.internal.SearchPath;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,8 +36,8 @@ public enum BeamPeer implements Peer {
   @Override
   public boolean isInstalled() {
     return switch (this) {
-      case ERLANG, ERLANG_NODES -> Program.areInstalled("erl", "erlc");
-      case ELIXIR -> Program.areInstalled("erl", "elixir");
+      case ERLANG, ERLANG_NODES -> SearchPath.has("erl", "erlc");
+      case ELIXIR -> SearchPath.has("erl", "elixir");
     };
   }
 

@@ -1,7 +1,6 @@
 package io.roster.bench.scale;
 
 import io.roster.bench.BenchOptions;
-import io.roster.bench.Program;
 import io.roster.bench.load.BenchStore;
 import io.roster.bench.load.Plan;
 import io.roster.bench.load.Rig;
@@ -9,6 +8,7 @@ import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.JsonOption;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.fleet.internal.store.StoreException;
+import io.roster.testkit.internal.SearchPath;
 import io.roster.testkit.postgres.LocalPostgres;
 import io.roster.testkit.report.JsonLine;
 import io.roster.testkit.report.Numbers;
@@ -150,7 +150,7 @@ public final class ScaleCommand implements RosterCommand {
     sizes.forEach(size -> BenchOptions.within("--nodes", size, 3, 32));
     BenchOptions.within("--count", count, 100, 50_000);
     BenchOptions.within("--seconds", seconds, 1, 3_600);
-    if (!Program.areInstalled("ss")) {
+    if (!SearchPath.has("ss")) {
       throw CommandFailure.failed("expected the program ss on the path: install iproute2");
     }
     if ((hasDatabase || largeSize != null) && LocalPostgres.missing().isPresent()) {

@@ -1,5 +1,6 @@
 package io.roster.testkit.network;
 
+import io.roster.testkit.internal.SearchPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,12 +88,6 @@ public final class NetnsSupport {
    * Also searches the system folders, which are often not in a normal user's PATH.
    */
   private static Optional<Path> find(String tool) {
-    var folders = new ArrayList<>(List.of(System.getenv().getOrDefault("PATH", "").split(":")));
-    folders.addAll(List.of("/usr/sbin", "/sbin", "/usr/bin", "/bin"));
-    return folders.stream()
-        .filter(folder -> !folder.isEmpty())
-        .map(folder -> Path.of(folder, tool))
-        .filter(Files::isExecutable)
-        .findFirst();
+    return SearchPath.find(tool, "/usr/sbin", "/sbin", "/usr/bin", "/bin").findFirst();
   }
 }

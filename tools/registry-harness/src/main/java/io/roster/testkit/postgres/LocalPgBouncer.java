@@ -1,12 +1,11 @@
 package io.roster.testkit.postgres;
 
 import io.roster.testkit.cluster.ChildProcesses;
-import java.io.File;
+import io.roster.testkit.internal.SearchPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** PgBouncer in transaction mode. All its clients share one connection to the server. */
 public final class LocalPgBouncer implements AutoCloseable {
@@ -24,11 +23,7 @@ public final class LocalPgBouncer implements AutoCloseable {
   }
 
   private static Optional<Path> program() {
-    String folders = System.getenv().getOrDefault("PATH", "") + File.pathSeparator + "/usr/sbin";
-    return Stream.of(folders.split(File.pathSeparator, -1))
-        .map(folder -> Path.of(folder, "pgbouncer"))
-        .filter(Files::isExecutable)
-        .findFirst();
+    return SearchPath.find("pgbouncer", "/usr/sbin").findFirst();
   }
 
   /** Starts it with its files in {@code folder}. It accepts connections a moment later. */

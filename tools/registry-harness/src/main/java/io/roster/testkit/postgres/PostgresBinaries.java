@@ -2,11 +2,10 @@ package io.roster.testkit.postgres;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.File;
+import io.roster.testkit.internal.SearchPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,8 +27,8 @@ final class PostgresBinaries {
   }
 
   private static Optional<Path> onPath() {
-    return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-        .map(Path::of)
+    return SearchPath.find("initdb")
+        .map(Path::getParent)
         .filter(PostgresBinaries::hasServer)
         .findFirst();
   }

@@ -1,11 +1,9 @@
 package io.roster.testkit.requirement;
 
+import io.roster.testkit.internal.SearchPath;
 import io.roster.testkit.network.NetnsSupport;
 import io.roster.testkit.postgres.LocalPgBouncer;
 import io.roster.testkit.postgres.LocalPostgres;
-import java.io.File;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Locale;
@@ -63,10 +61,7 @@ public enum Requirement {
   }
 
   private static Optional<String> missingProgram(String name) {
-    boolean isFound =
-        Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-            .anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
-    return isFound ? Optional.empty() : Optional.of(name + " is not on the PATH");
+    return SearchPath.has(name) ? Optional.empty() : Optional.of(name + " is not on the PATH");
   }
 
   String explain(String problem) {
