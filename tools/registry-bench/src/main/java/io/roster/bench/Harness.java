@@ -126,14 +126,6 @@ public final class Harness {
     for (int i = 0; i < COLLECTIONS; i++) {
       System.gc();
     }
-    return heapBytesAfterLastGc();
-  }
-
-  /**
-   * The heap in use when the last collection ended. The current usage would add the allocation
-   * buffers that threads have taken since, which G1 counts in regions of a megabyte or more.
-   */
-  public static long heapBytesAfterLastGc() {
     return UsedHeap.afterLastGc();
   }
 }

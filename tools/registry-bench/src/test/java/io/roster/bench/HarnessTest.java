@@ -2,6 +2,7 @@ package io.roster.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.testkit.internal.UsedHeap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,7 @@ class HarnessTest {
 
     for (int allocated = 0; allocated < BYTES; allocated += PIECE_BYTES) {
       latest.set(new byte[PIECE_BYTES]);
-      assertThat(Harness.heapBytesAfterLastGc() - before).isLessThan(BYTES / 4);
+      assertThat(UsedHeap.afterLastGc() - before).isLessThan(BYTES / 4);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.roster.bench.names;
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Doubles;
 import io.roster.bench.Rounds;
+import io.roster.bench.load.Figures;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.NameRounds;
 import io.roster.bench.store.Once;

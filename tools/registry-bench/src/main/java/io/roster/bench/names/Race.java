@@ -3,6 +3,7 @@ package io.roster.bench.names;
 import static com.google.common.base.Preconditions.checkState;
 
 import io.roster.bench.Rounds;
+import io.roster.bench.load.Figures;
 import io.roster.bench.load.NameRounds;
 import java.time.Duration;
 import java.util.Arrays;

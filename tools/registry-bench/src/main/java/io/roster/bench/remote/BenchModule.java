@@ -1,7 +1,6 @@
 package io.roster.bench.remote;
 
 import io.roster.bench.BenchServer;
-import io.roster.bench.Harness;
 import io.roster.core.identity.Pid;
 import io.roster.core.process.PlainProcess;
 import io.roster.core.process.ProcessContext;
@@ -14,6 +13,7 @@ import io.roster.net.rpc.RemoteFunction;
 import io.roster.node.NodeModule;
 import io.roster.node.RosterNode;
 import io.roster.node.toolbox.Toolbox;
+import io.roster.testkit.internal.UsedHeap;
 import io.roster.worker.ModuleContext;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
@@ -85,7 +85,7 @@ final class BenchModule implements NodeModule {
 
   private static long memory() {
     System.gc();
-    return Harness.heapBytesAfterLastGc()
+    return UsedHeap.afterLastGc()
         + ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
             .mapToLong(BufferPoolMXBean::getMemoryUsed)
             .sum();

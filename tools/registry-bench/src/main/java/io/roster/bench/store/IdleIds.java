@@ -3,9 +3,9 @@ package io.roster.bench.store;
 import static io.roster.bench.store.StoreNode.IDLE_PREFIX;
 
 import com.google.protobuf.ByteString;
+import io.roster.bench.load.Figures;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Rig;
-import java.util.stream.IntStream;
 
 /** Starts one cluster on a store with few idle ids, and one on a store with many. */
 final class IdleIds {
@@ -28,12 +28,7 @@ final class IdleIds {
 
   /** The largest difference of any node. */
   double heapGrowth() throws Exception {
-    double[] before = few.get().heapOfEachNode();
-    double[] after = many.get().heapOfEachNode();
-    return IntStream.range(0, after.length)
-        .mapToDouble(i -> after[i] - before[i])
-        .max()
-        .orElseThrow();
+    return Figures.largestGrowth(few.get().heapOfEachNode(), many.get().heapOfEachNode());
   }
 
   double secondsWithFew() throws Exception {

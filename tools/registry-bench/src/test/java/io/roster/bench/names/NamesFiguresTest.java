@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.roster.bench.Rounds;
+import io.roster.bench.load.Figures;
 import io.roster.bench.load.LiveHeap;
 import io.roster.bench.names.NamesRun.Filled;
 import io.roster.bench.names.NamesRun.Stage;

@@ -13,6 +13,10 @@ public final class UsedHeap {
     return afterLastGc();
   }
 
+  /**
+   * The heap in use when the last collection ended. The current usage would add the allocation
+   * buffers that threads have taken since, which G1 counts in regions of a megabyte or more.
+   */
   public static long afterLastGc() {
     return ManagementFactory.getMemoryPoolMXBeans().stream()
         .filter(pool -> pool.getType() == MemoryType.HEAP)
