@@ -6,6 +6,7 @@ import io.roster.bench.ResultLines;
 import io.roster.bench.Rounds;
 import io.roster.testkit.cluster.JvmCluster;
 import io.roster.testkit.cluster.JvmLaunch;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -47,23 +48,27 @@ public final class LoadCluster implements AutoCloseable {
   private boolean isWarmForNewIds;
 
   /**
-   * Creates a cluster without nodes.
+   * Creates a cluster without nodes, in a new space of the store.
    *
    * @param title begins the names of its nodes
    * @param main gets the node's name, the cluster's name, the number of callers, and the address of
    *     the first node unless it is the first
    */
-  public LoadCluster(Rig rig, String title, Class<?> main, BenchStore.Space space) {
-    this(rig, title, main, space, JvmKind.NODE);
+  public LoadCluster(Rig rig, String title, Class<?> main) throws SQLException {
+    this(rig, title, main, JvmKind.NODE);
   }
 
-  public LoadCluster(Rig rig, String title, Class<?> main, BenchStore.Space space, JvmKind kind) {
+  public LoadCluster(Rig rig, String title, Class<?> main, JvmKind kind) throws SQLException {
     this.kind = kind;
     this.rig = rig;
     this.title = title;
     this.main = main;
-    this.space = space;
     this.jvms = JvmCluster.open(rig.logs(), LoadNode::isReadyLine);
+    this.space = rig.store().newSpace();
+  }
+
+  public BenchStore.Space space() {
+    return space;
   }
 
   /** Starts nodes until there are three, and waits until each knows the others. */
@@ -252,10 +257,11 @@ public final class LoadCluster implements AutoCloseable {
     return (System.nanoTime() - nanos) / 1e9;
   }
 
-  /** Ends all JVMs at once. The nodes do not leave the cluster. */
+  /** Ends all JVMs at once, and drops the space. The nodes do not leave the cluster. */
   @Override
-  public void close() {
-    try (jvms) {
+  public void close() throws SQLException {
+    try (space;
+        jvms) {
       LoadNode.exitAll(nodes);
     }
     nodes.clear();

@@ -2,7 +2,6 @@ package io.roster.bench.pekko;
 
 import io.roster.bench.JvmKind;
 import io.roster.bench.Rounds;
-import io.roster.bench.load.BenchStore;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Rig;
 import java.sql.SQLException;
@@ -36,7 +35,6 @@ public final class DurablePeer implements AutoCloseable {
   private final Rig rig;
   private final String title;
   private final String nodeName;
-  private BenchStore.@Nullable Space space;
   private @Nullable LoadCluster started;
   private @Nullable LoadCluster latest;
 
@@ -61,10 +59,9 @@ public final class DurablePeer implements AutoCloseable {
   /** Starts the nodes if necessary. They run until {@link #close}. */
   public LoadCluster cluster() throws InterruptedException, SQLException {
     if (started == null) {
-      space = rig.store().newSpace();
-      space.execute(TABLE);
-      started = new LoadCluster(rig, nodeName, DurableNode.class, space, JvmKind.PLAIN);
+      started = new LoadCluster(rig, nodeName, DurableNode.class, JvmKind.PLAIN);
       latest = started;
+      started.space().execute(TABLE);
       started.start();
     }
     return started;
@@ -79,9 +76,7 @@ public final class DurablePeer implements AutoCloseable {
 
   @Override
   public void close() throws SQLException {
-    try (var _ = space;
-        var _ = started) {
-      space = null;
+    try (var _ = started) {
       started = null;
     }
   }

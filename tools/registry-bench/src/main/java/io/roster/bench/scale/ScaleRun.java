@@ -81,8 +81,7 @@ final class ScaleRun {
   /** Returns the means of all nodes. {@code databasePorts} is empty for the memory store. */
   static Map<Cost, Double> measure(Rig rig, int size, Set<Integer> databasePorts, boolean hasRest)
       throws Exception {
-    try (var space = rig.store().newSpace();
-        var cluster = new LoadCluster(rig, "n" + size, ScaleNode.class, space)) {
+    try (var cluster = new LoadCluster(rig, "n" + size, ScaleNode.class)) {
       var run = new ScaleRun(rig, cluster, size, databasePorts);
       run.start();
       run.measureAll(hasRest);

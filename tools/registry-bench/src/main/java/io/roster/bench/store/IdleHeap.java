@@ -14,8 +14,7 @@ final class IdleHeap {
   private IdleHeap() {}
 
   static double bytesPerId(Rig rig) throws Exception {
-    try (var space = rig.store().newSpace();
-        var cluster = new LoadCluster(rig, "idle", StoreNode.class, space)) {
+    try (var cluster = new LoadCluster(rig, "idle", StoreNode.class)) {
       cluster.start();
       var _ = cluster.add().awaitReady();
       var _ = cluster.askAll("members " + NODES);

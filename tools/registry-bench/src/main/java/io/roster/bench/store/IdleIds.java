@@ -42,13 +42,12 @@ final class IdleIds {
   /** A real node writes it, so that the benchmark need not know the stored format. */
   private ByteString stateAfterOneCall() throws Exception {
     rig.progress().accept("seed: storing one counter");
-    try (var space = rig.store().newSpace()) {
-      try (var cluster = new LoadCluster(rig, "seed", StoreNode.class, space)) {
-        var node = cluster.add();
-        var _ = node.awaitReady();
-        var _ = node.ask("seed");
-      }
-      try (var writer = DirectWriter.open(space)) {
+    try (var cluster = new LoadCluster(rig, "seed", StoreNode.class)) {
+      var node = cluster.add();
+      var _ = node.awaitReady();
+      var _ = node.ask("seed");
+      cluster.exit(node);
+      try (var writer = DirectWriter.open(cluster.space())) {
         return writer.read(IDLE_PREFIX + 0);
       }
     }
@@ -56,9 +55,8 @@ final class IdleIds {
 
   private Start start(String title, int ids) throws Exception {
     var stored = state.get();
-    try (var space = rig.store().newSpace();
-        var cluster = new LoadCluster(rig, title, StoreNode.class, space)) {
-      try (var writer = DirectWriter.open(space)) {
+    try (var cluster = new LoadCluster(rig, title, StoreNode.class)) {
+      try (var writer = DirectWriter.open(cluster.space())) {
         writer.fill(ids, stored, rig.progress());
       }
       long begun = System.nanoTime();

@@ -1,7 +1,6 @@
 package io.roster.bench.store;
 
 import io.roster.bench.Rounds;
-import io.roster.bench.load.BenchStore;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Rig;
 import java.sql.SQLException;
@@ -22,7 +21,6 @@ final class OnceCluster implements AutoCloseable {
 
   private final Rig rig;
   private final Once<LoadCluster> started = new Once<>(this::start);
-  private BenchStore.@Nullable Space space;
   private @Nullable LoadCluster opened;
 
   OnceCluster(Rig rig) {
@@ -30,8 +28,7 @@ final class OnceCluster implements AutoCloseable {
   }
 
   private LoadCluster start() throws Exception {
-    space = rig.store().newSpace();
-    opened = new LoadCluster(rig, "once", OnceNode.class, space);
+    opened = new LoadCluster(rig, "once", OnceNode.class);
     opened.start();
     return opened;
   }
@@ -75,9 +72,7 @@ final class OnceCluster implements AutoCloseable {
 
   @Override
   public void close() throws SQLException {
-    try (var _ = space;
-        var _ = opened) {
-      space = null;
+    try (var _ = opened) {
       opened = null;
     }
   }

@@ -34,14 +34,13 @@ final class PendingTimers {
   /** A real node writes the rows, so that the benchmark need not know the stored format. */
   private Rows seed() throws Exception {
     rig.progress().accept("timer-seed: storing one timer");
-    try (var space = rig.store().newSpace()) {
-      try (var cluster = new LoadCluster(rig, "timer-seed", OnceNode.class, space)) {
-        var node = cluster.add();
-        var _ = node.awaitReady();
-        var _ = node.ask("seed plain");
-        var _ = node.ask("seed-timer timed");
-      }
-      try (var writer = DirectWriter.open(space, AlarmClock.TYPE)) {
+    try (var cluster = new LoadCluster(rig, "timer-seed", OnceNode.class)) {
+      var node = cluster.add();
+      var _ = node.awaitReady();
+      var _ = node.ask("seed plain");
+      var _ = node.ask("seed-timer timed");
+      cluster.exit(node);
+      try (var writer = DirectWriter.open(cluster.space(), AlarmClock.TYPE)) {
         return new Rows(writer.read("plain"), writer.read("timed"));
       }
     }
@@ -50,9 +49,8 @@ final class PendingTimers {
   private Cost measure(String title, boolean hasTimers) throws Exception {
     ByteString row = hasTimers ? rows.get().withTimer() : rows.get().plain();
     int ids = rig.plan().idleIds();
-    try (var space = rig.store().newSpace();
-        var cluster = new LoadCluster(rig, title, OnceNode.class, space)) {
-      try (var writer = DirectWriter.open(space, AlarmClock.TYPE)) {
+    try (var cluster = new LoadCluster(rig, title, OnceNode.class)) {
+      try (var writer = DirectWriter.open(cluster.space(), AlarmClock.TYPE)) {
         writer.fill(ids, row, rig.progress());
       }
       cluster.start();

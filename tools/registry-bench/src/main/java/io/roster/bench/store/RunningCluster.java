@@ -1,7 +1,6 @@
 package io.roster.bench.store;
 
 import io.roster.bench.Rounds;
-import io.roster.bench.load.BenchStore;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.LoadNode;
 import io.roster.bench.load.Plan;
@@ -35,7 +34,6 @@ final class RunningCluster implements AutoCloseable {
   private final Once<FirstCalls> weighed = new Once<>(this::weighFirstCalls);
   private final Once<LoadCluster> kept = new Once<>(this::keepNewIds);
   private int firstCallRounds;
-  private BenchStore.@Nullable Space space;
   private @Nullable LoadCluster opened;
 
   RunningCluster(Rig rig) {
@@ -44,8 +42,7 @@ final class RunningCluster implements AutoCloseable {
   }
 
   private LoadCluster start() throws Exception {
-    space = rig.store().newSpace();
-    opened = new LoadCluster(rig, TITLE, StoreNode.class, space);
+    opened = new LoadCluster(rig, TITLE, StoreNode.class);
     opened.start();
     return opened;
   }
@@ -201,9 +198,7 @@ final class RunningCluster implements AutoCloseable {
   /** Stops the nodes, so that they take no processor time from the next measurement. */
   @Override
   public void close() throws SQLException {
-    try (var _ = space;
-        var _ = opened) {
-      space = null;
+    try (var _ = opened) {
       opened = null;
     }
   }
