@@ -2,6 +2,7 @@ package io.roster.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.ObjectArrays;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -12,17 +13,22 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class ScriptsIT {
-  /** Stands in for each platform. A restarted voter fails one check, and the voter "down" all. */
+  /**
+   * Stands in for each platform. A restarted voter fails one check, and the voter "down" all. While
+   * "late" starts, "b" fails for good.
+   */
   private static final String PLATFORM =
       """
       platform() {
-        for word; do case $word in a | b | down) name=$word ;; esac; done
+        for word; do case $word in a | b | down | late) name=$word ;; esac; done
         if [[ $* != *healthcheck ]]; then
           echo "restart $name" >>log; : >$name
         elif [ -e $name ]; then
           rm $name; false
+        elif [ $name = late ] && [ ! -e b.lost ]; then
+          : >b.lost; false
         else
-          [ $name != down ] && echo "ready $name" >>log
+          [ $name != down ] && [ ! -e $name.lost ] && echo "ready $name" >>log
         fi
       }
       docker() { platform "$@"; }; kubectl() { platform "$@"; }; ssh() { platform "$@"; }; sleep() { :; }
@@ -44,6 +50,11 @@ class ScriptsIT {
   }
 
   @Test
+  void a_voter_that_fails_during_the_wait_for_another_stops_the_update() throws Exception {
+    assertThat(update("compose", "a", "b", "late")).containsExactly("ready b", "exit 1");
+  }
+
+  @Test
   void a_checkout_with_autocrlf_keeps_the_line_ends() throws Exception {
     String checkout =
         """
@@ -55,7 +66,8 @@ class ScriptsIT {
     assertThat(folder.resolve("roster")).content().doesNotContain("\r");
   }
 
-  private Stream<String> update(String platform, String first, String second) throws Exception {
-    return Program.run("bash", "-c", PLATFORM, folder.toString(), platform, first, second).lines();
+  private Stream<String> update(String... arguments) throws Exception {
+    String[] shell = {"bash", "-c", PLATFORM, folder.toString()};
+    return Program.run(ObjectArrays.concat(shell, arguments, String.class)).lines();
   }
 }
