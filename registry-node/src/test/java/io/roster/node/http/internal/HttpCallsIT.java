@@ -15,6 +15,7 @@ import io.roster.core.server.Init;
 import io.roster.core.server.Next;
 import io.roster.core.server.ReplyTo;
 import io.roster.core.signal.ExitReason;
+import io.roster.net.rpc.RemoteFunction;
 import io.roster.node.RosterNode;
 import io.roster.node.cli.Main;
 import io.roster.node.config.HostPort;
@@ -113,6 +114,9 @@ class HttpCallsIT {
           context
               .message("till", Message.class)
               .message("foreign", Foreign.class)
+              .function(
+                  new RemoteFunction<>("time", Long.class, Timestamp.class),
+                  seconds -> Timestamp.newBuilder().setSeconds(seconds).build())
               .worker(WorkerType.perId("till", Till.class, _ -> new Till(held)).withExactlyOnce())
               .worker(
                   WorkerType.of("safe", Till.class, String.class, (_, _) -> new Till(held))
@@ -419,6 +423,17 @@ class HttpCallsIT {
             + HostPort.of(a.adminAddress());
     assertThat(Main.run(out, out, command.split(" "))).as("%s", text).isZero();
     assertThat(text.toString().strip()).isEqualTo(standard);
+  }
+
+  @Test
+  void a_result_without_a_standard_form_says_that_the_function_has_run() {
+    String request = "POST /nodes/b/functions/time?timeout=60000&protobuf=standard";
+    assertThat(admin.send(request, "1").get("result")).hasToString("\"1970-01-01T00:00:01Z\"");
+
+    Response beyondYear9999 = admin.send(request, "999999999999");
+
+    assertThat(beyondYear9999.status()).isEqualTo(409);
+    assertThat(beyondYear9999.toString()).contains("time ran, but");
   }
 
   @Test

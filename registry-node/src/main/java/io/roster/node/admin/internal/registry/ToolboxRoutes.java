@@ -150,9 +150,15 @@ public record ToolboxRoutes(NodeParts parts, JsonMessages messages) {
       return Answer.conflict(
           "%s raised %s: %s".formatted(function.name(), raised.type(), raised.message()));
     }
-    return result instanceof RpcResult.Returned<?> returned
-        ? json.writeUnder("result", returned.value())
-        : Answer.conflict(function.name() + ": " + Words.of(result));
+    if (!(result instanceof RpcResult.Returned<?> returned)) {
+      return Answer.conflict(function.name() + ": " + Words.of(result));
+    }
+    try {
+      return json.writeUnder("result", returned.value());
+    } catch (IllegalArgumentException e) {
+      return Answer.conflict(
+          function.name() + " ran, but its result cannot be written as JSON: " + e.getMessage());
+    }
   }
 
   private Object allGroups(Request request) {
