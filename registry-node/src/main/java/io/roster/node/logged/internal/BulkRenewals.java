@@ -1,5 +1,7 @@
 package io.roster.node.logged.internal;
 
+import static io.roster.node.leases.internal.protocol.LeaseReplies.PENDING;
+
 import io.roster.net.wire.RegistryReply;
 import io.roster.node.leases.internal.message.LeaseKey;
 import java.time.Duration;
@@ -23,8 +25,6 @@ final class BulkRenewals {
    * add to that load.
    */
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
-  private static final RegistryReply PENDING = new RegistryReply.Pending();
 
   private final RenewalBatches log;
   private List<Request> waiting = new ArrayList<>();

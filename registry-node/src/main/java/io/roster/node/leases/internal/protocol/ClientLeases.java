@@ -16,6 +16,7 @@ import io.roster.net.wire.RegistryRequest.Adopt;
 import io.roster.net.wire.RegistryRequest.Audit;
 import io.roster.net.wire.RegistryRequest.Locate;
 import io.roster.net.wire.RegistryRequest.OfLease;
+import io.roster.net.wire.RegistryRequest.Renew;
 import io.roster.net.wire.RegistryWire;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.FrozenLease;
@@ -230,6 +231,8 @@ public final class ClientLeases implements Machine<ClientLeaseInput, ClientLease
           waits.start(ticket, acquire);
       case ClientLeaseInput.Request(long ticket, Audit audit) ->
           router.audit(audit, replyTo(ticket));
+      case ClientLeaseInput.Request(long ticket, Renew renew) ->
+          router.renew(renew, replyTo(ticket));
       case ClientLeaseInput.Request(long ticket, OfLease request) ->
           router.route(request, replyTo(ticket));
       case ClientLeaseInput.RenewMany(long ticket, List<String> leases) ->

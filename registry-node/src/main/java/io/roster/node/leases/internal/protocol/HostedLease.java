@@ -118,7 +118,7 @@ final class HostedLease {
   /** Stops the changes, and returns whether the lease can move now. */
   boolean drain() {
     phase = phase == Phase.ACTIVE ? Phase.DRAINING : phase;
-    return phase == Phase.DRAINING && checks == 0 && writer.isIdle() && names.isSettled();
+    return phase == Phase.DRAINING && !isInDoubt() && writer.isIdle() && names.isSettled();
   }
 
   void serve(OfLease request, long since, Consumer<RegistryReply> reply) {

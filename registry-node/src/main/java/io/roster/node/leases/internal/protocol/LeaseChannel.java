@@ -41,8 +41,8 @@ import java.util.function.Consumer;
  * <p>The names that the peer wants enter the queue in slices, of which two are unacknowledged at
  * most. So other messages never wait behind more, here or in the link.
  *
- * <p>Forwarded renewals and their confirmations change no record. So they overtake the queue, and
- * have a second window.
+ * <p>Forwarded renewals, {@link KeepAhead} and their confirmations change no record. So they
+ * overtake the queue, and have a second window. The queue still gets one batch in each round trip.
  */
 final class LeaseChannel {
   private static final int BATCH_BYTES = 128 << 10;
@@ -105,6 +105,10 @@ final class LeaseChannel {
   private long session;
   private long sent;
   private long acknowledged;
+
+  /** The value of {@link #sent} after the last message from the queue. */
+  private long sentInOrder;
+
   private long probeNanos;
   private boolean isRefused;
   private long peerSession;
@@ -133,6 +137,7 @@ final class LeaseChannel {
   void restart(long newSession, Runnable opening) {
     session = newSession;
     sent = 0;
+    sentInOrder = 0;
     acknowledged = 0;
     isRefused = false;
     renewals.clear();
@@ -214,12 +219,14 @@ final class LeaseChannel {
     while (maySend()) {
       var messages = new ArrayList<LeaseMessage>();
       long from = sent;
-      while (!renewals.isEmpty() && sent - from < batchBytes) {
+      boolean hasRoom = hasRoomInOrder();
+      while (maySendRenewal() && sent - from < batchBytes) {
         sent += renewalBytes(renewals.getFirst());
         messages.add(renewals.removeFirst());
       }
-      while (!unsent.isEmpty() && from - acknowledged < window() && sent - from < batchBytes) {
+      while (!unsent.isEmpty() && hasRoom && sent - from < batchBytes) {
         sent += bytes(unsent.getFirst());
+        sentInOrder = sent;
         messages.add(unsent.removeFirst());
       }
       unsentBytes -= sent - from;
@@ -248,8 +255,15 @@ final class LeaseChannel {
   }
 
   private boolean maySend() {
-    return (!unsent.isEmpty() && sent - acknowledged < window())
-        || (!renewals.isEmpty() && sent - acknowledged < 2L * windowBytes);
+    return (!unsent.isEmpty() && hasRoomInOrder()) || maySendRenewal();
+  }
+
+  private boolean hasRoomInOrder() {
+    return sent - acknowledged < window() || acknowledged >= sentInOrder;
+  }
+
+  private boolean maySendRenewal() {
+    return !renewals.isEmpty() && sent - acknowledged < 2L * windowBytes;
   }
 
   private LeaseBatch batch(long from, boolean wantsAck, List<LeaseMessage> messages) {

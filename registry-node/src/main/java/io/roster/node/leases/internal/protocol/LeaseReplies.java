@@ -18,6 +18,7 @@ public final class LeaseReplies {
   static final RegistryReply NOT_HERE = new Elsewhere(Optional.empty());
 
   public static final RegistryReply DONE = new Done();
+  public static final RegistryReply PENDING = new RegistryReply.Pending();
   public static final Failed NO_QUORUM = unavailable(NodeCondition.NO_QUORUM);
   static final Failed LEAVING = unavailable("the node is leaving");
   static final Failed UNCONFIRMED = unavailable("the other nodes have not confirmed it in time");
@@ -32,7 +33,7 @@ public final class LeaseReplies {
 
   /** None of so many leases is renewed yet. */
   public static RegistryReply.Renewed pending(int leases) {
-    return new RegistryReply.Renewed(Collections.nCopies(leases, new RegistryReply.Pending()));
+    return new RegistryReply.Renewed(Collections.nCopies(leases, PENDING));
   }
 
   public static Failed unavailable(String why) {

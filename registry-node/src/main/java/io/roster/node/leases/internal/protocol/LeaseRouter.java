@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -154,16 +153,18 @@ final class LeaseRouter {
     }
   }
 
+  void renew(Renew request, Consumer<RegistryReply> reply) {
+    var first = new FirstReply(reply);
+    route(request, first);
+    if (!first.isGiven) {
+      standIn.renewAhead(List.of(request.lease()), it -> first.accept(it.replies().getFirst()));
+    }
+  }
+
   void renewMany(List<String> leases, Consumer<RegistryReply> reply) {
-    var isAnswered = new AtomicBoolean();
-    Consumer<RegistryReply> first =
-        result -> {
-          if (!isAnswered.getAndSet(true)) {
-            reply.accept(result);
-          }
-        };
+    var first = new FirstReply(reply);
     renewInOrder(leases, first);
-    if (!isAnswered.get()) {
+    if (!first.isGiven) {
       standIn.renewAhead(leases, first);
     }
   }
@@ -206,7 +207,7 @@ final class LeaseRouter {
                     .live(key)
                     .filter(_ -> outcome != LeaseRounds.Outcome.FAILED)
                     .map(record -> verdict(audit, record))
-                    .orElseGet(RegistryReply.Pending::new)));
+                    .orElse(LeaseReplies.PENDING)));
   }
 
   private RegistryReply verdict(Audit audit, LeaseRecord record) {
@@ -215,7 +216,7 @@ final class LeaseRouter {
         return new RegistryReply.Lacks(held);
       }
     }
-    return records.isLone(record) ? new RegistryReply.Pending() : LeaseReplies.DONE;
+    return records.isLone(record) ? LeaseReplies.PENDING : LeaseReplies.DONE;
   }
 
   /** Ends a lease for an operator. Without the id, the request cannot go to an older node. */
@@ -248,6 +249,24 @@ final class LeaseRouter {
     int failedBids = isPrompt ? Math.max(0, record.promised.bidsSince(record.term()) - 1) : 0;
     return Doubling.delay(LeaseTimes.PATIENCE, LeaseTimes.PATIENCE_MAX, failedBids)
         + 2 * rounds.delayNanos();
+  }
+
+  /** Passes on only the first reply to a renewal that takes two ways. */
+  private static final class FirstReply implements Consumer<RegistryReply> {
+    private final Consumer<RegistryReply> reply;
+    boolean isGiven;
+
+    FirstReply(Consumer<RegistryReply> reply) {
+      this.reply = reply;
+    }
+
+    @Override
+    public void accept(RegistryReply result) {
+      if (!isGiven) {
+        isGiven = true;
+        reply.accept(result);
+      }
+    }
   }
 
   private final class Route {

@@ -29,6 +29,9 @@ import java.util.function.Consumer;
 final class LeaseStandIn {
   private static final int KEYS_MAX = 1_024;
 
+  /** With so many unanswered questions, renewals only wait for their round. */
+  private static final int QUESTIONS_MAX = 4_096;
+
   private final LeasePeers peers;
   private final Agenda agenda;
   private final LeaseRecords records;
@@ -43,6 +46,7 @@ final class LeaseStandIn {
 
   private final BooleanSupplier adopter = this::adoptNext;
   private long inUseUntilNanos = Long.MIN_VALUE;
+  private int questions;
 
   LeaseStandIn(
       LeasePeers peers,
@@ -132,27 +136,34 @@ final class LeaseStandIn {
    * While all links are new, no round ends before all records have crossed one of them. So this
    * asks each peer directly whether it still has these leases. It replies only if most are renewed.
    */
-  void renewAhead(List<String> leases, Consumer<RegistryReply> reply) {
-    var asked = List.copyOf(peers.channels());
-    if (asked.stream().anyMatch(it -> it.seen > 0) || !doAllReadKeep()) {
+  void renewAhead(List<String> leases, Consumer<? super Renewed> reply) {
+    if (peers.channels().stream().anyMatch(it -> it.seen > 0)
+        || !doAllReadKeep()
+        || questions >= QUESTIONS_MAX) {
       return;
     }
+    var asked = List.copyOf(peers.channels());
     var keys = leases.stream().map(hosted::keyOf).toList();
     var answers = new ArrayList<Renewed>();
     Consumer<RegistryReply> collect =
         answer -> {
-          if (answer instanceof Renewed renewed) {
+          questions--;
+          if (answer instanceof Renewed renewed && renewed.replies().size() == keys.size()) {
             answers.add(renewed);
-            if (answers.size() == asked.size() && !peers.awaitsLink(asked.size())) {
+            // A peer that has linked since may be the host, and would not learn of the renewal.
+            if (answers.size() == asked.size()
+                && asked.containsAll(peers.channels())
+                && !peers.awaitsLink(asked.size())) {
               settleAhead(keys, answers, reply);
             }
           }
         };
+    questions += asked.size();
     asked.forEach(it -> calls.send(it.peer, id -> new KeepAhead(id, keys), collect));
   }
 
   private void settleAhead(
-      List<LeaseKey> keys, List<Renewed> answers, Consumer<RegistryReply> reply) {
+      List<LeaseKey> keys, List<Renewed> answers, Consumer<? super Renewed> reply) {
     var replies = new ArrayList<RegistryReply>();
     for (LeaseKey key : keys) {
       int index = replies.size();
@@ -163,7 +174,7 @@ final class LeaseStandIn {
       }
       replies.add(doneIf(isRenewed));
     }
-    // The others are repeated one by one, which many would make slower than the round.
+    // Each pending lease is then renewed separately. If most are pending, the round is faster.
     if (2 * replies.stream().filter(Done.class::isInstance).count() > keys.size()) {
       reply.accept(new Renewed(replies));
     }
@@ -177,7 +188,7 @@ final class LeaseStandIn {
   }
 
   private static RegistryReply doneIf(boolean isRenewed) {
-    return isRenewed ? LeaseReplies.DONE : new RegistryReply.Pending();
+    return isRenewed ? LeaseReplies.DONE : LeaseReplies.PENDING;
   }
 
   private boolean isTransferring(LeaseKey key) {

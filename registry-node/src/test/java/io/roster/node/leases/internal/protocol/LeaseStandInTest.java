@@ -27,6 +27,7 @@ import io.roster.node.leases.internal.message.LeaseMessage.Seen;
 import io.roster.node.leases.internal.message.LeaseOrigin;
 import io.roster.node.leases.internal.message.LeaseTerm;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -284,6 +285,75 @@ class LeaseStandInTest {
 
     assertThat(replies)
         .containsExactly(new Renewed(List.of(new Done(), new Done(), new Pending())));
+  }
+
+  @Test
+  void a_single_renewal_also_needs_only_those_answers() {
+    link(8);
+    receive(HOST, record("id"));
+    handle(new ClientLeaseInput.Request(1, new Renew("id")));
+
+    answerAhead(HOST, new Done());
+    assertThat(replies).isEmpty();
+    answerAhead(PEER, new Done());
+
+    assertThat(replies).containsExactly(new Done());
+  }
+
+  @Test
+  void those_answers_do_not_count_if_the_host_has_linked_since_the_question() {
+    handle(new ClientLeaseInput.LinkUp(PEER, 8));
+    receive(PEER, record("id"));
+    handle(new ClientLeaseInput.RenewMany(1, List.of("id")));
+
+    handle(new ClientLeaseInput.LinkUp(HOST, 8));
+    answerAhead(PEER, new Done());
+
+    assertThat(replies).isEmpty();
+  }
+
+  @Test
+  void an_answer_for_too_few_leases_confirms_none() {
+    link(8);
+    receive(HOST, record("id"), record("other"));
+    handle(new ClientLeaseInput.RenewMany(1, List.of("id", "other")));
+
+    answerAhead(HOST, new Done());
+    answerAhead(PEER, new Done(), new Done());
+
+    assertThat(replies).isEmpty();
+  }
+
+  @Test
+  void a_peer_gets_no_more_questions_while_4096_are_unanswered() {
+    handle(new ClientLeaseInput.LinkUp(HOST, 8));
+    receive(HOST, record("id"));
+    for (int ticket = 0; ticket < 4_100; ticket++) {
+      handle(new ClientLeaseInput.Request(ticket, new Renew("id")));
+    }
+    assertThat(Iterables.size(Iterables.filter(sent.get(HOST), KeepAhead.class))).isEqualTo(4_096);
+
+    answerAhead(HOST, new Done());
+    handle(new ClientLeaseInput.Request(4_100, new Renew("id")));
+
+    assertThat(Iterables.size(Iterables.filter(sent.get(HOST), KeepAhead.class))).isEqualTo(4_097);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {24, 200})
+  void records_cross_in_each_round_trip_although_renewals_fill_the_window(int questions) {
+    var channel = new LeaseChannel(PEER, 8, (usual, _) -> usual);
+    channel.restart(1, () -> Collections.nCopies(10_000, record("id")).forEach(channel::add));
+    var question = new KeepAhead(1, Collections.nCopies(512, KEY));
+
+    for (int trip = 0; trip < 3; trip++) {
+      Collections.nCopies(questions, question).forEach(channel::addRenewal);
+      var batches = new ArrayList<LeaseBatch>();
+      channel.flush(0, batches::add);
+
+      assertThat(batches.getLast().messages().getLast().getClass()).isEqualTo(Copy.class);
+      channel.accept(new LeaseBatch(1, 1, 0, 0, 1, batches.getLast().to(), false, List.of()), 0);
+    }
   }
 
   @Test
