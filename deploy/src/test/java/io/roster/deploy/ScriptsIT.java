@@ -21,7 +21,7 @@ class ScriptsIT {
       """
       platform() {
         for word; do case $word in a | b | down | late) name=$word ;; esac; done
-        if [[ $* != *healthcheck ]]; then
+        if [[ $* != *'healthcheck --voting' ]]; then
           echo "restart $name" >>log; : >$name
         elif [ -e $name ]; then
           rm $name; false

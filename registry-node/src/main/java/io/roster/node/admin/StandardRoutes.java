@@ -13,6 +13,7 @@ import io.roster.node.admin.internal.list.ListQuery;
 import io.roster.node.common.internal.SourceCommit;
 import io.roster.node.fleet.internal.host.report.WorkerFailures.Failures;
 import io.roster.node.log.internal.LogHealth;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -46,7 +47,9 @@ final class StandardRoutes {
       Supplier<Map<NodeId, SourceCommit>> peerCommits,
       Supplier<Optional<LogHealth>> log) {
     routes.get("/health/live", _ -> Map.of("live", true));
-    routes.get("/health/ready", _ -> ready(view));
+    routes.get(
+        "/health/ready",
+        request -> ready(view, request.number("voting", 0) == 0 ? Optional.empty() : log.get()));
     routes.get(
         "/members",
         request -> ListedMember.page(view.members(), peerCommits.get(), log.get(), request));
@@ -95,8 +98,13 @@ final class StandardRoutes {
         failures.map(Failures::reason).orElse(""));
   }
 
-  private static Object ready(NodeView view) {
+  /** A voter that loses its disk still serves, so its vote counts only if {@code log} is given. */
+  private static Object ready(NodeView view, Optional<LogHealth> log) {
     var readiness = view.readiness();
+    Optional<String> doubt = log.flatMap(it -> it.doubtAbout(view.members().node()));
+    if (readiness.ready() && doubt.isPresent()) {
+      readiness = NodeView.Readiness.of(List.of(new NodeView.Check("log", false, doubt.get())));
+    }
     return readiness.ready() ? readiness : new AdminRoutes.Answer(503, readiness);
   }
 

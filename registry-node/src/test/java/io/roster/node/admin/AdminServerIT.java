@@ -9,6 +9,7 @@ import io.roster.node.common.internal.meters.NodeMeters;
 import io.roster.node.config.ClusterSecurity;
 import io.roster.node.config.NodeOptions;
 import io.roster.node.config.Secret;
+import io.roster.node.log.internal.LogHealth;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -16,6 +17,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 class AdminServerIT {
@@ -32,6 +36,7 @@ class AdminServerIT {
   private static final NodeOptions OPTIONS = NodeOptions.loopback("a");
 
   private final FixedNodeView view = new FixedNodeView();
+  private volatile Optional<LogHealth> log = Optional.empty();
   private final NodeMetrics metrics = new NodeMetrics(new NodeMeters("a"), "a");
   private AdminServer server;
 
@@ -125,6 +130,24 @@ class AdminServerIT {
                     + chunk.repeat(17)
                     + "0\r\n\r\n"))
         .contains("413");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "voting, '', 200 OK",
+    "joining, '', it does not vote yet",
+    "failed, its disk is full, it cannot vote: its disk is full",
+    "voting, its disk is blocked, its disk is blocked"
+  })
+  void readiness_includes_the_vote_only_on_request(String role, String trouble, String expected)
+      throws IOException {
+    assertThat(get("/health/ready?voting=1")).contains("200 OK");
+    var voter = new LogHealth.Row("a", role, 0L, trouble, false);
+    log = Optional.of(new LogHealth("b", List.of(), List.of(voter)));
+
+    assertThat(get("/health/ready")).contains("200 OK");
+    assertThat(get("/health/ready?voting=1"))
+        .contains(expected, expected.equals("200 OK") ? " 200 " : " 503 ");
   }
 
   @Test
@@ -250,7 +273,7 @@ class AdminServerIT {
 
   private RouteTable routes() {
     var routes = new RouteTable();
-    StandardRoutes.install(routes, view, _ -> Optional.empty(), Map::of, Optional::empty);
+    StandardRoutes.install(routes, view, _ -> Optional.empty(), Map::of, () -> log);
     metrics.install(routes, view);
     routes.get("/shop/orders", request -> new String[] {"order " + request.number("n", 1)});
     routes.post("/shop/orders", request -> Map.of("bytes", request.body().length()));

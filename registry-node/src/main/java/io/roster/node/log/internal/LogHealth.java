@@ -76,6 +76,11 @@ public record LogHealth(String leader, List<String> waitingFor, List<Row> voters
         .toList();
   }
 
+  /** Why the others cannot rely on the vote of this node. */
+  public Optional<String> doubtAbout(String node) {
+    return obstacleOf(node).or(() -> voter(node).map(Row::trouble).filter(it -> !it.isEmpty()));
+  }
+
   /** What a starting node with this name still waits for. */
   public Optional<String> obstacleOf(String node) {
     Optional<Row> unseated = voter(node).filter(it -> !it.votes());
