@@ -94,7 +94,8 @@ public final class BenchCommand implements RosterCommand {
           "Global names on three nodes, compared with etcd, ZooKeeper, Erlang and Hazelcast.",
       footer = {
         "%nGroups: light, rest, locks, resident, discovery, quorum, bytes, bytes-quorum, leases,"
-            + " single, many, race, http, visible, lists, heap, growth, lookup, kill, join, heal.",
+            + " tls, single, many, race, http, visible, lists, heap, growth, lookup, kill, join,"
+            + " heal.",
         EXIT_CODES
       })
   int names(@Mixin BenchOptions options, @Mixin NamesBench names) throws Exception {
