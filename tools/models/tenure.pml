@@ -1,6 +1,6 @@
 /* TenureMachine, Grants and Voter: no holder is overlooked.
  * Any enabled step may come next or never, which covers delay, loss, splits and crashes.
- * .ci/models sets each WITHOUT_RULE and REACH to 0 or 1. With REACH, progress fails an assertion. */
+ * .ci/models sets REACH and the switch of each rule to 0 or 1. With REACH, progress fails an assertion. */
 
 /* There are two nodes, and n is the one that acts. */
 #define other (1 - n)
