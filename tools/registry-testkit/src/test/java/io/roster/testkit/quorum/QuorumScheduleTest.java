@@ -2,6 +2,7 @@ package io.roster.testkit.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.core.naming.Registration;
 import io.roster.node.names.claim.Claim;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -105,7 +107,23 @@ class QuorumScheduleTest {
 
     schedule.run(simulation, fault -> inject(cluster, shape, fault));
 
-    checkLastSplit(cluster, shape);
+    if (shape.isAdding && !cluster.hasDisks) {
+      checkFinishedChange(cluster);
+    } else {
+      checkLastSplit(cluster, shape);
+    }
+  }
+
+  /** The faults may have erased the log, and only voters that name the same voters found one. */
+  private static void checkFinishedChange(QuorumSim cluster) {
+    Set<NodeName> all = cluster.nodes.getLast().voters;
+    for (int node = 0; node < cluster.nodes.size(); node++) {
+      if (!cluster.nodes.get(node).voters.equals(all)) {
+        cluster.restart(node, all);
+        cluster.simulation.runFor(Duration.ofSeconds(6));
+      }
+    }
+    NAMES.forEach(name -> takeOver(cluster, cluster.nodes, name));
   }
 
   private static ProcessName oneOfMany(QuorumSim cluster) {

@@ -1,6 +1,7 @@
 package io.roster.testkit.quorum;
 
 import io.roster.core.identity.NodeId;
+import io.roster.core.identity.NodeName;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.names.internal.StoreAnswer;
@@ -71,10 +72,14 @@ final class QuorumSim extends SimCluster {
   }
 
   void restart(int index) {
+    restart(index, nodes.get(index).voters);
+  }
+
+  void restart(int index, Set<NodeName> voters) {
     var old = nodes.get(index);
     old.crash();
     var id = new NodeId(old.id.name(), old.id.incarnation() + 1);
-    nodes.set(index, new SimQuorumNode(this, id, old.voters, old.disk));
+    nodes.set(index, new SimQuorumNode(this, id, voters, old.disk));
     for (int other = 0; other < nodes.size(); other++) {
       routes[index][other].linked.clear();
       routes[index][other].members.clear();
