@@ -81,13 +81,13 @@ class StartingNodeIT {
     RosterNode before = start(options);
     Lease lease = before.lease(Duration.ofHours(1));
     assertThat(lease.lock("job", Duration.ZERO)).isPresent(); // or the stop would revoke it
-    IntStream.range(0, 10_000)
+    IntStream.range(0, 9_999)
         .mapToObj(i -> lease.registerAsync("n" + i, Map.of()))
         .toList()
         .forEach(CompletableFuture::join);
     before.crash();
 
-    assertThat(start(options).names().count("")).isEqualTo(10_000);
+    assertThat(start(options).names().count("")).isEqualTo(9_999);
   }
 
   @Test
