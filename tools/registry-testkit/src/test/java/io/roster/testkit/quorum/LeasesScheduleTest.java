@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -59,6 +60,13 @@ class LeasesScheduleTest {
     // Restarts in turn move each lease often.
     var schedule = seed % 4 == 1 ? restarts(seed, 5) : oneByOne(seed);
     schedule.check(seed, LeasesScheduleTest::runOneByOne);
+  }
+
+  /** The node handles an old renewal when it has links to all peers but the lease's host. */
+  @Test
+  void a_node_that_resumes_does_not_stand_in_for_a_lease_that_expired_in_its_pause() {
+    long seed = 1244;
+    oneByOne(seed).check(seed, LeasesScheduleTest::runOneByOne);
   }
 
   private static FaultSchedule<Fault> oneByOne(long seed) {

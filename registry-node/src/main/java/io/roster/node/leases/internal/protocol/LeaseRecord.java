@@ -50,6 +50,9 @@ final class LeaseRecord {
   /** Until then, a renewal counts that {@link LeaseStandIn} has confirmed on any node. */
   long keptUntilNanos = Long.MIN_VALUE;
 
+  /** When a peer other than the host last said that the lease had expired. */
+  long expiryHeardNanos = Long.MIN_VALUE;
+
   private LeaseHistory history;
 
   LeaseRecord(LeaseKey key, long ttlNanos, LeaseTerm term) {

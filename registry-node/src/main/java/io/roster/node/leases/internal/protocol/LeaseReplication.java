@@ -323,6 +323,8 @@ final class LeaseReplication {
         peers.broadcast(end); // those that have promised would wait for this node for ever
       }
       records.apply(end);
+    } else if (!peers.isAside(from)) {
+      record.expiryHeardNanos = agenda.now();
     }
   }
 

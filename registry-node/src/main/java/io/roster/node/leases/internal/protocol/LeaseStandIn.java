@@ -86,13 +86,14 @@ final class LeaseStandIn {
   }
 
   void renew(LeaseRecord record, Consumer<RegistryReply> reply) {
-    inUseUntilNanos = agenda.now() + LeaseTimes.ROUND_TIMEOUT;
+    long startNanos = agenda.now();
+    inUseUntilNanos = startNanos + LeaseTimes.ROUND_TIMEOUT;
     announce(record);
     rounds.confirm(
         record.key,
         outcome ->
             reply.accept(
-                settle(record, outcome != LeaseRounds.Outcome.FAILED)
+                settle(record, startNanos, outcome != LeaseRounds.Outcome.FAILED)
                     ? LeaseReplies.DONE
                     : LeaseReplies.NOT_HERE));
   }
@@ -117,12 +118,13 @@ final class LeaseStandIn {
       reply.accept(new Renewed(replies));
       return;
     }
+    long startNanos = agenda.now();
     rounds.confirm(
         outcome -> {
           boolean isConfirmed = outcome != LeaseRounds.Outcome.FAILED;
           announced.forEach(
               (i, record) -> {
-                if (settle(record, isConfirmed && !isTransferring(record.key))) {
+                if (settle(record, startNanos, isConfirmed && !isTransferring(record.key))) {
                   replies.set(i, LeaseReplies.DONE);
                 } else if (!isConfirmed) {
                   replies.set(i, LeaseReplies.UNCONFIRMED);
@@ -206,10 +208,11 @@ final class LeaseStandIn {
   }
 
   /** A renewal counts here only now, so that it cannot undo an expiry that was on its way. */
-  private boolean settle(LeaseRecord record, boolean isConfirmed) {
+  private boolean settle(LeaseRecord record, long startNanos, boolean isConfirmed) {
     unconfirmed.remove(record.key);
     boolean isRenewed =
         isConfirmed
+            && record.expiryHeardNanos < startNanos
             && record.lost.isEmpty()
             && record.equals(records.live(record.key).orElse(null));
     if (isRenewed) {
