@@ -317,7 +317,11 @@ final class LeasePart {
     }
   }
 
-  /** The changes of the names go into the same packet, instead of waiting for their own. */
+  /**
+   * The changes of the names go into the same packet, instead of waiting for their own. Unlike with
+   * {@code SharedWrites}, frames also wait behind a long queue, so that many requests share a
+   * packet.
+   */
   private void send(NodeId to, LeaseBatch batch) {
     var _ = transport.sendWithNext(to.name(), new Frame(Feature.CLIENT, LeaseCodec.encode(batch)));
     if (flushNanos == Machine.NEVER) {

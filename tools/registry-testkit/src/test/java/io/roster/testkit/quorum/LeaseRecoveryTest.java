@@ -7,6 +7,7 @@ import io.roster.core.identity.ProcessName;
 import io.roster.net.wire.RegistryReply;
 import io.roster.net.wire.RegistryReply.Done;
 import io.roster.net.wire.RegistryReply.Granted;
+import io.roster.net.wire.RegistryReply.Renewed;
 import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Release;
 import io.roster.net.wire.RegistryRequest.Renew;
@@ -203,6 +204,24 @@ class LeaseRecoveryTest {
     assertThat(replies).hasSameSizeAs(ids).containsOnly(new Done());
     assertThat(script.cluster.nodes.get(1).clients.processes).hasSizeLessThan(ids.size());
     runUntil(() -> claimsOn(1) == ids.size());
+  }
+
+  @Test
+  void a_batch_does_not_renew_a_lease_whose_expiry_the_node_has_missed() {
+    script = new LeaseScript(0);
+    script.open(0, "n0");
+    script.run(99_000);
+    var _ = script.cluster.cut(0, 2);
+    runUntil(() -> reservationsOn(1) == 0);
+    assertThat(reservationsOn(2)).isOne();
+    SimQuorumNode last = script.cluster.nodes.getLast();
+    last.setLink(script.cluster.nodes.getFirst().id, false);
+    var replies = new ArrayList<RegistryReply>();
+
+    last.clients.ask(ticket -> new ClientLeaseInput.RenewMany(ticket, List.of("n0")), replies::add);
+
+    runUntil(() -> !replies.isEmpty());
+    assertThat(((Renewed) replies.getFirst()).replies()).singleElement().isNotEqualTo(new Done());
   }
 
   private void start(int voters) {
