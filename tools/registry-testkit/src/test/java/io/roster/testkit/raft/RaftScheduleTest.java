@@ -89,6 +89,10 @@ class RaftScheduleTest {
 
   private static Duration failover(long seed) {
     var cluster = new RaftSim(new Simulation(seed, false), seed % 2 == 0 ? 3 : 5).started();
+    // A rival from the first election may have a later term, and then deposes the first leader.
+    cluster.await(
+        "all voters know a leader",
+        () -> cluster.voters().stream().allMatch(it -> it.status.leader().isPresent()));
     cluster.runMillis(cluster.simulation.random().nextInt(200));
     cluster.leader().crash();
     return cluster.settle();
