@@ -18,7 +18,9 @@ import io.roster.node.log.internal.message.LogMessage.Changes;
 import io.roster.node.log.internal.message.LogMessage.Fetch;
 import io.roster.node.log.internal.message.LogMessage.Follow;
 import io.roster.node.log.internal.message.LogMessage.Invite;
+import io.roster.node.log.internal.message.LogMessage.Ping;
 import io.roster.node.log.internal.message.LogMessage.Pledge;
+import io.roster.node.log.internal.message.LogMessage.Pong;
 import io.roster.node.log.internal.message.LogMessage.Progress;
 import io.roster.node.log.internal.message.LogMessage.Raft;
 import io.roster.node.log.internal.message.LogMessage.Receipt;
@@ -87,6 +89,8 @@ class LogCodecFuzzTest {
           new Raft(ID, 9, new RaftPacket.Vote(HEAD, true)),
           new Raft(ID, 9, new RaftPacket.TakeOver(HEAD, 3, 1)),
           new Busy(2),
+          new Ping(-3),
+          new Pong(-3, 4),
           new Behind());
 
   @Test

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -44,6 +45,9 @@ final class RaftSim {
   int replyBytes = Long.BYTES;
   long logNanos;
   long dueNanos = Long.MAX_VALUE;
+
+  /** On top of the network's delay. Lowering it would reorder packets. */
+  ToIntFunction<Packet> delayMillis = _ -> 0;
 
   // For the nodes that start from now on.
   List<NodeName> named;
@@ -165,7 +169,9 @@ final class RaftSim {
             packet.to.frames.onFrame(packet.from.self(), packet.frame);
           }
         };
-    network.connected(packet.from.name, packet.to.name, Duration.ZERO, arrive, () -> {});
+    var delay = Duration.ofMillis(delayMillis.applyAsInt(packet));
+    Runnable delayed = delay.isZero() ? arrive : () -> simulation.after(delay, arrive);
+    network.connected(packet.from.name, packet.to.name, Duration.ZERO, delayed, () -> {});
   }
 
   /** Delays the matching packets until the returned action runs. */

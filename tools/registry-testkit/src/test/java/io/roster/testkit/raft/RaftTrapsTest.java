@@ -13,6 +13,8 @@ import io.roster.testkit.sim.LinkQuality;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The faults of MicroRaft that the host avoids, and cases that only recent versions get right. */
 @ExtendWith(LoggedFailures.class)
@@ -43,6 +45,19 @@ class RaftTrapsTest {
     cluster.confirm(former.write());
     cluster.network.heal();
     cluster.recover();
+  }
+
+  @ParameterizedTest(name = "{0} ms")
+  @ValueSource(ints = {60, 120, 150, 240})
+  void each_commit_takes_one_round_trip(int tripMillis) {
+    var cluster = RaftSim.of(3).started();
+    cluster.delayMillis = _ -> tripMillis / 2;
+    cluster.runMillis(1_000);
+
+    for (int i = 0; i < 20; i++) {
+      assertThat(cluster.confirm(cluster.leader().write()))
+          .isLessThan(Duration.ofMillis(tripMillis + 10));
+    }
   }
 
   @Test

@@ -25,6 +25,8 @@ import io.roster.node.log.internal.message.LogMessage.Busy;
 import io.roster.node.log.internal.message.LogMessage.Changes;
 import io.roster.node.log.internal.message.LogMessage.Fetch;
 import io.roster.node.log.internal.message.LogMessage.Piece;
+import io.roster.node.log.internal.message.LogMessage.Ping;
+import io.roster.node.log.internal.message.LogMessage.Pong;
 import io.roster.node.log.internal.message.LogMessage.Status;
 import io.roster.node.log.internal.protocol.LogClient;
 import io.roster.node.log.internal.voter.LogVoter;
@@ -215,6 +217,14 @@ public final class LogPart {
   }
 
   private void deliver(NodeId from, LogMessage message, long bytes) {
+    switch (message) {
+      case Ping ping -> voter.ifPresent(it -> it.distances.receive(from.name(), ping));
+      case Pong pong -> voter.ifPresent(it -> it.distances.receive(from.name(), pong));
+      default -> enqueue(from, message, bytes);
+    }
+  }
+
+  private void enqueue(NodeId from, LogMessage message, long bytes) {
     boolean isForView =
         message instanceof Changes
             || message instanceof Behind

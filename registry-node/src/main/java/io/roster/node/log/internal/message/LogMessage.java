@@ -146,6 +146,12 @@ public sealed interface LogMessage {
   /** The subscriber needs a snapshot. */
   record Behind() implements LogMessage {}
 
+  /** Measures the round trip to another voter. */
+  record Ping(long sentNanos) implements LogMessage {}
+
+  /** Repeats the time of a ping, and tells how long the sender takes to hear from a majority. */
+  record Pong(long sentNanos, long distanceNanos) implements LogMessage {}
+
   /** What an item counts toward a limit in bytes, with the objects that hold it. */
   static int weight(ByteString item) {
     return item.size() + 64;

@@ -9,6 +9,7 @@ import io.roster.node.log.internal.message.LogMessage;
 import io.roster.node.log.internal.message.LogMessage.Busy;
 import io.roster.node.log.internal.message.LogMessage.Status;
 import io.roster.node.log.internal.protocol.PresentVoters;
+import io.roster.node.log.internal.protocol.VoterDistances;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,6 +30,7 @@ public final class LogVoter {
 
   private static final long STUCK_NANOS = 3_000_000_000L;
 
+  public final VoterDistances distances;
   private final VoterContext context;
   private final LogMessage.Sender sender;
   private final Consumer<Status> announcer;
@@ -51,6 +53,8 @@ public final class LogVoter {
     this.sender = sender;
     this.announcer = announcer;
     present = new PresentVoters(context.scheduler());
+    distances =
+        new VoterDistances(context.self().name(), context.voters(), context.scheduler(), sender);
     watch = new DiskWatch(context.scheduler());
     announced = Status.unusable(context.voters(), "");
     repeatedNanos = context.scheduler().nowNanos();
@@ -100,6 +104,7 @@ public final class LogVoter {
           if (now - repeatedNanos >= PresentVoters.STATUS_PERIOD_NANOS) {
             repeatedNanos = now;
             announce();
+            distances.ping();
             open.ifPresent(it -> it.founder.repeat());
           }
         });
@@ -157,7 +162,7 @@ public final class LogVoter {
 
   private void review() {
     present.heard(context.self().name(), status());
-    open.ifPresent(it -> it.review(givesWay(), holdsTime));
+    open.ifPresent(it -> it.review(distances, givesWay(), holdsTime));
   }
 
   /** Handles one input with all its consequences. */

@@ -10,6 +10,7 @@ import io.roster.node.log.internal.message.VoterDisk;
 import io.roster.node.log.internal.message.VoterRecord;
 import io.roster.node.log.internal.protocol.PresentVoters;
 import io.roster.node.log.internal.protocol.SeatRules;
+import io.roster.node.log.internal.protocol.VoterDistances;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -50,7 +51,7 @@ final class OpenVoter {
     raft.ifPresent(it -> it.linkDown(peer));
   }
 
-  void review(boolean givesWay, boolean holdsTime) {
+  void review(VoterDistances distances, boolean givesWay, boolean holdsTime) {
     SeatRules rules = rules();
     if (founder.isFree() && rules.mustForget(context.voters().size())) {
       renewId("its log in memory is not that of the other voters");
@@ -58,8 +59,7 @@ final class OpenVoter {
     } else if (founder.isFree() && rules.needsNewId()) {
       renewId("the log has continued without it");
     } else {
-
-      raft.ifPresent(it -> it.review(rules, givesWay, holdsTime));
+      raft.ifPresent(it -> it.review(rules, distances, givesWay, holdsTime));
       founder.review(raft.map(RaftHost::neededSnapshot).orElse(Long.MAX_VALUE));
     }
   }

@@ -23,6 +23,7 @@ import io.roster.node.log.internal.message.LogStep;
 import io.roster.node.log.internal.message.RaftPacket;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.protocol.SeatRules;
+import io.roster.node.log.internal.protocol.VoterDistances;
 import io.roster.node.log.wire.LogCodec;
 import java.time.ZoneOffset;
 import java.util.List;
@@ -185,7 +186,7 @@ final class RaftHost {
     }
   }
 
-  void review(SeatRules rules, boolean givesWay, boolean holdsTime) {
+  void review(SeatRules rules, VoterDistances distances, boolean givesWay, boolean holdsTime) {
     long now = context.scheduler().nowNanos();
     boolean lacksSoundMajority =
         rules.present().summary(context.voters(), Optional.empty()).isStoppedByTrouble();
@@ -201,7 +202,9 @@ final class RaftHost {
     }
     run(() -> repairs.repeatVoteRequest(rules.present()));
     leading()
-        .ifPresent(it -> it.review(rules, givesWay, holdsTime, replica.applied.untilDueNanos()));
+        .ifPresent(
+            it ->
+                it.review(rules, distances, givesWay, holdsTime, replica.applied.untilDueNanos()));
   }
 
   void proceed() {

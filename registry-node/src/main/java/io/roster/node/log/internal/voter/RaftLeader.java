@@ -13,6 +13,7 @@ import io.roster.node.log.internal.message.Seats;
 import io.roster.node.log.internal.message.VoterId;
 import io.roster.node.log.internal.protocol.NextEntry;
 import io.roster.node.log.internal.protocol.SeatRules;
+import io.roster.node.log.internal.protocol.VoterDistances;
 import io.roster.node.log.wire.LogCodec;
 import java.time.Duration;
 import java.util.List;
@@ -58,15 +59,23 @@ final class RaftLeader {
     next.add(batch, clock.nowNanos());
   }
 
-  void review(SeatRules rules, boolean givesWay, boolean holdsTime, long untilDueNanos) {
+  void review(
+      SeatRules rules,
+      VoterDistances distances,
+      boolean givesWay,
+      boolean holdsTime,
+      long untilDueNanos) {
     next.holdTime(holdsTime);
     long now = clock.nowNanos();
     next.checkDue(untilDueNanos, now);
     change = rules.nextChange(it -> acknowledged(it) >= reviewedIndex);
     reviewedIndex = node.state().commitIndex();
     boolean leaves = givesWay || !rules.wanted().contains(rules.own().id().name());
-    if (leaves && now - handOverNanos >= HAND_OVER_PERIOD_NANOS) {
-      successors = rules.successors();
+    if (now - handOverNanos >= HAND_OVER_PERIOD_NANOS) {
+      successors =
+          rules.successors().stream()
+              .filter(it -> leaves || distances.isNearer(it.name()))
+              .toList();
       isHandOverDue = !successors.isEmpty();
     }
   }

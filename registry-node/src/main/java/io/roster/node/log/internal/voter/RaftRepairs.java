@@ -72,7 +72,10 @@ final class RaftRepairs {
   void deliver(Raft raft) {
     boolean isToLeader = state.leaderState() != null && raft.message().getTerm() == state.term();
     switch (raft.message()) {
-      case AppendEntriesSuccessResponse ack when isToLeader -> awaitMajority(ack);
+      case AppendEntriesSuccessResponse ack when isToLeader -> {
+        endBackoff(ack);
+        awaitMajority(ack);
+      }
       case AppendEntriesFailureResponse refusal when isToLeader ->
           skipProbes(refusal, raft.stored());
       // The library would ask for its own next term forever.
@@ -82,6 +85,17 @@ final class RaftRepairs {
       case PreVoteResponse reply when hasYielded || reply.getTerm() <= state.term() -> {}
       case RaftPacket.Compacted notice -> node.handle(notice.heartbeat());
       default -> node.handle(raft.message());
+    }
+  }
+
+  /**
+   * The library repeats a request after 100 ms, and then waits for the reply to the repeat. Each
+   * commit that takes longer would delay the next.
+   */
+  private void endBackoff(AppendEntriesSuccessResponse ack) {
+    FollowerState follower = state.leaderState().getFollowerStateOrNull(ack.getSender());
+    if (follower != null && ack.getLastLogIndex() == state.log().lastLogOrSnapshotIndex()) {
+      follower.resetRequestBackoff();
     }
   }
 

@@ -1,0 +1,87 @@
+package io.roster.node.log.internal.protocol;
+
+import io.roster.core.identity.NodeName;
+import io.roster.core.time.Ticker;
+import io.roster.node.log.internal.message.LogMessage;
+import io.roster.node.log.internal.message.LogMessage.Ping;
+import io.roster.node.log.internal.message.LogMessage.Pong;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Finds the voters that would commit much sooner than this one. A voter's <i>distance</i> is the
+ * round trip in which it hears from a majority. Thread-safe, so that a ping need not wait for the
+ * voter's work or its disk.
+ */
+public final class VoterDistances {
+  /** A smaller gain is not worth an election. */
+  private static final long GAIN_NANOS_MIN = 50_000_000L;
+
+  /** A gain must last for so many pings, because a pause or a burst delays a few. */
+  private static final int PINGS = 8;
+
+  private static final long UNKNOWN = Long.MAX_VALUE;
+
+  private final Ticker clock;
+  private final LogMessage.Sender sender;
+  private final Map<NodeName, Peer> peers = new LinkedHashMap<>();
+  private volatile long distanceNanos = UNKNOWN;
+
+  private static final class Peer {
+    // Both are unknown unless they have arrived since the last ping.
+    long tripNanos = UNKNOWN;
+    long distanceNanos = UNKNOWN;
+
+    /** How many pings in a row have shown a gain. */
+    int gains;
+  }
+
+  public VoterDistances(
+      NodeName self, List<NodeName> voters, Ticker clock, LogMessage.Sender sender) {
+    this.clock = clock;
+    this.sender = sender;
+    voters.stream().filter(it -> !it.equals(self)).forEach(it -> peers.put(it, new Peer()));
+  }
+
+  public void ping() {
+    endRound();
+    var ping = new Ping(clock.nowNanos());
+    peers.keySet().forEach(it -> sender.send(it, ping));
+  }
+
+  public void receive(NodeName from, Ping ping) {
+    sender.send(from, new Pong(ping.sentNanos(), distanceNanos));
+  }
+
+  public synchronized void receive(NodeName from, Pong pong) {
+    Peer peer = peers.get(from);
+    if (peer != null) {
+      peer.tripNanos = clock.nowNanos() - pong.sentNanos();
+      peer.distanceNanos = pong.distanceNanos();
+    }
+  }
+
+  public synchronized boolean isNearer(NodeName voter) {
+    Peer peer = peers.get(voter);
+    return peer != null && peer.gains >= PINGS;
+  }
+
+  private synchronized void endRound() {
+    int needed = (peers.size() + 1) / 2;
+    long own =
+        peers.values().stream()
+            .mapToLong(it -> it.tripNanos)
+            .sorted()
+            .limit(needed)
+            .max()
+            .orElse(0);
+    for (Peer peer : peers.values()) {
+      boolean isGain = own != UNKNOWN && peer.distanceNanos < own - GAIN_NANOS_MIN;
+      peer.gains = isGain ? Math.min(peer.gains + 1, PINGS) : 0;
+      peer.tripNanos = UNKNOWN;
+      peer.distanceNanos = UNKNOWN;
+    }
+    distanceNanos = own;
+  }
+}
