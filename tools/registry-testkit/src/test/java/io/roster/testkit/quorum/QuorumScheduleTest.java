@@ -214,9 +214,16 @@ class QuorumScheduleTest {
   private static void checkLastSplit(QuorumSim cluster, Shape shape) {
     var simulation = cluster.simulation;
     var sides = shuffled(shape, simulation.seed());
-    var _ = cluster.split(sides);
+    Runnable heal = cluster.split(sides);
     var deciding = cluster.nodes.stream().filter(node -> hasMajority(node, sides)).toList();
     simulation.runFor(Duration.ofSeconds(4));
+    if (deciding.stream().anyMatch(it -> awaitsChairBeyond(it, deciding))) {
+      heal.run();
+      takeOver(cluster, deciding, NAMES.getFirst());
+      simulation.runFor(Duration.ofSeconds(4));
+      var _ = cluster.split(sides);
+      simulation.runFor(Duration.ofSeconds(4));
+    }
     simulation.runUntil(
         "in agreement about the voters",
         RECOVERY_MAX,
@@ -240,6 +247,14 @@ class QuorumScheduleTest {
         assertThat(refused.outcome).isInstanceOf(Registration.Refused.class);
       }
     }
+  }
+
+  /** Limit C of {@code founding.pml}: the split has interrupted a founding. */
+  private static boolean awaitsChairBeyond(SimQuorumNode node, List<SimQuorumNode> side) {
+    return node.log
+        .flatMap(SimLog::awaitedChair)
+        .filter(chair -> side.stream().noneMatch(it -> it.id.name().equals(chair)))
+        .isPresent();
   }
 
   private static boolean hasMajority(SimQuorumNode node, List<Integer> sides) {

@@ -10,9 +10,12 @@ import io.roster.net.transport.Frame;
 import io.roster.net.transport.Lane;
 import io.roster.net.transport.Sent;
 import io.roster.net.transport.Transport;
+import io.roster.net.wire.WireException;
 import io.roster.node.log.internal.file.LogFolder;
 import io.roster.node.log.internal.host.LogPart;
+import io.roster.node.log.internal.message.LogMessage.Pledge;
 import io.roster.node.log.internal.voter.VoterContext;
+import io.roster.node.log.wire.LogCodec;
 import io.roster.node.logged.internal.LoggedRegistry;
 import io.roster.node.logged.internal.state.RegistryState;
 import io.roster.node.names.internal.budget.NameBudget;
@@ -40,6 +43,8 @@ final class SimLog implements Transport {
   private final List<LinkListener> listeners = new ArrayList<>();
   private final FrameListener frames;
   private @Nullable LogPart part;
+  private Optional<NodeName> chair = Optional.empty();
+  private long pledgedNanos;
 
   SimLog(SimCluster cluster, SimQuorumNode node, NameEngine.Ports ports, Scheduler voterThread) {
     this.cluster = cluster;
@@ -72,6 +77,20 @@ final class SimLog implements Transport {
     return requireNonNull(part);
   }
 
+  /** The voter to which this one has sent a pledge in the last second. Empty with disks. */
+  Optional<NodeName> awaitedChair() {
+    return chair.filter(
+        _ -> cluster.simulation.nowNanos() - pledgedNanos < 1_000 * SimCluster.MILLI);
+  }
+
+  private static boolean isPledge(Frame frame) {
+    try {
+      return LogCodec.decode(frame.payload()) instanceof Pledge;
+    } catch (WireException e) {
+      throw new AssertionError(e);
+    }
+  }
+
   void setLink(NodeId peer, boolean isUp) {
     if (isUp && linked.add(peer)) {
       listeners.forEach(it -> it.onUp(peer));
@@ -92,6 +111,10 @@ final class SimLog implements Transport {
 
   @Override
   public Sent send(NodeName peer, Lane lane, Frame frame) {
+    if (!cluster.hasDisks && isPledge(frame)) {
+      chair = Optional.of(peer);
+      pledgedNanos = cluster.simulation.nowNanos();
+    }
     for (NodeId to : linked) {
       // A task goes on after a power cut in its sync.
       if (to.name().equals(peer) && node.isUp()) {
