@@ -17,12 +17,17 @@ class SickLeasePeerTest {
   @ValueSource(ints = {0, 3})
   void a_crash_delays_no_lease_until_gossip_has_noticed_it(int voters) {
     var script = new LeaseScript(voters);
-    script.open(2, "orphan");
-    SimQuorumNode dead = script.cluster.nodes.get(2);
+    // The leader's crash would add an election.
+    int survivor = voters == 0 ? 0 : script.cluster.leader();
+    int host = (survivor + 2) % 3;
+    script.open(host, "orphan");
+    SimQuorumNode dead = script.cluster.nodes.get(host);
     dead.crash();
-    script.cluster.nodes.subList(0, 2).forEach(node -> node.setLink(dead.id, false));
+    script.cluster.nodes.stream()
+        .filter(SimQuorumNode::isUp)
+        .forEach(node -> node.setLink(dead.id, false));
 
-    assertThat(script.renew(0, "orphan")).isLessThan(Duration.ofMillis(500));
+    assertThat(script.renew(survivor, "orphan")).isLessThan(Duration.ofMillis(500));
   }
 
   @Test
