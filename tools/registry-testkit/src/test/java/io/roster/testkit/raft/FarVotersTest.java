@@ -2,8 +2,10 @@ package io.roster.testkit.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.roster.node.log.internal.message.LogMessage.Raft;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Voters that are far from each other, but not sick. */
 @ExtendWith(LoggedFailures.class)
 class FarVotersTest {
+  private static final int LARGE = 100_000;
 
   @ParameterizedTest(name = "{0} voters")
   @ValueSource(ints = {3, 5})
@@ -26,6 +29,35 @@ class FarVotersTest {
     assertThat(cluster.confirm(cluster.outsider().write())).isLessThan(Duration.ofMillis(60));
     cluster.runMillis(20_000);
     assertThat(cluster.leader().status.term()).isEqualTo(term + 1);
+  }
+
+  @Test
+  void a_large_entry_is_sent_once_while_its_reply_is_on_the_way() {
+    var cluster = RaftSim.of(3).started();
+    var copies = new AtomicInteger();
+    cluster.delayMillis =
+        it -> {
+          copies.addAndGet(it.is(Raft.class) && it.frame().payload().size() > LARGE ? 1 : 0);
+          return 120;
+        };
+
+    var _ = cluster.confirm(cluster.leader().write(LARGE, RaftSim.PATIENCE));
+
+    assertThat(copies).as("for two followers").hasValue(2);
+  }
+
+  @Test
+  void a_large_entry_is_sent_again_if_it_was_lost() {
+    var cluster = RaftSim.of(3).started();
+    var leader = cluster.leader();
+    leader.fill = 1;
+    var write = leader.write(LARGE, RaftSim.PATIENCE);
+    cluster.runMillis(50);
+    assertThat(write).isNotDone();
+
+    leader.fill = 0;
+
+    assertThat(cluster.confirm(write)).isLessThan(Duration.ofMillis(400));
   }
 
   @Test

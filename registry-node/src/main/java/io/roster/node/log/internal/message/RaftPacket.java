@@ -34,6 +34,21 @@ public sealed interface RaftPacket extends RaftMessage {
     public List<LogEntry> getLogEntries() {
       return List.copyOf(entries);
     }
+
+    public long bytes() {
+      return entries.stream().mapToLong(it -> LogMessage.weight(it.step())).sum();
+    }
+
+    public Append withoutEntries() {
+      return new Append(
+          head,
+          getPreviousLogIndex,
+          getPreviousLogTerm,
+          getCommitIndex,
+          List.of(),
+          getQuerySequenceNumber,
+          getFlowControlSequenceNumber);
+    }
   }
 
   record Appended(

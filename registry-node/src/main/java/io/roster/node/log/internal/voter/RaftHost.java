@@ -270,7 +270,11 @@ final class RaftHost {
       }
       repairs.sending(to, message);
       long stored = leading().map(it -> it.acknowledged(to)).orElse(store.lastIndex());
-      guard(() -> sender.send(to.name(), new Raft(to, stored, RaftPacket.of(message))));
+      guard(
+          () -> {
+            RaftPacket packet = repairs.withoutCopies(to, RaftPacket.of(message));
+            sender.send(to.name(), new Raft(to, stored, packet));
+          });
     }
 
     @Override

@@ -22,11 +22,17 @@ import org.jspecify.annotations.Nullable;
  * Works around the faults of MicroRaft 0.9 in its messages. {@code RaftTrapsTest} has each case.
  */
 final class RaftRepairs {
+  /** A copy of fewer bytes costs less than the round trip that it may save. */
+  private static final int LARGE_BYTES = 4096;
+
   private final RaftNodeImpl node;
   private final RaftState state;
 
   /** The acknowledgements of a new leader's first entry: at most one for each voter. */
   private final Map<RaftEndpoint, RaftMessage> held = new LinkedHashMap<>();
+
+  /** The number of the large request that each follower has yet to answer. */
+  private final Map<RaftEndpoint, Long> unanswered = new LinkedHashMap<>();
 
   private long firstIndex = Long.MAX_VALUE;
   private boolean hasYielded;
@@ -41,6 +47,7 @@ final class RaftRepairs {
   void elected() {
     firstIndex = state.log().lastLogOrSnapshotIndex() + 1;
     held.clear();
+    unanswered.clear();
   }
 
   void sending(VoterId to, RaftMessage message) {
@@ -51,6 +58,27 @@ final class RaftRepairs {
     } else if (message instanceof PreVoteResponse reply && reply.isGranted()) {
       // Two voters that ask at the same time would split the vote. The first name goes ahead.
       hasYielded |= to.name().compareTo(((VoterId) reply.getSender()).name()) < 0;
+    }
+  }
+
+  /**
+   * The library repeats a request after 100 ms, and on a slow link the copies would delay all that
+   * follows. A link keeps the order, so the reply to an empty repeat shows if entries were lost.
+   */
+  RaftPacket withoutCopies(VoterId to, RaftPacket packet) {
+    if (packet instanceof RaftPacket.Append request) {
+      if (request.bytes() < LARGE_BYTES) {
+        unanswered.remove(to); // the numbers begin again when a member returns
+      } else if (unanswered.putIfAbsent(to, request.getFlowControlSequenceNumber()) != null) {
+        return request.withoutEntries();
+      }
+    }
+    return packet;
+  }
+
+  private void answered(RaftEndpoint follower, long number) {
+    if (number >= unanswered.getOrDefault(follower, Long.MAX_VALUE)) {
+      unanswered.remove(follower);
     }
   }
 
@@ -73,11 +101,14 @@ final class RaftRepairs {
     boolean isToLeader = state.leaderState() != null && raft.message().getTerm() == state.term();
     switch (raft.message()) {
       case AppendEntriesSuccessResponse ack when isToLeader -> {
+        answered(ack.getSender(), ack.getFlowControlSequenceNumber());
         endBackoff(ack);
         awaitMajority(ack);
       }
-      case AppendEntriesFailureResponse refusal when isToLeader ->
-          skipProbes(refusal, raft.stored());
+      case AppendEntriesFailureResponse refusal when isToLeader -> {
+        answered(refusal.getSender(), refusal.getFlowControlSequenceNumber());
+        skipProbes(refusal, raft.stored());
+      }
       // The library would ask for its own next term forever.
       case PreVoteResponse refusal when refusal.getTerm() > state.term() + 1 ->
           node.toFollower(refusal.getTerm());
