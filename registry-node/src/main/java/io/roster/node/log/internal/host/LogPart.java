@@ -218,7 +218,10 @@ public final class LogPart {
 
   private void deliver(NodeId from, LogMessage message, long bytes) {
     switch (message) {
-      case Ping ping -> voter.ifPresent(it -> it.distances.receive(from.name(), ping));
+      case Ping ping ->
+          voter
+              .filter(LogVoter::hasSoundDisk)
+              .ifPresent(it -> it.distances.receive(from.name(), ping));
       case Pong pong -> voter.ifPresent(it -> it.distances.receive(from.name(), pong));
       default -> enqueue(from, message, bytes);
     }

@@ -21,12 +21,16 @@ public final class VoterDistances {
   /** A gain must last for so many pings, because a pause or a burst delays a few. */
   private static final int PINGS = 8;
 
+  /** A voter that has given way tells no distance for so many pings, which take a minute. */
+  private static final int REST_PINGS = 150;
+
   private static final long UNKNOWN = Long.MAX_VALUE;
 
   private final Ticker clock;
   private final LogMessage.Sender sender;
   private final Map<NodeName, Peer> peers = new LinkedHashMap<>();
   private volatile long distanceNanos = UNKNOWN;
+  private int restPings;
 
   private static final class Peer {
     // Both are unknown unless they have arrived since the last ping.
@@ -44,8 +48,9 @@ public final class VoterDistances {
     voters.stream().filter(it -> !it.equals(self)).forEach(it -> peers.put(it, new Peer()));
   }
 
-  public void ping() {
-    endRound();
+  /** Peers see the time of a sync as part of the distance, so a slow disk attracts nobody. */
+  public void ping(long syncNanos, boolean givesWay) {
+    endRound(syncNanos, givesWay);
     var ping = new Ping(clock.nowNanos());
     peers.keySet().forEach(it -> sender.send(it, ping));
   }
@@ -67,7 +72,7 @@ public final class VoterDistances {
     return peer != null && peer.gains >= PINGS;
   }
 
-  private synchronized void endRound() {
+  private synchronized void endRound(long syncNanos, boolean givesWay) {
     int needed = (peers.size() + 1) / 2;
     long own =
         peers.values().stream()
@@ -82,6 +87,7 @@ public final class VoterDistances {
       peer.tripNanos = UNKNOWN;
       peer.distanceNanos = UNKNOWN;
     }
-    distanceNanos = own;
+    restPings = givesWay ? REST_PINGS : Math.max(0, restPings - 1);
+    distanceNanos = own == UNKNOWN || restPings > 0 ? UNKNOWN : own + syncNanos;
   }
 }

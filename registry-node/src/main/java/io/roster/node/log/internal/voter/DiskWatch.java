@@ -18,7 +18,7 @@ final class DiskWatch {
   private final Ticker clock;
   private volatile long busySinceNanos = IDLE;
   private volatile long syncedNanos = Long.MIN_VALUE;
-  private boolean wasSlow;
+  private long lastSyncNanos;
   private String trouble = "";
   private long troubleNanos;
 
@@ -49,12 +49,16 @@ final class DiskWatch {
   /** {@code work} returns its duration. One slow sync may be a pause of the JVM. */
   void sync(LongSupplier work) {
     syncedNanos = Long.MAX_VALUE;
-    boolean isSlow = work.getAsLong() >= SLOW_NANOS;
+    long nanos = work.getAsLong();
     syncedNanos = clock.nowNanos();
-    if (isSlow && wasSlow) {
+    if (Math.min(nanos, lastSyncNanos) >= SLOW_NANOS) {
       report(SLOW);
     }
-    wasSlow = isSlow;
+    lastSyncNanos = nanos;
+  }
+
+  long lastSyncNanos() {
+    return lastSyncNanos;
   }
 
   private void report(String what) {

@@ -72,6 +72,11 @@ public final class LogVoter {
   }
 
   /** Thread-safe. */
+  public boolean hasSoundDisk() {
+    return announced.trouble().isEmpty() && !isBlocked();
+  }
+
+  /** Thread-safe. */
   public boolean isBlocked() {
     return watch.isBlocked();
   }
@@ -104,7 +109,7 @@ public final class LogVoter {
           if (now - repeatedNanos >= PresentVoters.STATUS_PERIOD_NANOS) {
             repeatedNanos = now;
             announce();
-            distances.ping();
+            distances.ping(watch.lastSyncNanos(), givesWay());
             open.ifPresent(it -> it.founder.repeat());
           }
         });

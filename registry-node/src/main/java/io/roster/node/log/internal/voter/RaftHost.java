@@ -166,6 +166,8 @@ final class RaftHost {
         message instanceof AppendEntriesRequest || message instanceof RaftPacket.Compacted;
     if (message instanceof RaftPacket.Compacted notice) {
       compactedIndex = notice.index();
+    } else if (message instanceof RaftPacket.TakeOver) {
+      timing.takingOver();
     }
     hasLostSeat |=
         isFromLeader

@@ -69,15 +69,16 @@ final class RaftLeader {
     long now = clock.nowNanos();
     next.checkDue(untilDueNanos, now);
     change = rules.nextChange(it -> acknowledged(it) >= reviewedIndex);
-    reviewedIndex = node.state().commitIndex();
     boolean leaves = givesWay || !rules.wanted().contains(rules.own().id().name());
     if (now - handOverNanos >= HAND_OVER_PERIOD_NANOS) {
       successors =
           rules.successors().stream()
               .filter(it -> leaves || distances.isNearer(it.name()))
+              .filter(it -> leaves || acknowledged(it) >= reviewedIndex)
               .toList();
       isHandOverDue = !successors.isEmpty();
     }
+    reviewedIndex = node.state().commitIndex();
   }
 
   /** Takes the next step, if the last entry is committed. */

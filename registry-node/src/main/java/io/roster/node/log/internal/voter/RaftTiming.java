@@ -70,6 +70,11 @@ final class RaftTiming implements RaftNodeExecutor, InstantSource {
     stretch = areSlow ? STRETCH : 1;
   }
 
+  /** A successor has no rival, so it can wait for far voters. */
+  void takingOver() {
+    candidacies = 2;
+  }
+
   void leaderKnown() {
     candidacies = 0;
   }
