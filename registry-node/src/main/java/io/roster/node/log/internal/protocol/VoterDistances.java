@@ -30,6 +30,7 @@ public final class VoterDistances {
   private final LogMessage.Sender sender;
   private final Map<NodeName, Peer> peers = new LinkedHashMap<>();
   private volatile long distanceNanos = UNKNOWN;
+  private long tripNanos = UNKNOWN;
   private int restPings;
 
   private static final class Peer {
@@ -67,6 +68,11 @@ public final class VoterDistances {
     }
   }
 
+  /** The last round trip to a majority, or {@link Long#MAX_VALUE} if none has answered. */
+  public synchronized long tripNanos() {
+    return tripNanos;
+  }
+
   public synchronized boolean isNearer(NodeName voter) {
     Peer peer = peers.get(voter);
     return peer != null && peer.gains >= PINGS;
@@ -74,7 +80,7 @@ public final class VoterDistances {
 
   private synchronized void endRound(long syncNanos, boolean givesWay) {
     int needed = (peers.size() + 1) / 2;
-    long own =
+    tripNanos =
         peers.values().stream()
             .mapToLong(it -> it.tripNanos)
             .sorted()
@@ -82,12 +88,12 @@ public final class VoterDistances {
             .max()
             .orElse(0);
     for (Peer peer : peers.values()) {
-      boolean isGain = own != UNKNOWN && peer.distanceNanos < own - GAIN_NANOS_MIN;
+      boolean isGain = tripNanos != UNKNOWN && peer.distanceNanos < tripNanos - GAIN_NANOS_MIN;
       peer.gains = isGain ? Math.min(peer.gains + 1, PINGS) : 0;
       peer.tripNanos = UNKNOWN;
       peer.distanceNanos = UNKNOWN;
     }
     restPings = givesWay ? REST_PINGS : Math.max(0, restPings - 1);
-    distanceNanos = own == UNKNOWN || restPings > 0 ? UNKNOWN : own + syncNanos;
+    distanceNanos = tripNanos == UNKNOWN || restPings > 0 ? UNKNOWN : tripNanos + syncNanos;
   }
 }

@@ -166,8 +166,6 @@ final class RaftHost {
         message instanceof AppendEntriesRequest || message instanceof RaftPacket.Compacted;
     if (message instanceof RaftPacket.Compacted notice) {
       compactedIndex = notice.index();
-    } else if (message instanceof RaftPacket.TakeOver) {
-      timing.takingOver();
     }
     hasLostSeat |=
         isFromLeader
@@ -195,6 +193,7 @@ final class RaftHost {
     timing.expectSlowDisks(
         lacksSoundMajority
             && rules.present().all().stream().anyMatch(it -> it.trouble().equals(DiskWatch.SLOW)));
+    timing.expectRoundTrip(distances.tripNanos());
     // With both delays, commands would fail before the election ends.
     isReluctant = givesWay && !lacksSoundMajority;
     replica.feed.forgetSilent(now);

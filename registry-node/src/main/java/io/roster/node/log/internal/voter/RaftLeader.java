@@ -43,7 +43,7 @@ final class RaftLeader {
   private long handOverNanos;
   private Timers.Scheduled wakeUp = () -> false;
 
-  /** A learner that has reached the previous review's commit index has caught up. */
+  /** A member that has reached the previous review's commit index has caught up. */
   private long reviewedIndex = Long.MAX_VALUE;
 
   RaftLeader(RaftNodeImpl node, Scheduler clock, Executor turn) {
@@ -68,17 +68,20 @@ final class RaftLeader {
     next.holdTime(holdsTime);
     long now = clock.nowNanos();
     next.checkDue(untilDueNanos, now);
-    change = rules.nextChange(it -> acknowledged(it) >= reviewedIndex);
+    change = rules.nextChange(this::hasCaughtUp);
     boolean leaves = givesWay || !rules.wanted().contains(rules.own().id().name());
     if (now - handOverNanos >= HAND_OVER_PERIOD_NANOS) {
       successors =
           rules.successors().stream()
-              .filter(it -> leaves || distances.isNearer(it.name()))
-              .filter(it -> leaves || acknowledged(it) >= reviewedIndex)
+              .filter(it -> leaves || (distances.isNearer(it.name()) && hasCaughtUp(it)))
               .toList();
       isHandOverDue = !successors.isEmpty();
     }
     reviewedIndex = node.state().commitIndex();
+  }
+
+  private boolean hasCaughtUp(VoterId member) {
+    return acknowledged(member) >= reviewedIndex;
   }
 
   /** Takes the next step, if the last entry is committed. */

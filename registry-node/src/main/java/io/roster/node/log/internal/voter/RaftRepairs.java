@@ -19,7 +19,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works around the faults of MicroRaft 0.9 in its messages. {@code RaftTrapsTest} has each case.
+ * Works around the faults of MicroRaft 0.9 in its messages. {@code RaftTrapsTest} and {@code
+ * FarVotersTest} have the cases.
  */
 final class RaftRepairs {
   /** A copy of fewer bytes costs less than the round trip that it may save. */

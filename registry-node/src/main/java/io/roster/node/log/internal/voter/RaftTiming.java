@@ -30,6 +30,7 @@ final class RaftTiming implements RaftNodeExecutor, InstantSource {
   private Instant now = Instant.ofEpochSecond(3600);
 
   private long readNanos;
+  private long tripNanos;
   private int stretch = 1;
   private int candidacies;
 
@@ -70,9 +71,9 @@ final class RaftTiming implements RaftNodeExecutor, InstantSource {
     stretch = areSlow ? STRETCH : 1;
   }
 
-  /** A successor has no rival, so it can wait for far voters. */
-  void takingOver() {
-    candidacies = 2;
+  /** A trip beyond the leader's timeout comes from a pause, and not from distance. */
+  void expectRoundTrip(long nanos) {
+    tripNanos = nanos < TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS) / SCALE ? nanos : 0;
   }
 
   void leaderKnown() {
@@ -100,10 +101,11 @@ final class RaftTiming implements RaftNodeExecutor, InstantSource {
 
   @Override
   public void schedule(Runnable task, long delay, TimeUnit unit) {
-    // A vote takes two syncs. With a fixed timeout, slow disks would never elect anybody.
-    int factor =
-        task instanceof LeaderElectionTimeoutTask ? stretch << Math.min(candidacies++, 3) : 1;
-    scheduler.after(
-        Duration.ofNanos(unit.toNanos(delay) / SCALE * factor), () -> turn.execute(task));
+    long nanos = unit.toNanos(delay) / SCALE;
+    if (task instanceof LeaderElectionTimeoutTask) {
+      // A vote takes a round trip and two syncs. With a fixed timeout, slow disks elect nobody.
+      nanos = tripNanos + nanos * (stretch << Math.min(candidacies++, 3));
+    }
+    scheduler.after(Duration.ofNanos(nanos), () -> turn.execute(task));
   }
 }
