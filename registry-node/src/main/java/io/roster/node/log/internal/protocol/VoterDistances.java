@@ -62,8 +62,10 @@ public final class VoterDistances {
 
   public synchronized void receive(NodeName from, Pong pong) {
     Peer peer = peers.get(from);
-    if (peer != null) {
-      peer.tripNanos = clock.nowNanos() - pong.sentNanos();
+    long trip = clock.nowNanos() - pong.sentNanos();
+    // The ping may be from before a restart, and so from another clock.
+    if (peer != null && trip >= 0) {
+      peer.tripNanos = trip;
       peer.distanceNanos = pong.distanceNanos();
     }
   }
