@@ -42,7 +42,7 @@ public final class Session {
         new Group(
             suite.suite(),
             suite.groups().stream().flatMap(group -> group.workloads().stream()).toList());
-    measurePeers(all, peer -> peer instanceof LatePeer);
+    measurePeers(all, Peer::isLate);
     return new Suite.Result(suite.suite(), rows(all), failures);
   }
 
@@ -60,7 +60,7 @@ public final class Session {
       }
     }
     reportCoreLatency();
-    measurePeers(group, peer -> !(peer instanceof LatePeer));
+    measurePeers(group, peer -> !peer.isLate());
   }
 
   private void measurePeers(Group group, Predicate<Peer> isDue) throws InterruptedException {
@@ -108,12 +108,12 @@ public final class Session {
 
   private Map<String, Rounds> theirs(Group group, Peer peer, Set<String> keys)
       throws InterruptedException {
-    if (!peer.isInstalled()) {
+    if (peer.absence() != null) {
       progress.accept(peer.title() + " " + peer.absence() + ": no comparison of " + group.title());
       return Map.of();
     }
     progress.accept(peer.title() + ": " + group.title());
-    Map<String, Rounds> figures = attempt(peer.title(), () -> peer.measure(keys, effort));
+    Map<String, Rounds> figures = attempt(peer.title(), () -> peer.run().measure(keys, effort));
     if (figures == null) {
       return Map.of();
     }

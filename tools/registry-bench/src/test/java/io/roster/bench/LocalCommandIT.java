@@ -12,8 +12,8 @@ import io.roster.node.cli.RosterCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -105,7 +105,7 @@ class LocalCommandIT {
   /** Erlang may be installed without Elixir. */
   private static boolean isWhollyInstalled(String peer) {
     return !peer.equals(BeamPeer.ERLANG.title())
-        || Arrays.stream(BeamPeer.values()).allMatch(BeamPeer::isInstalled);
+        || Stream.of(BeamPeer.ERLANG, BeamPeer.ELIXIR).allMatch(it -> it.absence() == null);
   }
 
   private static List<String> titled(JsonArray rows, String goal, String sign) {

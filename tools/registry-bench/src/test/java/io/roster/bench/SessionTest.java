@@ -84,7 +84,7 @@ class SessionTest {
   @Test
   void a_late_peer_runs_once_after_all_groups() throws Exception {
     var steps = new ArrayList<String>();
-    var peer = new LatePeer(StubPeer.with(Map.of("a", 100.0, "b", 50.0)), () -> steps.add("stop"));
+    var peer = StubPeer.with(Map.of("a", 100.0, "b", 50.0)).late(() -> steps.add("stop"));
     var groups =
         Stream.of("a", "b")
             .map(key -> Group.of(key, FAST.versus(peer, key)).after(() -> steps.add(key)))

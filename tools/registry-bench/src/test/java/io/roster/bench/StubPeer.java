@@ -3,26 +3,21 @@ package io.roster.bench;
 import com.google.common.collect.Maps;
 import java.io.IOException;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 
-/** A peer with fixed results. */
-record StubPeer(boolean isInstalled, Optional<Map<String, Rounds>> figures) implements Peer {
+/** Peers with fixed results. */
+final class StubPeer {
 
-  static final StubPeer ABSENT = new StubPeer(false, Optional.empty());
-  static final StubPeer FAILING = new StubPeer(true, Optional.empty());
+  static final Peer FAILING =
+      Peer.of(
+          "peer",
+          (_, _) -> {
+            throw new IOException("it fell over");
+          });
+  static final Peer ABSENT = FAILING.needing("roster-no-such-program");
 
-  static StubPeer with(Map<String, Double> figures) {
-    return new StubPeer(true, Optional.of(Maps.transformValues(figures, Rounds::of)));
-  }
+  private StubPeer() {}
 
-  @Override
-  public String title() {
-    return "peer";
-  }
-
-  @Override
-  public Map<String, Rounds> measure(Set<String> keys, Effort effort) throws IOException {
-    return figures.orElseThrow(() -> new IOException("it fell over"));
+  static Peer with(Map<String, Double> figures) {
+    return Peer.of("peer", (_, _) -> Maps.transformValues(figures, Rounds::of));
   }
 }

@@ -67,7 +67,7 @@ class SuiteTest {
 
   @Test
   void peers_are_selected_by_a_part_of_their_title() {
-    Peer wanted = ClusterPeer.of("ZooKeeper", _ -> Map.of());
+    Peer wanted = Peer.of("ZooKeeper", (_, _) -> Map.of());
     var work = work("call").versus(wanted, "call").versus(StubPeer.FAILING, "call");
     var suite = new Suite("suite", List.of(Group.of("calls", work)));
 

@@ -1,7 +1,6 @@
 package io.roster.bench.names;
 
 import com.google.common.collect.Maps;
-import io.roster.bench.ClusterPeer;
 import io.roster.bench.Group;
 import io.roster.bench.JvmKind;
 import io.roster.bench.Peer;
@@ -35,7 +34,7 @@ final class DiscoveryRun {
   private final Once<Map<String, Rounds>> roster;
   private final Once<Map<String, Rounds>> youngRoster;
   private final Once<Map<String, Rounds>> youngEtcd;
-  private final Peer etcd = ClusterPeer.etcd(this::onEtcd);
+  private final Peer etcd = RegistryServers.etcdPeer((keys, _) -> onEtcd(keys));
 
   private DiscoveryRun(NamesPlan plan, String title, boolean hasPeer, boolean hasQuorum) {
     this.plan = plan;
@@ -64,7 +63,7 @@ final class DiscoveryRun {
   private Group resident(Peers peers) {
     var others = new ArrayList<Peer>();
     if (hasPeer) {
-      others.add(ClusterPeer.etcd(_ -> youngEtcd.get()));
+      others.add(RegistryServers.etcdPeer((_, _) -> youngEtcd.get()));
     }
     if (peers != Peers.NONE) {
       others.add(new ZooKeeperRun(plan).weighed());

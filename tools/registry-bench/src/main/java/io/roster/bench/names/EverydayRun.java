@@ -2,7 +2,6 @@ package io.roster.bench.names;
 
 import static com.google.common.base.Preconditions.checkState;
 
-import io.roster.bench.ClusterPeer;
 import io.roster.bench.FirstMinute;
 import io.roster.bench.Group;
 import io.roster.bench.JvmKind;
@@ -58,7 +57,8 @@ record EverydayRun(NamesPlan plan, boolean hasPeer) {
             title + ": " + work,
             unit,
             _ -> RegistryServers.onRoster(plan, title, true, options, job));
-    Peer etcd = ClusterPeer.etcd(_ -> Map.of(title, RegistryServers.onEtcd(plan, title, job)));
+    Peer etcd =
+        RegistryServers.etcdPeer((_, _) -> Map.of(title, RegistryServers.onEtcd(plan, title, job)));
     return Group.of(title, hasPeer ? row.versus(etcd, title, goal) : row);
   }
 

@@ -1,6 +1,5 @@
 package io.roster.bench.names;
 
-import io.roster.bench.ClusterPeer;
 import io.roster.bench.Group;
 import io.roster.bench.JvmKind;
 import io.roster.bench.Peer;
@@ -32,7 +31,7 @@ final class LeaseRates {
     List<String> options = NamesCluster.timed(kind);
     RegistryServers.Job<Map<String, Rounds>> job = servers -> measure(servers, plan.get());
     roster = new Once<>(() -> RegistryServers.onRoster(plan.get(), title, true, options, job));
-    etcd = ClusterPeer.etcd(_ -> RegistryServers.onEtcd(plan.get(), title, job));
+    etcd = RegistryServers.etcdPeer((_, _) -> RegistryServers.onEtcd(plan.get(), title, job));
   }
 
   static Group plain(NamesPlan plan, Peers peers, Peer zooKeeper) {

@@ -1,9 +1,7 @@
 package io.roster.bench.names;
 
-import io.roster.bench.ClusterPeer;
 import io.roster.bench.Group;
 import io.roster.bench.JvmKind;
-import io.roster.bench.LatePeer;
 import io.roster.bench.Peer;
 import io.roster.bench.Rounds;
 import io.roster.bench.Suite;
@@ -12,7 +10,6 @@ import io.roster.bench.Unit;
 import io.roster.bench.Workload;
 import io.roster.bench.beam.BeamPeer;
 import io.roster.bench.names.NamesBench.Peers;
-import io.roster.bench.remote.Baseline;
 import io.roster.bench.store.Once;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,8 +27,8 @@ final class NamesWorkloads implements AutoCloseable {
   private final Peers peers;
   private final NamesRun run;
   private final NamesRun voters;
-  private final Peer hazelcast = late(ClusterPeer.of("Hazelcast", _ -> onHazelcast()));
-  private final Peer beam = late(BeamPeer.ERLANG_NODES);
+  private final Peer hazelcast = Peer.of("Hazelcast", (_, _) -> onHazelcast()).late(this::close);
+  private final Peer beam = BeamPeer.ERLANG_NODES.late(this::close);
   private final Peer cachedZooKeeper;
   private final Peer zooKeeper;
 
@@ -40,12 +37,8 @@ final class NamesWorkloads implements AutoCloseable {
     this.peers = peers;
     run = new NamesRun(plan, false);
     voters = new NamesRun(plan, true);
-    cachedZooKeeper = late(new ZooKeeperRun(plan).cached());
-    zooKeeper = late(new ZooKeeperRun(plan).uncached());
-  }
-
-  private Peer late(Peer peer) {
-    return new LatePeer(peer, this::close);
+    cachedZooKeeper = new ZooKeeperRun(plan).cached().late(this::close);
+    zooKeeper = new ZooKeeperRun(plan).uncached().late(this::close);
   }
 
   private Map<String, Rounds> onHazelcast() throws Exception {
@@ -136,7 +129,7 @@ final class NamesWorkloads implements AutoCloseable {
   /** Has no first minute, because the nodes may have run other groups. */
   private Group http() {
     var callers = new Once<>(run::startHttpCallers);
-    var bare = new Baseline("bare route", Map.of("echo", _ -> callers.get().rate("echo")));
+    var bare = Peer.ofEach("bare route", Map.of("echo", _ -> callers.get().rate("echo")));
     return Group.of(
         "http",
         Workload.rate(
@@ -186,7 +179,7 @@ final class NamesWorkloads implements AutoCloseable {
 
   private Group lookup() {
     var rates = new Once<>(run::lookUp);
-    var map = new Baseline("ConcurrentHashMap", Map.of("get", _ -> rates.get().get(1)));
+    var map = Peer.ofEach("ConcurrentHashMap", Map.of("get", _ -> rates.get().get(1)));
     var work =
         Workload.rate("whereis among %,d names".formatted(plan.names()), _ -> rates.get().get(0));
     return Group.of("lookup", work.versus(map, "get", 0.8));

@@ -1,6 +1,7 @@
 package io.roster.bench.names;
 
 import com.google.common.net.HostAndPort;
+import io.roster.bench.Peer;
 import io.roster.bench.discovery.EtcdCluster;
 import io.roster.bench.discovery.HttpRegistry;
 import io.roster.bench.discovery.ServiceWork;
@@ -55,6 +56,10 @@ record RegistryServers(
           new RegistryServers(
               "roster", cluster, cluster.clientAddresses(), cluster.processes(), http));
     }
+  }
+
+  static Peer etcdPeer(Peer.Run run) {
+    return Peer.of("etcd", run).needing("etcd");
   }
 
   static <T> T onEtcd(NamesPlan plan, String title, Job<T> job) throws Exception {

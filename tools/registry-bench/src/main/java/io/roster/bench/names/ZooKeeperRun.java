@@ -1,6 +1,5 @@
 package io.roster.bench.names;
 
-import io.roster.bench.ClusterPeer;
 import io.roster.bench.JvmKind;
 import io.roster.bench.Peer;
 import io.roster.bench.Rounds;
@@ -34,9 +33,9 @@ record ZooKeeperRun(NamesPlan plan) {
 
   /** Without caches. The plan with the certificates is created only if the peer runs. */
   static Peer encrypted(Once<NamesPlan> plan) {
-    return ClusterPeer.of(
+    return Peer.of(
         "ZooKeeper, no caches",
-        keys -> {
+        (keys, _) -> {
           var peer = new ZooKeeperRun(plan.get());
           return peer.run(
               "-tls", NamesCluster.timed(JvmKind.PLAIN), it -> peer.time(it, "-uncached", keys));
@@ -47,13 +46,13 @@ record ZooKeeperRun(NamesPlan plan) {
     var options = new ArrayList<>(NamesCluster.weighed(JvmKind.PLAIN));
     options.remove("-XX:+UseTransparentHugePages"); // they trade memory for speed
 
-    return ClusterPeer.of("ZooKeeper, no caches", _ -> run("-young", options, this::weigh));
+    return Peer.of("ZooKeeper, no caches", (_, _) -> run("-young", options, this::weigh));
   }
 
   private Peer timed(String title, String suffix) {
-    return ClusterPeer.of(
+    return Peer.of(
         title,
-        keys -> run(suffix, NamesCluster.timed(JvmKind.PLAIN), it -> time(it, suffix, keys)));
+        (keys, _) -> run(suffix, NamesCluster.timed(JvmKind.PLAIN), it -> time(it, suffix, keys)));
   }
 
   private Map<String, Rounds> time(NamesCluster servers, String suffix, Set<String> keys)

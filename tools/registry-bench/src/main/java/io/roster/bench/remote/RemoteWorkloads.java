@@ -6,7 +6,6 @@ import io.roster.bench.BenchServer;
 import io.roster.bench.Clients;
 import io.roster.bench.Effort;
 import io.roster.bench.Group;
-import io.roster.bench.LatePeer;
 import io.roster.bench.Peer;
 import io.roster.bench.Rounds;
 import io.roster.bench.Unit;
@@ -59,7 +58,7 @@ public final class RemoteWorkloads implements AutoCloseable {
   private final RosterNode node;
   private final ServerRef<BenchServer.Message> server;
 
-  private final Peer beam = new LatePeer(BeamPeer.ERLANG_NODES, this::close);
+  private final Peer beam = BeamPeer.ERLANG_NODES.late(this::close);
   private @Nullable RemoteWorkloads encrypted;
   private boolean isClosed;
 
@@ -72,7 +71,7 @@ public final class RemoteWorkloads implements AutoCloseable {
 
   /** The calls of 100 clients come first and warm up for so long, because they need new JVMs. */
   public List<Group> groups(Duration warmUp) {
-    var pekko = new LatePeer(PekkoPeer.nodes(warmUp), this::close);
+    var pekko = PekkoPeer.nodes(warmUp).late(this::close);
     return List.of(
         Group.of(
             "throughput",
@@ -94,7 +93,7 @@ public final class RemoteWorkloads implements AutoCloseable {
     return List.of(
         Workload.of("bare ping-pong of two JVMs, p50", Unit.MICROSECONDS, bare),
         Workload.of("call {name, node}, p50", Unit.MICROSECONDS, effort -> callTime(effort, 50))
-            .versus(new Baseline("bare", Map.of("p50", bare)), "p50", 1 / 1.3)
+            .versus(Peer.ofEach("bare", Map.of("p50", bare)), "p50", 1 / 1.3)
             .versus(beam, "remote_call_p50"),
         Workload.of("call {name, node}, p99", Unit.MICROSECONDS, effort -> callTime(effort, 99))
             .versus(beam, "remote_call_p99", 1));
@@ -133,7 +132,7 @@ public final class RemoteWorkloads implements AutoCloseable {
   }
 
   private List<Workload> tls() {
-    var peer = new Baseline("plain", Map.of("calls", this::callsOfAll, "casts", this::castsOfOne));
+    var peer = Peer.ofEach("plain", Map.of("calls", this::callsOfAll, "casts", this::castsOfOne));
     return List.of(
         Workload.of(
             "TLS: call, p50", Unit.MICROSECONDS, effort -> encrypted().callTime(effort, 50)),

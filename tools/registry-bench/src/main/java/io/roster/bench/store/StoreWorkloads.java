@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
@@ -174,8 +173,7 @@ final class StoreWorkloads implements AutoCloseable {
             .versus(
                 pekko(pekko.title() + ", passivated", () -> passivated.theirs(rate -> rate)),
                 FIGURE)
-            .versus(
-                new Figure("Roster, not passivated", () -> first.ours(rate -> rate)), FIGURE, 0.5),
+            .versus(peer("Roster, not passivated", () -> first.ours(rate -> rate)), FIGURE, 0.5),
         heap(running).atMost(2_500));
   }
 
@@ -243,15 +241,14 @@ final class StoreWorkloads implements AutoCloseable {
                     ids + " idle ids: start of three nodes",
                     () -> Rounds.of(idle.secondsWithMany()))
                 .versus(
-                    new Figure(
-                        "Roster, " + few + " idle ids", () -> Rounds.of(idle.secondsWithFew())),
+                    peer("Roster, " + few + " idle ids", () -> Rounds.of(idle.secondsWithFew())),
                     FIGURE,
                     1 / START_TOLERANCE))
         .after(this::closeRunning);
   }
 
   private Group onceGroup() {
-    var plain = new Figure("plain stored calls", () -> once.rates.get().plain());
+    var plain = peer("plain stored calls", () -> once.rates.get().plain());
     return Group.of(
             "once",
             Workload.rate("exactly-once calls", _ -> once.rates.get().once())
@@ -292,18 +289,28 @@ final class StoreWorkloads implements AutoCloseable {
 
   /** A peer that runs after all nodes have stopped. */
   private Peer bare(String title, boolean isPossible, Callable<Rounds> figure) {
-    return new Figure(
-        title,
-        peers != Peers.NONE,
-        isPossible,
+    Callable<Rounds> alone =
         () -> {
           close();
           return figure.call();
-        });
+        };
+    return optionalPeer(title, peers != Peers.NONE, isPossible, alone);
   }
 
   private Peer pekko(String title, Callable<Rounds> figure) {
-    return new Figure(title, peers == Peers.ALL, isPostgres(), figure);
+    return optionalPeer(title, peers == Peers.ALL, isPostgres(), figure);
+  }
+
+  private static Peer optionalPeer(
+      String title, boolean isWanted, boolean isPossible, Callable<Rounds> figure) {
+    return peer(title, figure)
+        .onlyIf(isWanted, "is left out by --peers")
+        .onlyIf(isPossible, "needs PostgreSQL");
+  }
+
+  /** A peer with one result. */
+  private static Peer peer(String title, Callable<Rounds> figure) {
+    return Peer.of(title, (_, _) -> Map.of(FIGURE, figure.call()));
   }
 
   private static Workload seconds(String title, Callable<Rounds> measurement) {
@@ -324,30 +331,6 @@ final class StoreWorkloads implements AutoCloseable {
   public void close() throws SQLException {
     try (once) {
       closeRunning();
-    }
-  }
-
-  /** A peer with one result. */
-  private record Figure(String title, boolean isWanted, boolean isPossible, Callable<Rounds> figure)
-      implements Peer {
-
-    Figure(String title, Callable<Rounds> figure) {
-      this(title, true, true, figure);
-    }
-
-    @Override
-    public boolean isInstalled() {
-      return isWanted && isPossible;
-    }
-
-    @Override
-    public String absence() {
-      return isWanted ? "needs PostgreSQL" : "is left out by --peers";
-    }
-
-    @Override
-    public Map<String, Rounds> measure(Set<String> keys, Effort effort) throws Exception {
-      return Map.of(FIGURE, figure.call());
     }
   }
 }
