@@ -30,9 +30,9 @@ final class FleetWork {
   }
 
   void addTo(Requests requests) {
-    requests.on("settle", count -> settle(Integer.parseInt(count)));
+    requests.act("settle", count -> settle(Integer.parseInt(count)));
     requests.on("settled", _ -> clients.getFirst().list(PREFIX));
-    requests.on("queue", count -> queue(Integer.parseInt(count)));
+    requests.act("queue", count -> queue(Integer.parseInt(count)));
     requests.on("hand-overs", time -> handOverRate(Duration.parse(time)));
   }
 
@@ -41,7 +41,7 @@ final class FleetWork {
   }
 
   /** Each program registers a name, and then only renews its lease. */
-  private int settle(int programs) throws InterruptedException {
+  private void settle(int programs) throws InterruptedException {
     Harness.runThreads(
         OPENERS,
         opener -> {
@@ -50,16 +50,14 @@ final class FleetWork {
             var _ = NameRounds.require(lease(i).register(name).join(), name);
           }
         });
-    return programs;
   }
 
   /** Each program takes and releases the same lock until the JVM exits. */
-  private int queue(int programs) {
+  private void queue(int programs) {
     var threads = Thread.ofVirtual().uncaughtExceptionHandler((_, e) -> failure = e);
     for (Owner owner : IntStream.range(0, programs).mapToObj(this::lease).toList()) {
       threads.start(() -> takeTurns(owner));
     }
-    return programs;
   }
 
   private void takeTurns(Owner owner) {

@@ -14,13 +14,12 @@ import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 
 /** The requests with which {@link LoadCluster} controls the callers in a node's JVM. */
-public final class LoadServer {
+public final class LoadServer extends Requests {
 
   public static final String NEW_PREFIX = "new";
 
   private static final int SAMPLE = 1_000;
 
-  private final Requests requests = new Requests();
   private final CounterCalls counters;
   private final int callers;
 
@@ -58,10 +57,6 @@ public final class LoadServer {
     return Objects.requireNonNull(Requests.INPUT.readLine(), "expected the URL of the store");
   }
 
-  public void on(String word, Requests.Request request) {
-    requests.on(word, request);
-  }
-
   /** The counters of the last request for new ids. */
   public Tally latest() {
     return latest;
@@ -71,11 +66,6 @@ public final class LoadServer {
   public static int[] sample(int size) {
     int count = Math.min(size, SAMPLE);
     return IntStream.range(0, count).map(i -> (int) ((long) i * size / count)).toArray();
-  }
-
-  /** Prints the address that other nodes can join, serves requests, and exits the JVM. */
-  public void serve(String address) throws IOException {
-    requests.serve(address);
   }
 
   /** Each caller calls its own counter. Returns the calls per second, which are never zero. */

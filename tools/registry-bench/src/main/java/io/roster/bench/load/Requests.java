@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * The child's side of a {@link LoadNode}. It reads one request per line from standard input, and
  * replies to each with numbers or a failure.
  */
-public final class Requests {
+public class Requests {
 
   static final String READY = "ready ";
   static final String ANSWER = "answer ";
@@ -39,21 +39,35 @@ public final class Requests {
     double[] answer(String argument) throws Exception;
   }
 
+  /** Like {@link Request}, without a result. */
+  public interface Action {
+    void run(String argument) throws Exception;
+  }
+
   /** Every JVM replies to {@code compiling} with the milliseconds that its JIT has used. */
   public Requests() {
     on("compiling", _ -> ManagementFactory.getCompilationMXBean().getTotalCompilationTime());
   }
 
-  public void on(String word, Request request) {
+  public final void on(String word, Request request) {
     onList(word, argument -> new double[] {request.answer(argument)});
   }
 
-  public void onList(String word, ListRequest request) {
+  public final void act(String word, Action action) {
+    on(
+        word,
+        argument -> {
+          action.run(argument);
+          return 0;
+        });
+  }
+
+  public final void onList(String word, ListRequest request) {
     requests.put(word, request);
   }
 
   /** Prints the address that other nodes can join, serves requests, and exits the JVM. */
-  public void serve(String address) throws IOException {
+  public final void serve(String address) throws IOException {
     System.out.println(READY + address);
     for (var line = INPUT.readLine(); line != null && !line.equals(EXIT); line = INPUT.readLine()) {
       String[] words = (line + " ").split(" ", 2);

@@ -33,12 +33,12 @@ final class LeaseClients {
                 IntStream.range(0, HOLDERS)
                     .mapToObj(i -> clients.get(i % clients.size()).lease(Duration.ofHours(1)))
                     .toList());
-    requests.on("hold", words -> hold(holders.get(), words.split(" ", -1)));
+    requests.act("hold", words -> hold(holders.get(), words.split(" ", -1)));
     requests.serve("");
   }
 
   /** The words are names, and the number of labels for each. */
-  private static double hold(List<Lease> leases, String[] words) throws Exception {
+  private static void hold(List<Lease> leases, String[] words) throws Exception {
     var names = NameRange.parse(words[0]);
     Map<String, String> labels =
         IntStream.range(0, Integer.parseInt(words[1]))
@@ -55,6 +55,5 @@ final class LeaseClients {
         var _ = result.get();
       }
     }
-    return 0;
   }
 }

@@ -49,11 +49,6 @@ final class NamesNode {
   private @Nullable Visibility visibility;
   private @Nullable Bystanders bystanders;
 
-  private interface Action {
-
-    void run(String argument) throws Exception;
-  }
-
   private NamesNode(RosterNode node, long started) {
     this.node = node;
     this.started = started;
@@ -119,12 +114,12 @@ final class NamesNode {
   }
 
   private void onVisibility() {
-    act("watch", count -> visibility = new Visibility(registrar, Integer.parseInt(count)));
-    act("spawn", count -> briefOwners = registrar.idle(Integer.parseInt(count)));
-    act("pace", start -> visibility().register(Long.parseLong(start), briefOwners));
+    requests.act("watch", count -> visibility = new Visibility(registrar, Integer.parseInt(count)));
+    requests.act("spawn", count -> briefOwners = registrar.idle(Integer.parseInt(count)));
+    requests.act("pace", start -> visibility().register(Long.parseLong(start), briefOwners));
     requests.onList("delays", start -> visibility().delays(Long.parseLong(start)));
-    act("stop", _ -> registrar.stop(briefOwners));
-    act(
+    requests.act("stop", _ -> registrar.stop(briefOwners));
+    requests.act(
         "unwatch",
         _ -> {
           visibility().finish();
@@ -133,12 +128,12 @@ final class NamesNode {
   }
 
   private void onSize() {
-    act("fill", range -> registrar.fill(NameRange.parse(range), owners));
-    act("find", range -> find(NameRange.parse(range)));
+    requests.act("fill", range -> registrar.fill(NameRange.parse(range), owners));
+    requests.act("find", range -> find(NameRange.parse(range)));
     requests.onList("lists", words -> lists(words.split(" ", -1)));
     requests.on("heap", _ -> LiveHeap.bytes());
     requests.on("duplicate", DuplicateNames::create);
-    act("reset-duplicate", _ -> DuplicateNames.reset());
+    requests.act("reset-duplicate", _ -> DuplicateNames.reset());
     requests.onList("lookups", all -> new Lookups(node.names(), NameRange.parse(all)).rates());
   }
 
@@ -148,11 +143,11 @@ final class NamesNode {
   }
 
   private void onFailures() {
-    act("serve", _ -> registerServer());
-    act("stand-by", words -> standBy(words.split(" ", -1)));
+    requests.act("serve", _ -> registerServer());
+    requests.act("stand-by", words -> standBy(words.split(" ", -1)));
     requests.onList("waits", _ -> Objects.requireNonNull(bystanders).stop());
-    act("miss", range -> registrar.await("free names", NameRange.parse(range), Optional::isEmpty));
-    act(
+    requests.act("miss", range -> registrar.await("free names", NameRange.parse(range), Optional::isEmpty));
+    requests.act(
         "take",
         range ->
             registrar.registerPatiently(
@@ -162,20 +157,11 @@ final class NamesNode {
     requests.onList("sync", range -> sync(NameRange.parse(range)));
     requests.on(
         "sees", count -> Polling.await(count + " nodes", () -> sees(Integer.parseInt(count))));
-    act("grant", range -> registrar.registerPatiently(NameRange.parse(range), owners, _ -> false));
-    act("contend", range -> registrar.fill(NameRange.parse(range), briefOwners));
-    act("owned", words -> awaitOwner(words.split(" ", -1)));
-    act("exits", _ -> registrar.awaitExits(briefOwners));
+    requests.act("grant", range -> registrar.registerPatiently(NameRange.parse(range), owners, _ -> false));
+    requests.act("contend", range -> registrar.fill(NameRange.parse(range), briefOwners));
+    requests.act("owned", words -> awaitOwner(words.split(" ", -1)));
+    requests.act("exits", _ -> registrar.awaitExits(briefOwners));
     requests.on("alive", _ -> briefOwners.stream().filter(node.system()::isAlive).count());
-  }
-
-  private void act(String word, Action action) {
-    requests.on(
-        word,
-        argument -> {
-          action.run(argument);
-          return 0;
-        });
   }
 
   private Visibility visibility() {

@@ -101,13 +101,8 @@ final class DurableNode implements CounterCalls {
     server.on(
         "members",
         count -> Polling.await(count + " members", () -> up(cluster) == Integer.parseInt(count)));
-    server.on(
-        "passivated",
-        _ -> {
-          // Pekko looks for idle entities twice in each timeout.
-          Thread.sleep(BRIEF_TIME.multipliedBy(2));
-          return 0;
-        });
+    // Pekko looks for idle entities twice in each timeout.
+    server.act("passivated", _ -> Thread.sleep(BRIEF_TIME.multipliedBy(2)));
     server.on("drop", _ -> dropNewIds(system));
     server.serve(system.address().toString());
   }

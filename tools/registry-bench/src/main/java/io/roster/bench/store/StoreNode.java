@@ -121,7 +121,7 @@ final class StoreNode implements CounterCalls {
     server.on("running", _ -> node.fleet().stats().running());
     server.on("drop", _ -> drop(server.latest()));
     server.on("copies", _ -> Polling.await("all copies", node::hasAllCopies));
-    server.on("keep", _ -> keepLatest());
+    server.act("keep", _ -> running = server.latest());
     server.on("touch", _ -> server.callOnce(running, where(_ -> true)));
     server.on("placed", _ -> awaitPlaced(where(_ -> true)));
     server.on("published", ids -> awaitPublished(Integer.parseInt(ids)));
@@ -132,13 +132,13 @@ final class StoreNode implements CounterCalls {
             Polling.await(
                 "its share", () -> node.fleet().stats().running() >= Integer.parseInt(ids)));
     server.on("doom", name -> doom(new NodeName(name)));
-    server.on("recover-sample", _ -> recover(sampleOf(doomed)));
-    server.on("recover-all", _ -> recover(doomed));
-    server.on("probe", _ -> startProbes());
+    server.act("recover-sample", _ -> recover(sampleOf(doomed)));
+    server.act("recover-all", _ -> recover(doomed));
+    server.act("probe", _ -> startProbes());
     server.on("longest", _ -> stopProbes());
     server.on("seed", _ -> callIdleId(0));
-    server.on("idle", ids -> callIdle(Integer.parseInt(ids)));
-    server.on("leave", _ -> leave());
+    server.act("idle", ids -> callIdle(Integer.parseInt(ids)));
+    server.act("leave", _ -> node.close());
     server.serve("127.0.0.1:" + node.gossipAddress().getPort());
   }
 
@@ -235,11 +235,6 @@ final class StoreNode implements CounterCalls {
     return Polling.awaitEach("all ids to end", ids.length, runs.negate());
   }
 
-  private double keepLatest() {
-    running = server.latest();
-    return running.size();
-  }
-
   private double awaitPublished(int ids) throws Exception {
     Predicate<Claim> isNew =
         claim -> claim.name().value().startsWith(COUNTER.alias() + "/" + LoadServer.NEW_PREFIX);
@@ -273,7 +268,7 @@ final class StoreNode implements CounterCalls {
   }
 
   /** Calls each id until it answers. */
-  private double recover(int[] ids) throws InterruptedException {
+  private void recover(int[] ids) throws InterruptedException {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     run(
         node,
@@ -289,11 +284,10 @@ final class StoreNode implements CounterCalls {
           }
           running.replied(index, result.orElseThrow());
         });
-    return ids.length;
   }
 
   /** Starts a light load on the running ids that are not doomed. None of its calls may fail. */
-  private double startProbes() {
+  private void startProbes() {
     int[] ids = where(i -> Arrays.binarySearch(doomed, i) < 0);
     int probes = Math.min(PROBES, ids.length);
     List<IntSupplier> all =
@@ -319,7 +313,6 @@ final class StoreNode implements CounterCalls {
             result.completeExceptionally(e);
           }
         });
-    return probes;
   }
 
   /** A caller that cycles through every {@code step}th id. */
@@ -335,7 +328,7 @@ final class StoreNode implements CounterCalls {
   }
 
   /** Calls a sample of the ids that were stored with the count one. */
-  private double callIdle(int ids) throws InterruptedException {
+  private void callIdle(int ids) throws InterruptedException {
     run(
         node,
         CounterCalls.sharing(callers, LoadServer.sample(ids)),
@@ -346,18 +339,12 @@ final class StoreNode implements CounterCalls {
                 "counter %s%d: expected 2, got: %d".formatted(IDLE_PREFIX, index, count));
           }
         });
-    return ids;
   }
 
   private long callIdleId(int index) {
     return node.worker(COUNTER, IDLE_PREFIX + index)
         .<Long>call(Increment::new, TIMEOUT)
         .orElseThrow();
-  }
-
-  private double leave() {
-    node.close();
-    return 0;
   }
 
   private static int[] sampleOf(int[] ids) {

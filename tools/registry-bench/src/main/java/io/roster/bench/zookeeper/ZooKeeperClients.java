@@ -51,11 +51,11 @@ public final class ZooKeeperClients {
         "single-uncached", time -> single(sessions.getFirst(), ZooKeeperSession.UNCACHED, time));
     requests.on("many", time -> many(sessions, ZooKeeperSession.CACHED, time));
     requests.on("many-uncached", time -> many(sessions, ZooKeeperSession.UNCACHED, time));
-    requests.on("fill", names -> fill(sessions, Integer.parseInt(names)));
+    requests.act("fill", names -> fill(sessions, Integer.parseInt(names)));
     return requests;
   }
 
-  private static int fill(List<ZooKeeperSession> sessions, int names) throws InterruptedException {
+  private static void fill(List<ZooKeeperSession> sessions, int names) throws InterruptedException {
     Harness.runThreads(
         NameRounds.PROCESSES,
         caller -> {
@@ -65,7 +65,6 @@ public final class ZooKeeperClients {
             var _ = NameRounds.require(session.register(ZooKeeperSession.UNCACHED, name), name);
           }
         });
-    return names;
   }
 
   private static double single(ZooKeeperSession session, String parent, String time) {
