@@ -1,5 +1,7 @@
 package io.roster.bench;
 
+import static io.roster.bench.Harness.secondsSince;
+
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -9,8 +11,6 @@ public enum Effort {
   FULL(3, 5, 5, 3, 1),
   /** A smoke test. Its results are meaningless. */
   QUICK(0, 0, 1, 1, 1_000);
-
-  private static final double NANOS_PER_SECOND = 1e9;
 
   /** The warm-up is extended while the JIT compiler uses more time than this. */
   private static final int QUIET_MILLIS_PER_SECOND = 20;
@@ -107,9 +107,5 @@ public enum Effort {
     }
     return compiler.getTotalCompilationTime() - before
         > QUIET_MILLIS_PER_SECOND * secondsSince(begun);
-  }
-
-  private static double secondsSince(long nanos) {
-    return (System.nanoTime() - nanos) / NANOS_PER_SECOND;
   }
 }

@@ -122,6 +122,10 @@ public final class Harness {
     return server(system).pid().orElseThrow();
   }
 
+  public static double secondsSince(long nanos) {
+    return (System.nanoTime() - nanos) / 1e9;
+  }
+
   public static long liveHeapBytes() {
     for (int i = 0; i < COLLECTIONS; i++) {
       System.gc();

@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkState;
 
 import io.roster.bench.Harness;
 import io.roster.bench.discovery.ServiceClient.Owner;
-import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.NameRounds;
 import io.roster.bench.load.Requests;
 import java.time.Duration;
@@ -75,6 +74,6 @@ final class FleetWork {
     long begun = System.nanoTime();
     Thread.sleep(time);
     checkState(failure == null, "a waiter has failed: %s", failure);
-    return (handOvers.sum() - before) / LoadCluster.secondsSince(begun);
+    return (handOvers.sum() - before) / Harness.secondsSince(begun);
   }
 }

@@ -4,9 +4,9 @@ import static com.google.common.base.Preconditions.checkState;
 
 import com.google.common.util.concurrent.Futures;
 import io.roster.bench.Effort;
+import io.roster.bench.Harness;
 import io.roster.bench.Rounds;
 import io.roster.bench.discovery.ServiceClient.Owner;
-import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.NameRounds;
 import io.roster.bench.load.Polling;
 import io.roster.bench.load.Requests;
@@ -145,7 +145,7 @@ public final class ServiceWork {
     }
     slots.acquire(IN_FLIGHT);
     checkState(granted.get() == count, "expected %s registrations, got: %s", count, granted);
-    return count / LoadCluster.secondsSince(begun);
+    return count / Harness.secondsSince(begun);
   }
 
   private double many(Duration time) throws InterruptedException {
@@ -276,6 +276,6 @@ public final class ServiceWork {
   }
 
   private static double millisSince(long nanos) {
-    return 1_000 * LoadCluster.secondsSince(nanos);
+    return 1_000 * Harness.secondsSince(nanos);
   }
 }

@@ -253,10 +253,6 @@ public final class LoadCluster implements AutoCloseable {
     return Duration.ofNanos(System.nanoTime() - nanos);
   }
 
-  public static double secondsSince(long nanos) {
-    return (System.nanoTime() - nanos) / 1e9;
-  }
-
   /** Ends all JVMs at once, and drops the space. The nodes do not leave the cluster. */
   @Override
   public void close() throws SQLException {

@@ -87,7 +87,7 @@ public final class LoadServer extends Requests {
             .toList();
     counters.increment(tally, all);
     ownCalls = calls.sum();
-    return ownCalls / LoadCluster.secondsSince(begun);
+    return ownCalls / Harness.secondsSince(begun);
   }
 
   /** One caller calls the ids of all callers in turn. Returns the number of calls. */
@@ -114,6 +114,6 @@ public final class LoadServer extends Requests {
   private double callOnce(Tally tally, int[] indexes, int active) throws Exception {
     long begun = System.nanoTime();
     counters.increment(tally, CounterCalls.sharing(active, indexes));
-    return indexes.length / LoadCluster.secondsSince(begun);
+    return indexes.length / Harness.secondsSince(begun);
   }
 }

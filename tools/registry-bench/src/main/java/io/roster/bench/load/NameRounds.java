@@ -35,7 +35,7 @@ public final class NameRounds {
     for (int i = 0; i == 0 || System.nanoTime() - end < 0; i++) {
       successes += step.test(name("single-", i % PROCESSES)) ? 1 : 0;
     }
-    return successes / LoadCluster.secondsSince(begun);
+    return successes / Harness.secondsSince(begun);
   }
 
   /** Registers a name for one of the {@link #PROCESSES} callers. */
@@ -79,7 +79,7 @@ public final class NameRounds {
           TimeUnit.NANOSECONDS.sleep(begun - System.nanoTime());
           results[caller] = attempt.register(caller, name) ? 1 : 0;
         });
-    results[PROCESSES] = LoadCluster.secondsSince(begun);
+    results[PROCESSES] = Harness.secondsSince(begun);
     return results;
   }
 
@@ -113,7 +113,7 @@ public final class NameRounds {
     /** Waits for all callers, and returns their successes per second. */
     public double awaitRate() throws InterruptedException {
       running.await();
-      return successes.sum() / LoadCluster.secondsSince(begun);
+      return successes.sum() / Harness.secondsSince(begun);
     }
   }
 }

@@ -21,7 +21,7 @@ public final class Polling {
       throw new TimeoutException(
           "expected %s within %d s".formatted(expected, Harness.TIMEOUT.toSeconds()));
     }
-    return LoadCluster.secondsSince(begun);
+    return Harness.secondsSince(begun);
   }
 
   /**

@@ -18,8 +18,6 @@ final class FootprintProbe {
   /** Interpreted stack frames are several times larger, and a waiting process retains them. */
   private static final int WARM_UPS = 10;
 
-  private static final double NANOS_PER_SECOND = 1e9;
-
   private FootprintProbe() {}
 
   /** Starts processes and returns when all are idle. */
@@ -81,7 +79,7 @@ final class FootprintProbe {
       try (var system = Harness.system()) {
         long started = System.nanoTime();
         servers(system, count);
-        seconds[i] = (System.nanoTime() - started) / NANOS_PER_SECOND;
+        seconds[i] = Harness.secondsSince(started);
       }
       Harness.liveHeapBytes(); // the next round begins on a clean heap
     }

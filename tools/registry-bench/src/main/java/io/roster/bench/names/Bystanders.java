@@ -2,7 +2,6 @@ package io.roster.bench.names;
 
 import io.roster.bench.BenchServer;
 import io.roster.bench.Harness;
-import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.NameRounds;
 import io.roster.core.identity.Pid;
 import io.roster.core.server.CallResult;
@@ -65,7 +64,7 @@ final class Bystanders {
               long due = System.nanoTime();
               for (int i = 0; !isOver; i++) {
                 boolean isDone = step.test(i);
-                longest = Math.max(longest, LoadCluster.secondsSince(due));
+                longest = Math.max(longest, Harness.secondsSince(due));
                 due = isDone ? System.nanoTime() + PAUSE.toNanos() : due;
                 Thread.sleep(PAUSE);
               }

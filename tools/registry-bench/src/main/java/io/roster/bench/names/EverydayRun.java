@@ -4,6 +4,7 @@ import static com.google.common.base.Preconditions.checkState;
 
 import io.roster.bench.FirstMinute;
 import io.roster.bench.Group;
+import io.roster.bench.Harness;
 import io.roster.bench.JvmKind;
 import io.roster.bench.Peer;
 import io.roster.bench.Rounds;
@@ -11,7 +12,6 @@ import io.roster.bench.Threshold;
 import io.roster.bench.Unit;
 import io.roster.bench.Workload;
 import io.roster.bench.discovery.HttpRegistry;
-import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.LoadNode;
 import io.roster.bench.load.NameRounds;
 import java.time.Duration;
@@ -76,7 +76,7 @@ record EverydayRun(NamesPlan plan, boolean hasPeer) {
       long sent = System.nanoTime();
       http.lease().register(port, name);
       if (sent - begun >= whole * 3 / 4) {
-        millis.add(1_000 * LoadCluster.secondsSince(sent));
+        millis.add(1_000 * Harness.secondsSince(sent));
       }
       http.lease().unregister(port, name);
       TimeUnit.NANOSECONDS.sleep(sent + gap - System.nanoTime());

@@ -1,6 +1,6 @@
 package io.roster.bench.names;
 
-import io.roster.bench.load.LoadCluster;
+import io.roster.bench.Harness;
 import io.roster.bench.load.LoadNode;
 import io.roster.testkit.cluster.SecretFile;
 import io.roster.testkit.network.NetnsNetwork;
@@ -51,9 +51,9 @@ final class Heal {
     network.heal();
     long begun = System.nanoTime();
     cluster.tellAll("owned " + names + " " + older.name());
-    cluster.report("all lookups agree after %.2f s".formatted(LoadCluster.secondsSince(begun)));
+    cluster.report("all lookups agree after %.2f s".formatted(Harness.secondsSince(begun)));
     var _ = newer.ask("exits");
-    double seconds = LoadCluster.secondsSince(begun);
+    double seconds = Harness.secondsSince(begun);
     double winners = older.ask("alive");
     if (winners != names.size()) {
       throw new IllegalStateException(

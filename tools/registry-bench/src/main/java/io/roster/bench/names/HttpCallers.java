@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import com.google.common.io.CharStreams;
 import com.google.gson.JsonParser;
 import io.roster.bench.Harness;
-import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Requests;
 import io.roster.core.identity.NodeName;
 import io.roster.node.http.internal.HttpSocket;
@@ -90,7 +89,7 @@ final class HttpCallers {
             } while (System.nanoTime() - end < 0);
           }
         });
-    return replies.sum() / LoadCluster.secondsSince(begun);
+    return replies.sum() / Harness.secondsSince(begun);
   }
 
   private static void readResponse(BufferedReader in) throws IOException {

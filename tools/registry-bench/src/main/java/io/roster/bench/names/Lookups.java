@@ -1,7 +1,7 @@
 package io.roster.bench.names;
 
 import com.google.common.primitives.Doubles;
-import io.roster.bench.load.LoadCluster;
+import io.roster.bench.Harness;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.names.GlobalNames;
@@ -52,7 +52,7 @@ final class Lookups {
   private double rate(IntUnaryOperator chunk) {
     long begun = System.nanoTime();
     int found = IntStream.iterate(0, i -> i < keys.length, i -> i + CHUNK).map(chunk).sum();
-    double seconds = LoadCluster.secondsSince(begun);
+    double seconds = Harness.secondsSince(begun);
     if (found != keys.length) {
       throw new IllegalStateException("expected %d owners, got: %d".formatted(keys.length, found));
     }

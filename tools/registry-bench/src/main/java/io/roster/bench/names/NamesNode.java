@@ -5,7 +5,6 @@ import io.roster.bench.Harness;
 import io.roster.bench.hazelcast.DuplicateNames;
 import io.roster.bench.load.BenchTls;
 import io.roster.bench.load.LiveHeap;
-import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.NameRounds;
 import io.roster.bench.load.Polling;
 import io.roster.bench.load.Requests;
@@ -146,7 +145,8 @@ final class NamesNode {
     requests.act("serve", _ -> registerServer());
     requests.act("stand-by", words -> standBy(words.split(" ", -1)));
     requests.onList("waits", _ -> Objects.requireNonNull(bystanders).stop());
-    requests.act("miss", range -> registrar.await("free names", NameRange.parse(range), Optional::isEmpty));
+    requests.act(
+        "miss", range -> registrar.await("free names", NameRange.parse(range), Optional::isEmpty));
     requests.act(
         "take",
         range ->
@@ -157,7 +157,8 @@ final class NamesNode {
     requests.onList("sync", range -> sync(NameRange.parse(range)));
     requests.on(
         "sees", count -> Polling.await(count + " nodes", () -> sees(Integer.parseInt(count))));
-    requests.act("grant", range -> registrar.registerPatiently(NameRange.parse(range), owners, _ -> false));
+    requests.act(
+        "grant", range -> registrar.registerPatiently(NameRange.parse(range), owners, _ -> false));
     requests.act("contend", range -> registrar.fill(NameRange.parse(range), briefOwners));
     requests.act("owned", words -> awaitOwner(words.split(" ", -1)));
     requests.act("exits", _ -> registrar.awaitExits(briefOwners));
@@ -186,10 +187,10 @@ final class NamesNode {
   /** The seconds from the call of start until the node finds every name, and until it is ready. */
   private double[] sync(NameRange range) throws Exception {
     find(range);
-    double inSync = LoadCluster.secondsSince(started);
+    double inSync = Harness.secondsSince(started);
     // Only now, because a ready node has all names, and asking takes processor time.
     var _ = Polling.await("readiness", () -> node.view().readiness().ready());
-    return new double[] {inSync, LoadCluster.secondsSince(started)};
+    return new double[] {inSync, Harness.secondsSince(started)};
   }
 
   private void registerServer() throws Exception {

@@ -2,9 +2,9 @@ package io.roster.bench.names;
 
 import com.google.common.collect.Lists;
 import com.google.common.primitives.Doubles;
+import io.roster.bench.Harness;
 import io.roster.bench.Rounds;
 import io.roster.bench.load.Figures;
-import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.NameRounds;
 import io.roster.bench.store.Once;
 import io.roster.node.http.internal.HttpToken.Verb;
@@ -215,7 +215,7 @@ final class NamesRun implements AutoCloseable {
     long begun = System.nanoTime();
     cluster.tell(index -> "fill " + range.share(index, cluster.size()));
     cluster.tellAll("find " + range);
-    return LoadCluster.secondsSince(begun);
+    return Harness.secondsSince(begun);
   }
 
   private double[] heaps() throws InterruptedException {
@@ -300,10 +300,9 @@ final class NamesRun implements AutoCloseable {
     for (NameRange range : namesOf(2)) {
       cluster.tellAll("miss " + range);
     }
-    cluster.report(
-        "no lookup finds its names after %.2f s".formatted(LoadCluster.secondsSince(begun)));
+    cluster.report("no lookup finds its names after %.2f s".formatted(Harness.secondsSince(begun)));
     cluster.tell(index -> "take " + namesOf(2).getLast().sample(TAKEN_OVER).share(index, 2));
-    double free = LoadCluster.secondsSince(begun);
+    double free = Harness.secondsSince(begun);
     cluster.report("its names can be registered after %.2f s".formatted(free));
     Thread.sleep(plan.round().multipliedBy(AFTERMATH_ROUNDS));
     cluster.awaitMembers();

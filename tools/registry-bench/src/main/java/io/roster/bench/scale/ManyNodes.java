@@ -1,7 +1,6 @@
 package io.roster.bench.scale;
 
 import io.roster.bench.Harness;
-import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Polling;
 import io.roster.core.server.CallResult;
 import io.roster.core.server.Next;
@@ -108,7 +107,7 @@ final class ManyNodes {
                         it ->
                             it.view().readiness().ready()
                                 && it.transport().peers().size() == size - 1));
-    meter.report(cluster, "start, one by one", LoadCluster.secondsSince(begun), "s");
+    meter.report(cluster, "start, one by one", Harness.secondsSince(begun), "s");
   }
 
   /** Hundreds of calls at once to cold code would take the processors from gossip. */
@@ -137,7 +136,7 @@ final class ManyNodes {
           Polling.await(
               "the links to close", () -> nodes.getLast().transport().peers().size() < rest);
       touchAll(false);
-      meter.report(cluster, title, LoadCluster.secondsSince(begun), "s");
+      meter.report(cluster, title, Harness.secondsSince(begun), "s");
     }
   }
 

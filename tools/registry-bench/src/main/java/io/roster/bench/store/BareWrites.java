@@ -119,7 +119,7 @@ record BareWrites(Rig rig) {
           update.setLong(3, version++);
           expectRows(names.length, update.executeUpdate());
         } while (LoadCluster.since(begun).compareTo(rig.plan().round()) < 0);
-        rates[round] = (version - first) * names.length / LoadCluster.secondsSince(begun);
+        rates[round] = (version - first) * names.length / Harness.secondsSince(begun);
       }
       return Arrays.copyOfRange(rates, 1, rates.length);
     }

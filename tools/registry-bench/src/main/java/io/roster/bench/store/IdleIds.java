@@ -3,6 +3,7 @@ package io.roster.bench.store;
 import static io.roster.bench.store.StoreNode.IDLE_PREFIX;
 
 import com.google.protobuf.ByteString;
+import io.roster.bench.Harness;
 import io.roster.bench.load.Figures;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Rig;
@@ -61,7 +62,7 @@ final class IdleIds {
       }
       long begun = System.nanoTime();
       cluster.start();
-      double seconds = LoadCluster.secondsSince(begun);
+      double seconds = Harness.secondsSince(begun);
       var _ = cluster.first().ask("idle " + ids);
       // Gives background work, such as metrics, the time to use memory.
       Thread.sleep(rig.plan().round());

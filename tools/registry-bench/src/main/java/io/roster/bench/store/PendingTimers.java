@@ -1,6 +1,7 @@
 package io.roster.bench.store;
 
 import com.google.protobuf.ByteString;
+import io.roster.bench.Harness;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.Rig;
 
@@ -59,7 +60,7 @@ final class PendingTimers {
       long begun = System.nanoTime();
       Thread.sleep(rig.plan().round().multipliedBy(ROUNDS_TO_MEASURE));
       double seconds = (cluster.sum("cpu") - nanosBefore) / 1e9;
-      double percent = 100 * seconds / LoadCluster.secondsSince(begun);
+      double percent = 100 * seconds / Harness.secondsSince(begun);
       var cost = new Cost(cluster.sum("heap"), percent);
       double share = cluster.first().ask("timers " + ids);
       if (share != (hasTimers ? 1 : 0)) {

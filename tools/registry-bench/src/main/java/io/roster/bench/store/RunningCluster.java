@@ -1,5 +1,6 @@
 package io.roster.bench.store;
 
+import io.roster.bench.Harness;
 import io.roster.bench.Rounds;
 import io.roster.bench.load.LoadCluster;
 import io.roster.bench.load.LoadNode;
@@ -168,7 +169,7 @@ final class RunningCluster implements AutoCloseable {
       var _ = joined.awaitReady();
       long ready = System.nanoTime();
       var _ = joined.ask("runs " + Math.round(first.ask("share " + joined.name())));
-      seconds = LoadCluster.secondsSince(ready);
+      seconds = Harness.secondsSince(ready);
       Thread.sleep(plan.round().dividedBy(2));
     } finally {
       longest = first.ask("longest");
@@ -187,9 +188,9 @@ final class RunningCluster implements AutoCloseable {
     long begun = System.nanoTime();
     cluster.kill(victim);
     var _ = first.ask("recover-sample");
-    double sample = LoadCluster.secondsSince(begun);
+    double sample = Harness.secondsSince(begun);
     var _ = first.ask("recover-all");
-    double all = LoadCluster.secondsSince(begun);
+    double all = Harness.secondsSince(begun);
     // The names of the killed node may be removed later, which can delay other calls.
     Thread.sleep(plan.round().multipliedBy(2));
     return new Kill(sample, all, first.ask("longest"));
