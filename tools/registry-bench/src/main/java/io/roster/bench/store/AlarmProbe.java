@@ -2,6 +2,7 @@ package io.roster.bench.store;
 
 import static io.roster.bench.Harness.TIMEOUT;
 
+import com.google.common.primitives.Doubles;
 import io.roster.bench.load.LoadServer;
 import io.roster.bench.load.Polling;
 import io.roster.core.server.CallResult;
@@ -45,10 +46,10 @@ final class AlarmProbe {
   }
 
   /**
-   * The lateness of timers on new ids, in ascending milliseconds. A round counts only if every id
-   * was passivated before the first timer was due. Otherwise the next one sets them further ahead.
+   * The lateness of timers on new ids, in milliseconds. A round counts only if every id was
+   * passivated before the first timer was due. Otherwise the next one sets them further ahead.
    */
-  List<Long> lateness(int count, Duration gap) throws Exception {
+  double[] lateness(int count, Duration gap) throws Exception {
     for (var lead = FIRST_LEAD; lead.compareTo(LEAD_MAX) <= 0; lead = lead.multipliedBy(2)) {
       var late = new ConcurrentLinkedQueue<Long>();
       try (var _ =
@@ -57,26 +58,16 @@ final class AlarmProbe {
         String prefix = "round" + ++rounds + "-";
         long first = System.currentTimeMillis() + lead.toMillis();
         var _ = all(count, i -> set(prefix + i, first + i * gap.toMillis()));
-        awaitPassivated(prefix, count);
+        StoreNode.awaitPassivated(node, AlarmClock.TYPE, count, i -> prefix + i);
         long rest = first - System.currentTimeMillis();
         Thread.sleep(Math.max(0, rest + count * gap.toMillis()));
         var _ = Polling.await("all timers to fire", () -> late.size() >= count);
         if (rest > 0) {
-          return late.stream().sorted().toList();
+          return Doubles.toArray(late);
         }
       }
     }
     throw new IllegalStateException("expected ids that are passivated before their timers are due");
-  }
-
-  private void awaitPassivated(String prefix, int count) throws Exception {
-    // A name may be published after the first reply.
-    Thread.sleep(AlarmClock.TYPE.idleTimeout().orElseThrow());
-    var _ =
-        Polling.awaitEach(
-            "all ids to be passivated",
-            count,
-            i -> node.names().whereis(AlarmClock.TYPE.nameOf(prefix + i)).isEmpty());
   }
 
   private CompletableFuture<CallResult<Long>> set(String id, long dueMillis) {

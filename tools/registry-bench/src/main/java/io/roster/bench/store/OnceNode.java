@@ -6,6 +6,7 @@ import io.roster.bench.StoredCounter;
 import io.roster.bench.StoredCounter.Increment;
 import io.roster.bench.StoredCounter.Total;
 import io.roster.bench.load.CounterCalls;
+import io.roster.bench.load.Figures;
 import io.roster.bench.load.LoadServer;
 import io.roster.bench.load.Polling;
 import io.roster.bench.load.Tally;
@@ -58,14 +59,14 @@ final class OnceNode implements CounterCalls {
     server.on("seed", id -> alarms.seed(id, false));
     server.on("seed-timer", id -> alarms.seed(id, true));
     server.on("timers", ids -> alarms.shareWithTimer(Integer.parseInt(ids)));
-    server.on("burst", ids -> alarms.lateness(Integer.parseInt(ids), Duration.ZERO).getLast());
-    server.on("singles", ids -> p99(alarms.lateness(Integer.parseInt(ids), SINGLE_GAP)));
+    server.on("burst", ids -> lateness(ids, Duration.ZERO, 100));
+    server.on("singles", ids -> lateness(ids, SINGLE_GAP, 99));
 
     server.serve("127.0.0.1:" + node.gossipAddress().getPort());
   }
 
-  private static double p99(List<Long> sorted) {
-    return sorted.get(Math.ceilDiv(sorted.size() * 99, 100) - 1);
+  private double lateness(String ids, Duration gap, int percentile) throws Exception {
+    return Figures.percentile(alarms.lateness(Integer.parseInt(ids), gap), percentile);
   }
 
   /** For accounts, it returns when every credit has been handled. */

@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -117,7 +118,7 @@ final class StoreNode implements CounterCalls {
     server.on("members", count -> awaitRing(node, far, Integer.parseInt(count)));
     server.on("plain", time -> plainCall(Duration.parse(time)));
     server.on("stored", time -> storedCall(Duration.parse(time)));
-    server.on("passivated", _ -> awaitPassivated());
+    server.act("passivated", _ -> awaitPassivated(server.latest()));
     server.on("running", _ -> node.fleet().stats().running());
     server.on("drop", _ -> drop(server.latest()));
     server.on("copies", _ -> Polling.await("all copies", node::hasAllCopies));
@@ -214,15 +215,20 @@ final class StoreNode implements CounterCalls {
     return median.join();
   }
 
-  private double awaitPassivated() throws Exception {
-    var tally = server.latest();
-    int ids = tally.isBrief() ? tally.size() : 0;
+  private void awaitPassivated(Tally tally) throws Exception {
+    awaitPassivated(node, BRIEF, tally.isBrief() ? tally.size() : 0, tally::id);
+  }
+
+  static void awaitPassivated(
+      RosterNode node, WorkerType<?, ?, String> type, int count, IntFunction<String> id)
+      throws Exception {
     // A name may be published after the first reply.
-    Thread.sleep(BRIEF.idleTimeout().orElseThrow());
-    return Polling.awaitEach(
-        "all ids to be passivated",
-        ids,
-        i -> node.names().whereis(BRIEF.nameOf(tally.id(i))).isEmpty());
+    Thread.sleep(type.idleTimeout().orElseThrow());
+    var _ =
+        Polling.awaitEach(
+            "all ids to be passivated",
+            count,
+            i -> node.names().whereis(type.nameOf(id.apply(i))).isEmpty());
   }
 
   /** Deletes the ids, because a program cannot passivate one. */
