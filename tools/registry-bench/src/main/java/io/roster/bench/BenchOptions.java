@@ -5,6 +5,7 @@ import io.roster.node.cli.RosterCommand;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
@@ -47,7 +48,7 @@ public final class BenchOptions {
   public int run(Suite suite, CommandSpec spec) throws InterruptedException {
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    var result = Session.run(suite.only(only).versus(versus), effort(), line -> print(err, line));
+    var result = Session.run(suite.only(only).versus(versus), effort(), progress(spec));
     ResultPrinter.print(result, out, json);
     result.failures().forEach(failure -> err.println("roster: " + failure));
     err.flush();
@@ -61,9 +62,12 @@ public final class BenchOptions {
     return quick ? Effort.QUICK : Effort.FULL;
   }
 
-  /** Prints a line of progress. */
-  public static void print(PrintWriter err, String line) {
-    err.println("bench: " + line);
-    err.flush();
+  /** Prints lines of progress. */
+  public static Consumer<String> progress(CommandSpec spec) {
+    PrintWriter err = spec.commandLine().getErr();
+    return line -> {
+      err.println("bench: " + line);
+      err.flush();
+    };
   }
 }

@@ -122,7 +122,7 @@ public final class BenchCommand implements RosterCommand {
               description = "Run only the benchmarks whose name contains WORD.")
           String only)
       throws Exception {
-    BenchOptions.print(spec.commandLine().getErr(), "jmh is deprecated: use bench local");
+    BenchOptions.progress(spec).accept("jmh is deprecated: use bench local");
     var rows = Maps.filterKeys(ROWS_OF_JMH, name -> name.contains(only)).values();
     if (rows.isEmpty()) {
       throw CommandFailure.usage("expected a part of a benchmark's name, got: " + only);

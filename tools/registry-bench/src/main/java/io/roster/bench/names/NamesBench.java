@@ -74,7 +74,7 @@ public final class NamesBench {
 
   /** Runs the benchmark and returns the exit code. */
   public int run(BenchOptions options, CommandSpec spec) throws IOException, InterruptedException {
-    Consumer<String> progress = line -> BenchOptions.print(spec.commandLine().getErr(), line);
+    Consumer<String> progress = BenchOptions.progress(spec);
     var plan = plan(options.effort() == Effort.QUICK, progress);
     progress.accept("logs: " + plan.logs());
     var noNamespaces = NetnsSupport.missing();

@@ -128,7 +128,7 @@ public final class ScaleCommand implements RosterCommand {
               Duration.ofSeconds(seconds),
               figure -> {
                 figures.add(figure);
-                BenchOptions.print(spec.commandLine().getErr(), String.join(" ", figure.cells()));
+                BenchOptions.progress(spec).accept(String.join(" ", figure.cells()));
               });
       StoreClients.measure(meter, 40);
       ManyNodes.measure(meter, size);
@@ -159,11 +159,11 @@ public final class ScaleCommand implements RosterCommand {
   }
 
   private Rig rig(BenchStore store) throws IOException {
-    var err = spec.commandLine().getErr();
+    var progress = BenchOptions.progress(spec);
     var logs = Files.createTempDirectory("roster-bench");
-    BenchOptions.print(err, "logs: " + logs);
+    progress.accept("logs: " + logs);
     var plan = new Plan(CALLERS, count, count, Duration.ZERO, Duration.ofSeconds(seconds), 1);
-    return new Rig(plan, store, JVM_OPTIONS, logs, line -> BenchOptions.print(err, line));
+    return new Rig(plan, store, JVM_OPTIONS, logs, progress);
   }
 
   private ReportTable table(Map<Integer, Map<Cost, Double>> measured) {

@@ -1,5 +1,6 @@
 package io.roster.bench.store;
 
+import static io.roster.bench.BenchOptions.progress;
 import static io.roster.bench.BenchOptions.within;
 
 import io.roster.bench.BenchOptions;
@@ -124,10 +125,6 @@ public final class StoreBench {
     progress(spec).accept("logs: " + folder);
     var plan = options.effort() == Effort.QUICK ? QUICK : fullPlan();
     return new Rig(plan, store, jvmOptions, folder, progress(spec));
-  }
-
-  private static Consumer<String> progress(CommandSpec spec) {
-    return line -> BenchOptions.print(spec.commandLine().getErr(), line);
   }
 
   private static LocalPostgres startServer(Consumer<String> progress) {
