@@ -63,25 +63,15 @@ public final class NameMember {
 
   private static Config config(String port, String ports) {
     var config = new Config().setClusterName("roster-bench-" + ports);
-    Map.of(
-            "hazelcast.phone.home.enabled",
-            "false",
-            "hazelcast.logging.type",
-            "none",
-            "hazelcast.partition.count",
-            String.valueOf(Batches.PARTITIONS),
-            "hazelcast.operation.thread.count",
-            "2",
-            // As in a node: it saves two wake-ups for each write.
-            "hazelcast.operation.response.thread.count",
-            "0",
-            "hazelcast.io.input.thread.count",
-            "1",
-            "hazelcast.io.output.thread.count",
-            "1",
-            "hazelcast.wait.seconds.before.join",
-            "0")
-        .forEach(config::setProperty);
+    config.setProperty("hazelcast.phone.home.enabled", "false");
+    config.setProperty("hazelcast.logging.type", "none");
+    config.setProperty("hazelcast.partition.count", String.valueOf(Batches.PARTITIONS));
+    config.setProperty("hazelcast.operation.thread.count", "2");
+    // As in a node: it saves two wake-ups for each write.
+    config.setProperty("hazelcast.operation.response.thread.count", "0");
+    config.setProperty("hazelcast.io.input.thread.count", "1");
+    config.setProperty("hazelcast.io.output.thread.count", "1");
+    config.setProperty("hazelcast.wait.seconds.before.join", "0");
     config.getMetricsConfig().setEnabled(false);
     var network = config.getNetworkConfig();
     network.setPort(Integer.parseInt(port)).setPortAutoIncrement(false);

@@ -226,20 +226,12 @@ public final class LocalPostgres implements AutoCloseable {
     try {
       Path output = Files.createTempFile(folder, program, ".out");
       ProcessBuilder builder = command(program, arguments).redirectOutput(output.toFile());
-      builder
-          .environment()
-          .putAll(
-              Map.of(
-                  "PGHOST",
-                  LOOPBACK,
-                  "PGPORT",
-                  Integer.toString(port),
-                  "PGDATABASE",
-                  "postgres",
-                  "PGUSER",
-                  USER,
-                  "PGPASSWORD",
-                  password));
+      Map<String, String> environment = builder.environment();
+      environment.put("PGHOST", LOOPBACK);
+      environment.put("PGPORT", Integer.toString(port));
+      environment.put("PGDATABASE", "postgres");
+      environment.put("PGUSER", USER);
+      environment.put("PGPASSWORD", password);
       Process process = children.start(builder);
       if (!exits(process, WAIT_SECONDS * 1000) || process.exitValue() != 0) {
         throw failure(program + " failed");
