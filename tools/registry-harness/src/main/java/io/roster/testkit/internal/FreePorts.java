@@ -31,6 +31,11 @@ public final class FreePorts {
     return find(port -> areFree(port, nodes));
   }
 
+  /** One port, for a server that is not a node. */
+  public static int any() {
+    return find(FreePorts::isFree);
+  }
+
   private static int find(IntPredicate fits) {
     return ThreadLocalRandom.current()
         .ints(TRIES, 20_000, 32_000)

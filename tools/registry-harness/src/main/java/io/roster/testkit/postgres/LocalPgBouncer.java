@@ -1,6 +1,7 @@
 package io.roster.testkit.postgres;
 
 import io.roster.testkit.cluster.ChildProcesses;
+import io.roster.testkit.internal.FreePorts;
 import io.roster.testkit.internal.SearchPath;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,7 @@ import java.util.Optional;
 public final class LocalPgBouncer implements AutoCloseable {
 
   private final ChildProcesses children = ChildProcesses.open();
-  private final int port = LocalPostgres.freePort();
+  private final int port = FreePorts.any();
 
   private LocalPgBouncer() {}
 

@@ -3,25 +3,23 @@ package io.roster.testkit.postgres;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.util.Objects.requireNonNull;
 
+import com.google.common.io.MoreFiles;
+import com.google.common.io.RecursiveDeleteOption;
 import io.roster.testkit.cluster.ChildProcesses;
+import io.roster.testkit.internal.FreePorts;
 import io.roster.testkit.internal.Signals;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +39,7 @@ public final class LocalPostgres implements AutoCloseable {
 
   private final Path binaries;
   private final Path folder;
-  private final int port = freePort();
+  private final int port = FreePorts.any();
   private final String password;
   private final ChildProcesses children = ChildProcesses.open();
   private volatile @Nullable Process postmaster;
@@ -93,19 +91,6 @@ public final class LocalPostgres implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start PostgreSQL: " + e.getMessage(), e);
     }
-  }
-
-  /** Below the ephemeral ports, so that no outgoing connection takes it before a restart. */
-  static int freePort() {
-    for (int attempt = 0; attempt < 100; attempt++) {
-      int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
-      try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        return port;
-      } catch (IOException e) {
-        // It is in use.
-      }
-    }
-    throw new IllegalStateException("cannot start PostgreSQL: found no free port");
   }
 
   private static void handOver(Path file) throws IOException {
@@ -391,11 +376,7 @@ public final class LocalPostgres implements AutoCloseable {
   private static void delete(Path folder) {
     try {
       if (Files.exists(folder)) {
-        try (Stream<Path> files = Files.walk(folder)) {
-          for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-            Files.deleteIfExists(file);
-          }
-        }
+        MoreFiles.deleteRecursively(folder, RecursiveDeleteOption.ALLOW_INSECURE);
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot remove " + folder + ": " + e.getMessage(), e);
