@@ -1,10 +1,8 @@
 package io.roster.testkit.journal;
 
+import com.google.gson.Gson;
 import io.roster.testkit.agent.AgentLine;
-import io.roster.testkit.journal.Entries.Range;
-import java.util.ArrayList;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** The entries of one writer in one journal. */
 public record WriterEntries(String journal, String writer, Entries entries) {
@@ -17,7 +15,7 @@ public record WriterEntries(String journal, String writer, Entries entries) {
   /** The verb for the attempts that failed as certainly not run. */
   public static final String REFUSED = "refused";
 
-  private static final int FIRST_RANGE = 4;
+  private static final Gson JSON = new Gson();
 
   static void printAll(String verb, String journal, Map<String, Entries> byWriter) {
     byWriter.forEach(
@@ -25,16 +23,10 @@ public record WriterEntries(String journal, String writer, Entries entries) {
   }
 
   AgentLine toLine(String verb) {
-    return AgentLine.of(verb, journal, writer, entries.duplicated(), entries.outOfOrder())
-        .plus(entries.ranges().stream().flatMap(range -> Stream.of(range.first(), range.last())));
+    return AgentLine.of(verb, JSON.toJson(this));
   }
 
   public static WriterEntries parse(AgentLine line) {
-    var ranges = new ArrayList<Range>();
-    for (int i = FIRST_RANGE; i < line.words().size(); i += 2) {
-      ranges.add(new Range(line.longNumber(i), line.longNumber(i + 1)));
-    }
-    return new WriterEntries(
-        line.word(0), line.word(1), new Entries(ranges, line.longNumber(2), line.longNumber(3)));
+    return JSON.fromJson(line.word(0), WriterEntries.class);
   }
 }
