@@ -7,6 +7,7 @@ import com.google.common.math.Quantiles;
 import com.google.common.util.concurrent.RateLimiter;
 import io.roster.core.server.CallResult;
 import io.roster.testkit.drill.Poll;
+import io.roster.testkit.drill.internal.Task;
 import io.roster.testkit.overload.LoadWorker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,11 +31,6 @@ final class CostLoads {
   CostLoads(OverloadStage stage) {
     this.stage = stage;
     this.verdict = stage.verdict;
-  }
-
-  @FunctionalInterface
-  private interface Task {
-    void run() throws InterruptedException;
   }
 
   /** The times and log bytes of the rounds of a task. */

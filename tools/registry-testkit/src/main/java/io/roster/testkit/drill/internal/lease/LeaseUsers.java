@@ -8,6 +8,7 @@ import io.roster.node.config.HostPort;
 import io.roster.testkit.agent.AgentInput;
 import io.roster.testkit.agent.AgentLine;
 import io.roster.testkit.drill.internal.LeaseStage;
+import io.roster.testkit.drill.internal.Task;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
@@ -31,10 +32,6 @@ public final class LeaseUsers {
   private final List<String> names = new ArrayList<>();
   private final PortCaller port;
   private final String secret;
-
-  private interface Task {
-    void run() throws InterruptedException;
-  }
 
   private LeaseUsers(PortCaller port, String secret) {
     this.port = port;

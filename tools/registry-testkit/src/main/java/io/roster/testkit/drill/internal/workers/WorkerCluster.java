@@ -12,6 +12,7 @@ import io.roster.testkit.cluster.ReadyLine;
 import io.roster.testkit.cluster.internal.LocalNodes;
 import io.roster.testkit.drill.NetnsHosts;
 import io.roster.testkit.drill.NodeReplies;
+import io.roster.testkit.drill.internal.Task;
 import io.roster.testkit.journal.Filler;
 import io.roster.testkit.journal.Journal;
 import io.roster.testkit.journal.JournalModule;
@@ -193,13 +194,8 @@ public final class WorkerCluster implements AutoCloseable {
     requireRecovered();
   }
 
-  @FunctionalInterface
-  private interface Check {
-    void run() throws InterruptedException;
-  }
-
   /** Repeats a check while it throws {@link NotYet}. */
-  private static void await(Check check) throws InterruptedException {
+  private static void await(Task check) throws InterruptedException {
     long deadline = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
     while (true) {
       try {

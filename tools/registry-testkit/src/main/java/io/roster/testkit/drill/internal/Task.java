@@ -1,0 +1,7 @@
+package io.roster.testkit.drill.internal;
+
+/** A {@link Runnable} that may wait. */
+@FunctionalInterface
+public interface Task {
+  void run() throws InterruptedException;
+}
