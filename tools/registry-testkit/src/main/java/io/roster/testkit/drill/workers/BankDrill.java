@@ -36,14 +36,20 @@ public final class BankDrill {
   private static final Poll POLL = Poll.everyMillis(200);
 
   private final WorkerDrillOptions options;
-  private final DrillStage stage;
+  private final WorkerCluster cluster;
+  private final Nemesis nemesis;
   private final Consumer<String> progress;
   private final List<BankClient> clients = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
-  private BankDrill(WorkerDrillOptions options, DrillStage stage, Consumer<String> progress) {
+  private BankDrill(
+      WorkerDrillOptions options,
+      WorkerCluster cluster,
+      Nemesis nemesis,
+      Consumer<String> progress) {
     this.options = options;
-    this.stage = stage;
+    this.cluster = cluster;
+    this.nemesis = nemesis;
     this.progress = progress;
   }
 
@@ -80,21 +86,21 @@ public final class BankDrill {
             new DrillStage.Site(logs, isIpv6),
             contents,
             progress,
-            stage -> new BankDrill(options, stage, progress).run()));
+            (cluster, nemesis) -> new BankDrill(options, cluster, nemesis, progress).run()));
   }
 
   private BankHistory run() throws InterruptedException {
-    stage.cluster().awaitRecovery();
+    cluster.awaitRecovery();
     for (int host : options.clientHosts()) {
-      clients.add(new BankClient(stage.cluster(), "client" + (clients.size() + 1), host));
+      clients.add(new BankClient(cluster, "client" + (clients.size() + 1), host));
     }
     progress.accept("opening %d accounts".formatted(BankPlan.ACCOUNTS));
     long moneyBefore = BankChecker.money(read(BankPlan.ACCOUNTS));
     long beginMillis = System.currentTimeMillis();
     clients.getFirst().startOrders(beginMillis);
-    stage.warmUp(this::startTransfers);
+    nemesis.warmUp(this::startTransfers);
     try {
-      stage.injectFaults(_ -> awaitReplies());
+      nemesis.injectFaults(_ -> awaitReplies());
     } catch (IllegalStateException e) {
       problems.add(String.valueOf(e.getMessage()));
       progress.accept(problems.getLast());
@@ -150,7 +156,7 @@ public final class BankDrill {
               return isAllDelivered(requireNonNull(books.get()));
             });
     return new BankHistory(
-        moneyBefore, transfers, requireNonNull(books.get()), ticksDue, stage.faults(), problems);
+        moneyBefore, transfers, requireNonNull(books.get()), ticksDue, nemesis.faults(), problems);
   }
 
   /** A call would start a dormant account, so its payee must show that its timer has done that. */

@@ -1,6 +1,8 @@
 package io.roster.testkit.drill.workers;
 
 import io.roster.testkit.cluster.JvmNode;
+import io.roster.testkit.drill.internal.Task;
+import io.roster.testkit.drill.internal.workers.CpuTimes;
 import io.roster.testkit.drill.internal.workers.WorkerCluster;
 import io.roster.testkit.drill.workers.Step.Kind;
 import java.time.Duration;
@@ -11,10 +13,14 @@ import java.util.Random;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/** Injects faults one at a time, and waits for the cluster to recover from each. */
+/**
+ * Injects faults one at a time, and waits for the cluster to recover from each. Not thread-safe.
+ */
 final class Nemesis {
 
+  private static final Duration WARM_UP = Duration.ofSeconds(5);
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(60);
+  private static final int STEAL_PERCENT_MIN = 3;
 
   /** The longest time from the start of a drain to the kill of its target. */
   private static final Duration DRAIN_MAX = Duration.ofMillis(500);
@@ -25,17 +31,23 @@ final class Nemesis {
   private final Random random;
   private final Consumer<String> progress;
   private final List<Step> steps = new ArrayList<>();
+  private int faults;
+
+  /** Waits until the clients work again after a fault, and describes what they have seen. */
+  @FunctionalInterface
+  interface Recovery {
+    String await(long faultNanos) throws InterruptedException;
+  }
 
   Nemesis(
       WorkerCluster cluster,
       DrillDatabase database,
       WorkerDrillOptions options,
-      Random random,
       Consumer<String> progress) {
     this.cluster = cluster;
     this.database = database;
     this.options = options;
-    this.random = random;
+    this.random = new Random(options.seed());
     this.progress = progress;
   }
 
@@ -43,11 +55,45 @@ final class Nemesis {
     return List.copyOf(steps);
   }
 
-  void warmUp() {
-    step(Kind.WARM_UP, "clients begin to write");
+  int faults() {
+    return faults;
   }
 
-  void inject(WorkerFault fault) throws InterruptedException {
+  /** Starts the traffic, and lets it run without a fault. */
+  void warmUp(Task traffic) throws InterruptedException {
+    step(Kind.WARM_UP, "clients begin to write");
+    traffic.run();
+    Thread.sleep(WARM_UP);
+  }
+
+  /**
+   * Injects all faults in random order, in rounds, until the time is up. Throws {@link
+   * IllegalStateException} if the cluster does not recover from one.
+   */
+  void injectFaults(Recovery recovery) throws InterruptedException {
+    long began = System.nanoTime();
+    var order = new ArrayList<WorkerFault>();
+    while (faults < options.faults().size()
+        || System.nanoTime() - began < options.time().toNanos()) {
+      if (order.isEmpty()) {
+        order.addAll(options.faults());
+        Collections.shuffle(order, random);
+      }
+      long beginNanos = System.nanoTime();
+      var cpu = CpuTimes.read();
+      faults++;
+      inject(order.removeFirst());
+      progress.accept("  recovered: " + recovery.await(beginNanos) + stealSince(cpu));
+    }
+  }
+
+  /** Explains late answers on a virtual machine. */
+  private static String stealSince(CpuTimes before) {
+    long percent = CpuTimes.read().percentStolenSince(before);
+    return percent < STEAL_PERCENT_MIN ? "" : " (CPU steal: %d %%)".formatted(percent);
+  }
+
+  private void inject(WorkerFault fault) throws InterruptedException {
     var nodes = new ArrayList<>(cluster.running());
     Collections.shuffle(nodes, random);
     int victim = nodes.getFirst();

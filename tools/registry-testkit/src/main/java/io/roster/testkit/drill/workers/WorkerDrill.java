@@ -31,15 +31,19 @@ public final class WorkerDrill {
 
   private final WorkerDrillOptions options;
   private final WorkerCluster cluster;
-  private final DrillStage stage;
+  private final Nemesis nemesis;
   private final Consumer<String> progress;
   private final List<JournalClient> clients = new ArrayList<>();
   private final List<String> problems = new ArrayList<>();
 
-  private WorkerDrill(WorkerDrillOptions options, DrillStage stage, Consumer<String> progress) {
+  private WorkerDrill(
+      WorkerDrillOptions options,
+      WorkerCluster cluster,
+      Nemesis nemesis,
+      Consumer<String> progress) {
     this.options = options;
-    this.stage = stage;
-    this.cluster = stage.cluster();
+    this.cluster = cluster;
+    this.nemesis = nemesis;
     this.progress = progress;
   }
 
@@ -59,20 +63,20 @@ public final class WorkerDrill {
             new DrillStage.Site(logs, isIpv6),
             contents,
             progress,
-            stage -> new WorkerDrill(options, stage, progress).run()));
+            (cluster, nemesis) -> new WorkerDrill(options, cluster, nemesis, progress).run()));
   }
 
   private WorkerHistory run() throws InterruptedException {
     start();
-    stage.warmUp(() -> clients.forEach(JournalClient::write));
+    nemesis.warmUp(() -> clients.forEach(JournalClient::write));
     try {
-      stage.injectFaults(this::awaitAnswers);
+      nemesis.injectFaults(this::awaitAnswers);
       // A journal has two processes while it moves, and the final count expects one.
       cluster.awaitPlacement();
     } catch (IllegalStateException e) {
       problems.add(String.valueOf(e.getMessage()));
     }
-    return finish(stage.steps());
+    return finish(nemesis.steps());
   }
 
   private void start() throws InterruptedException {
@@ -136,7 +140,7 @@ public final class WorkerDrill {
       problems.add(String.valueOf(e.getMessage()));
     }
     return new WorkerHistory(
-        stage.faults(),
+        nemesis.faults(),
         steps,
         ofAllClients(JournalClient::writes),
         held,
