@@ -40,10 +40,6 @@ public final class QuorumDrill {
     this.progress = progress;
   }
 
-  public QuorumDrill(QuorumDrillOptions options, NetnsHosts hosts, Consumer<String> progress) {
-    this(options, (JvmHosts) hosts, progress);
-  }
-
   public QuorumVerdict run() throws InterruptedException {
     startNodes();
     progress.accept("competing for names, locks and workers");
