@@ -1,5 +1,7 @@
 package io.roster.testkit.gossip;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.roster.net.membership.GossipOptions;
 import io.roster.testkit.sim.LinkQuality;
 import java.time.Duration;
@@ -22,13 +24,12 @@ public record TrialOptions(
     boolean bytesCounted) {
 
   public TrialOptions {
-    if (nodes < 2 || nodes > 100_000) {
-      throw new IllegalArgumentException("expected 2 to 100000 nodes, got: " + nodes);
-    }
-    if (affected < 1 || affected >= nodes) {
-      throw new IllegalArgumentException(
-          "expected 1 to %d affected nodes, got: %d".formatted(nodes - 1, affected));
-    }
+    checkArgument(nodes >= 2 && nodes <= 100_000, "expected 2 to 100000 nodes, got: %s", nodes);
+    checkArgument(
+        affected >= 1 && affected < nodes,
+        "expected 1 to %s affected nodes, got: %s",
+        nodes - 1,
+        affected);
   }
 
   public TrialOptions(

@@ -1,5 +1,7 @@
 package io.roster.testkit.drill.gossip;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -20,22 +22,19 @@ public record GossipDrillOptions(
   private static final Duration HOLD_MIN = Duration.ofSeconds(5);
 
   public GossipDrillOptions {
-    if (nodes < 3 || nodes > NODES_MAX) {
-      throw new IllegalArgumentException(
-          "expected 3 to %d nodes, got: %d".formatted(NODES_MAX, nodes));
-    }
-    if (hold.compareTo(HOLD_MIN) < 0) {
-      throw new IllegalArgumentException(
-          "expected a fault of %d s or more, got: %d ms"
-              .formatted(HOLD_MIN.toSeconds(), hold.toMillis()));
-    }
-    if (!calm.isPositive()) {
-      throw new IllegalArgumentException("expected a positive calm period, got: " + calm);
-    }
-    if (rounds < 1 || rounds > ROUNDS_MAX) {
-      throw new IllegalArgumentException(
-          "expected 1 to %d rounds, got: %d".formatted(ROUNDS_MAX, rounds));
-    }
+    checkArgument(
+        nodes >= 3 && nodes <= NODES_MAX, "expected 3 to %s nodes, got: %s", NODES_MAX, nodes);
+    checkArgument(
+        hold.compareTo(HOLD_MIN) >= 0,
+        "expected a fault of %s s or more, got: %s ms",
+        HOLD_MIN.toSeconds(),
+        hold.toMillis());
+    checkArgument(calm.isPositive(), "expected a positive calm period, got: %s", calm);
+    checkArgument(
+        rounds >= 1 && rounds <= ROUNDS_MAX,
+        "expected 1 to %s rounds, got: %s",
+        ROUNDS_MAX,
+        rounds);
   }
 
   /** The node that a round targets. Rounds are numbered from 0. */

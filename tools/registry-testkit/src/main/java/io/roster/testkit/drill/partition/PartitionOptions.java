@@ -1,5 +1,7 @@
 package io.roster.testkit.drill.partition;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.roster.testkit.drill.Split;
 import java.time.Duration;
 
@@ -16,13 +18,9 @@ public record PartitionOptions(Split split, int names, Duration hold, Duration f
   private static final int NAMES_MAX = 100_000;
 
   public PartitionOptions {
-    if (names < 1 || names > NAMES_MAX) {
-      throw new IllegalArgumentException(
-          "expected 1 to %d names, got: %d".formatted(NAMES_MAX, names));
-    }
-    if (hold.isNegative()) {
-      throw new IllegalArgumentException("expected hold to be zero or more, got: " + hold);
-    }
+    checkArgument(
+        names >= 1 && names <= NAMES_MAX, "expected 1 to %s names, got: %s", NAMES_MAX, names);
+    checkArgument(!hold.isNegative(), "expected hold to be zero or more, got: %s", hold);
   }
 
   int conflictsMin() {
