@@ -22,9 +22,7 @@ import io.roster.node.fleet.internal.activation.Life;
 import io.roster.node.fleet.internal.activation.NextStep;
 import io.roster.node.fleet.internal.activation.ProcessPort;
 import io.roster.node.fleet.internal.activation.ShardEnvelope;
-import io.roster.node.fleet.internal.activation.UserServer;
 import io.roster.node.fleet.internal.activation.WorkerLoop;
-import io.roster.node.fleet.internal.activation.WorkerRow;
 import io.roster.node.quorum.internal.protocol.TenureTiming;
 import io.roster.worker.WorkerContext;
 import io.roster.worker.WorkerType;
@@ -63,21 +61,14 @@ final class SimProcess implements ProcessPort, CallerPort {
   @Nullable ExitReason exitReason;
 
   SimProcess(SimShardNode node, Activation activation, Pid pid) {
-    this(node, activation, pid, typeOf(activation, node.world));
-  }
-
-  private <S> SimProcess(
-      SimShardNode node, Activation activation, Pid pid, WorkerType<S, ?, ?> type) {
     this.node = node;
     this.activation = activation;
     this.pid = pid;
     world = node.world;
+    WorkerType<?, ?, ?> type = typeOf(activation, world);
     output = new HeldOutput(type.durability().holdsAnswers());
-    var user = new UserServer<>(node.ports.codec(), type, this);
-    var row = new WorkerRow<>(activation, type, node.ports, this, output, user);
-    var code = new Handlers<>(activation, type, node.ports, this, held, output, user, row);
-    loop = new WorkerLoop<>(activation, type, node.ports, this, held, output, user, row, code);
-    handlers = code;
+    loop = new WorkerLoop<>(activation, type, node.ports, this, held, output);
+    handlers = loop.handlers;
   }
 
   private static WorkerType<?, ?, ?> typeOf(Activation activation, ShardsSim world) {

@@ -99,7 +99,7 @@ public final class Handlers<S> {
   /** Whether the process has taken a message from another one. */
   private volatile boolean hasServed;
 
-  public Handlers(
+  Handlers(
       Activation activation,
       WorkerType<S, ?, ?> type,
       ActivationPorts ports,

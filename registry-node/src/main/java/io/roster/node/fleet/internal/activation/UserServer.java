@@ -42,7 +42,7 @@ public final class UserServer<S, M, A> {
   /** Null before the first start, and always if the type stores no state. */
   private @Nullable StateSnapshot snapshot;
 
-  public UserServer(MessageCodec codec, WorkerType<S, M, A> type, CallerPort callers) {
+  UserServer(MessageCodec codec, WorkerType<S, M, A> type, CallerPort callers) {
     this.codec = codec;
     this.type = type;
     this.callers = callers;

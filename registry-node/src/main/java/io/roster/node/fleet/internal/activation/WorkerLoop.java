@@ -31,15 +31,16 @@ public final class WorkerLoop<S> implements LoopPort {
   private static final int PROVING_STEPS = 3;
   private static final Duration RELOAD_DELAY = Duration.ofSeconds(1);
 
+  public final UserServer<S, ?, ?> server;
+  public final Handlers<S> handlers;
+
   private final Activation activation;
   private final WorkerType<S, ?, ?> type;
   private final ActivationPorts ports;
   private final ProcessPort process;
   private final HeldMessages held;
   private final HeldOutput output;
-  private final UserServer<S, ?, ?> server;
   private final WorkerRow<S> row;
-  private final Handlers<S> handlers;
   private final Starter<S> starter;
 
   private @Nullable Ending stopRequest;
@@ -65,19 +66,16 @@ public final class WorkerLoop<S> implements LoopPort {
       ActivationPorts ports,
       ProcessPort process,
       HeldMessages held,
-      HeldOutput output,
-      UserServer<S, ?, ?> server,
-      WorkerRow<S> row,
-      Handlers<S> handlers) {
+      HeldOutput output) {
     this.activation = activation;
     this.type = type;
     this.ports = ports;
     this.process = process;
     this.held = held;
     this.output = output;
-    this.server = server;
-    this.row = row;
-    this.handlers = handlers;
+    server = new UserServer<>(ports.codec(), type, process.callers());
+    row = new WorkerRow<>(activation, type, ports, process, output, server);
+    handlers = new Handlers<>(activation, type, ports, process, held, output, server, row);
     starter = new Starter<>(activation, type, ports, process, held, server, row, handlers);
     usedNanos = ports.clocks().ticker().nowNanos();
   }

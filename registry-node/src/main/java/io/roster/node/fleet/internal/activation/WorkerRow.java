@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * to the worker's process.
  */
 @SuppressWarnings("ReferenceEquality") // what has not changed is the same instance
-public final class WorkerRow<S> {
+final class WorkerRow<S> {
 
   /** Encoding is worth a warning if it is slow so often in a row. Small states are not timed. */
   private static final int SLOW_ENCODINGS = 5;
@@ -63,7 +63,7 @@ public final class WorkerRow<S> {
 
   private byte slowEncodings;
 
-  public WorkerRow(
+  WorkerRow(
       Activation activation,
       WorkerType<S, ?, ?> type,
       ActivationPorts ports,

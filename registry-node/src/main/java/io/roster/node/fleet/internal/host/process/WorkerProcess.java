@@ -35,9 +35,7 @@ import io.roster.node.fleet.internal.activation.HeldMessages;
 import io.roster.node.fleet.internal.activation.HeldOutput;
 import io.roster.node.fleet.internal.activation.LoopPort;
 import io.roster.node.fleet.internal.activation.ProcessPort;
-import io.roster.node.fleet.internal.activation.UserServer;
 import io.roster.node.fleet.internal.activation.WorkerLoop;
-import io.roster.node.fleet.internal.activation.WorkerRow;
 import io.roster.node.fleet.internal.host.limit.HeapWatch;
 import io.roster.node.fleet.internal.host.routing.CallProbes;
 import io.roster.node.fleet.internal.host.routing.Envelopes;
@@ -88,7 +86,6 @@ public final class WorkerProcess
   private final HeldMessages held = new HeldMessages();
   private final HeldOutput output;
   private final Handlers<?> handlers;
-  private final UserServer<?, ?, ?> server;
   private final WorkerLoop<?> loop;
   private final OpenCalls calls;
   private final UserCodeRuns runs;
@@ -109,20 +106,16 @@ public final class WorkerProcess
   private long idleTimeoutNanos = Machine.NEVER;
   private volatile long weight;
 
-  private <S> WorkerProcess(Shared shared, Activation activation, WorkerType<S, ?, ?> type) {
+  private WorkerProcess(Shared shared, Activation activation, WorkerType<?, ?, ?> type) {
     this.shared = shared;
     this.activation = activation;
     this.type = type;
     meter = new MessageMeter(shared.services.meters().ofType(type.alias()));
     output = new HeldOutput(type.durability().holdsAnswers());
     calls = new OpenCalls(this, activation, held, output);
-    var user = new UserServer<>(shared.ports.codec(), type, calls);
-    var row = new WorkerRow<>(activation, type, shared.ports, this, output, user);
-    var code = new Handlers<>(activation, type, shared.ports, this, held, output, user, row);
-    loop = new WorkerLoop<>(activation, type, shared.ports, this, held, output, user, row, code);
-    handlers = code;
-    server = user;
-    runs = new UserCodeRuns(this, code);
+    loop = new WorkerLoop<>(activation, type, shared.ports, this, held, output);
+    handlers = loop.handlers;
+    runs = new UserCodeRuns(this, handlers);
   }
 
   /** Starts it outside the sender's process, which would become the worker's parent. */
@@ -237,7 +230,7 @@ public final class WorkerProcess
   }
 
   private Next<Object> next() throws Exception {
-    Object visibleState = server.state().<Object>map(state -> state).orElse(name());
+    Object visibleState = loop.server.state().<Object>map(state -> state).orElse(name());
     if (exit != null) {
       return switch (exit.thrown) {
         case null -> Next.stop(exit.reason, visibleState);
@@ -321,7 +314,7 @@ public final class WorkerProcess
   public void terminate(ExitReason reason, Object unused) throws Exception {
     self.sendThrough(loop.maySendAtExit() ? Runnable::run : _ -> {});
     try (var _ = MDC.putCloseable(MDC_KEY, name().value())) {
-      server.terminate(reason);
+      loop.server.terminate(reason);
     } catch (Throwable thrown) {
       if (!loop.isMoving()) {
         throw thrown;
