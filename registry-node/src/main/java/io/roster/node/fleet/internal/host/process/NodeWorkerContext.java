@@ -19,8 +19,10 @@ import io.roster.node.fleet.internal.activation.Handlers;
 import io.roster.node.fleet.internal.codec.TypeWarnings;
 import io.roster.node.fleet.internal.codec.WorkerTypes;
 import io.roster.node.fleet.internal.mail.Addressee;
+import io.roster.node.fleet.internal.mail.DraftTimers;
 import io.roster.node.fleet.internal.mail.DurableMailbox;
 import io.roster.node.fleet.internal.mail.JobMessage;
+import io.roster.node.fleet.internal.mail.MailStep;
 import io.roster.node.fleet.internal.mail.StoredJob;
 import io.roster.node.fleet.internal.mail.TickRule;
 import io.roster.node.groups.PublishResult;
@@ -167,14 +169,12 @@ public record NodeWorkerContext(
     var owner = new Addressee(name().value(), activation.isDeclared() ? ownType.alias() : "");
     try {
       byte[] encoded = services.types.codec().encodeValue(type.input(), input).toByteArray();
-      long life = type.policy().cancelsOnDelete() ? mailbox.step().life() : 0;
+      MailStep step = mailbox.step();
+      long life = type.policy().cancelsOnDelete() ? step.life() : 0;
       var job = new StoredJob(owner, encoded, self.system().tracing().current(), life);
-      String key = mailbox.step().nextJobKey(type.name()).toString();
-      mailbox
-          .step()
-          .enqueue(
-              new Addressee(keepers.nameOf(key).value(), ""),
-              pack(keepers, new JobMessage.Begin(job)));
+      String key = step.nextJobKey(type.name()).toString();
+      step.enqueue(
+          new Addressee(keepers.nameOf(key).value(), ""), pack(keepers, new JobMessage.Begin(job)));
       return key;
     } catch (CodecException e) {
       throw new IllegalArgumentException("the input cannot be stored: " + e.getMessage(), e);
@@ -211,15 +211,11 @@ public record NodeWorkerContext(
     long firstMillis = millisOf(first);
     long periodMillis = period.toMillis();
     Optional<TickRule> rule = TickRule.ofPeriod(missed);
-    DurableMailbox mailbox = mailbox("schedule");
+    DraftTimers timers = mailbox("schedule").timers();
     if (handlers.isStarting()) {
-      mailbox
-          .timers()
-          .scheduleAtStart(checked(key), firstMillis, periodMillis, rule, pack(ownType, message));
+      timers.scheduleAtStart(checked(key), firstMillis, periodMillis, rule, pack(ownType, message));
     } else {
-      mailbox
-          .timers()
-          .schedule(checked(key), firstMillis, periodMillis, rule, pack(ownType, message));
+      timers.schedule(checked(key), firstMillis, periodMillis, rule, pack(ownType, message));
     }
   }
 
