@@ -64,8 +64,7 @@ final class EventAssembly {
     drain =
         new ShardDrain(
             base.shards,
-            base.node::isEmpty,
-            base.node::abandon,
+            base.node,
             loop,
             members,
             base.running,
@@ -76,7 +75,7 @@ final class EventAssembly {
     traffic =
         new TrafficReceiver(
             base.side,
-            base.node::onMessage,
+            base.node,
             base.partitions::onMessage,
             base.guestLane,
             loop,

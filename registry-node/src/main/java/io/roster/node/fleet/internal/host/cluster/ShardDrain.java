@@ -10,12 +10,11 @@ import io.roster.node.fleet.internal.host.job.Jobs;
 import io.roster.node.fleet.internal.host.report.RunningWorkers;
 import io.roster.node.fleet.internal.host.storage.StoreHost;
 import io.roster.node.fleet.internal.shard.LocalShards;
+import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.standin.StandIn;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -34,8 +33,7 @@ public final class ShardDrain {
   private static final Duration LINGER = Duration.ofMillis(300);
 
   private final LocalShards shards;
-  private final BooleanSupplier isEmpty;
-  private final Consumer<Ending> abandon;
+  private final ShardNode node;
   private final ShardLoop loop;
   private final MemberWatch members;
   private final RunningWorkers workers;
@@ -57,8 +55,7 @@ public final class ShardDrain {
 
   public ShardDrain(
       LocalShards shards,
-      BooleanSupplier isEmpty,
-      Consumer<Ending> abandon,
+      ShardNode node,
       ShardLoop loop,
       MemberWatch members,
       RunningWorkers workers,
@@ -67,8 +64,7 @@ public final class ShardDrain {
       Jobs jobs,
       Duration timeout) {
     this.shards = shards;
-    this.isEmpty = isEmpty;
-    this.abandon = abandon;
+    this.node = node;
     this.loop = loop;
     this.members = members;
     this.workers = workers;
@@ -141,12 +137,12 @@ public final class ShardDrain {
       int stuck = shards.workerCount();
       LOG.warn("{}: could not move {} workers; they restart elsewhere", loop.self().name(), stuck);
       workers.onShutDown(stuck);
-      abandon.accept(Ending.of(new ExitReason.NodeLeaving(loop.self().name())));
+      node.abandon(Ending.of(new ExitReason.NodeLeaving(loop.self().name())));
     }
     DrainReport now = workers.departures();
     progress = new DrainReport(now.moved() - before.moved(), now.ended() - before.ended());
     // Behind a stand-in it has no shard, and its requests to the store would wait for the switch.
-    if (isLate || (isEmpty.getAsBoolean() && !jobs.areAwaited()) || standIn.isActive()) {
+    if (isLate || (node.isEmpty() && !jobs.areAwaited()) || standIn.isActive()) {
       running = null;
       // A leaving node gives up the memory store next, and cannot read its workers after that.
       var saved = store.save();

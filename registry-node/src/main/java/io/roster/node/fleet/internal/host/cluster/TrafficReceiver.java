@@ -10,6 +10,7 @@ import io.roster.node.fleet.internal.host.routing.Envelopes;
 import io.roster.node.fleet.internal.host.routing.ShardAddresses;
 import io.roster.node.fleet.internal.shard.GuestMessage;
 import io.roster.node.fleet.internal.shard.ShardMessage;
+import io.roster.node.fleet.internal.shard.ShardNode;
 import io.roster.node.fleet.internal.shard.ShardTraffic;
 import io.roster.node.fleet.internal.side.WorkingSide;
 import io.roster.node.names.internal.table.WorkerNames;
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
 /** Passes each {@link ShardTraffic} to the part that it is for. Thread-safe. */
 public record TrafficReceiver(
     WorkingSide side,
-    BiConsumer<NodeId, ShardMessage> onMessage,
+    ShardNode node,
     BiConsumer<NodeId, GuestMessage> onGuestMessage,
     GuestLane guestLane,
     ShardLoop loop,
@@ -57,10 +58,10 @@ public record TrafficReceiver(
       case ShardMessage.Resend message ->
           loop.execute(
               () -> {
-                onMessage.accept(from, message);
+                node.onMessage(from, message);
                 names.onLinkUp(from);
               });
-      case ShardMessage message -> loop.execute(() -> onMessage.accept(from, message));
+      case ShardMessage message -> loop.execute(() -> node.onMessage(from, message));
     }
   }
 
