@@ -388,7 +388,7 @@ final class LeaseNames {
       if (wanted.mode instanceof Mode.Transfer) {
         Claim own = claim.get();
         writer.put(
-            new LeasedName(name, wanted.token, own.since(), own.metadata(), record.nextVersion()));
+            new LeasedName(name, wanted.token, own.since(), own.metadata(), record.history.next()));
       } else if (!claim.get().metadata().equals(wanted.metadata)) {
         // A merge has changed the record meanwhile.
         Optional.ofNullable(record.names.get(name)).ifPresent(it -> table.reserve(it, process));

@@ -84,7 +84,8 @@ final class LeaseOrphans {
     dueNanos = Math.min(dueNanos, endNanos);
     if (!peers.hasFailover() || agenda.now() >= endNanos) {
       var code = Optional.of(EndCause.EXPIRED);
-      records.apply(new End(record.key, ReleasedTexts.ORPHANED, false, record.history(), code));
+      records.apply(
+          new End(record.key, ReleasedTexts.ORPHANED, false, record.history.versions(), code));
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.roster.node.leases.internal.protocol;
 
 import io.roster.core.identity.NodeId;
-import io.roster.core.identity.Pid;
 import io.roster.node.common.internal.ProtocolLimits;
 import io.roster.node.leases.internal.message.LeaseHistory;
 import io.roster.node.leases.internal.message.LeaseKey;
@@ -23,6 +22,7 @@ final class LeaseRecord {
   final LeaseKey key;
   final long ttlNanos;
   final RecordedNames names = new RecordedNames();
+  final LeaseHistory history;
 
   /** The highest term that this node has heard of. It is above {@link #term} during a bid. */
   LeaseTerm promised;
@@ -53,8 +53,6 @@ final class LeaseRecord {
   /** When a peer other than the host last said that the lease had expired. */
   long expiryHeardNanos = Long.MIN_VALUE;
 
-  private LeaseHistory history;
-
   LeaseRecord(LeaseKey key, long ttlNanos, LeaseTerm term) {
     this.key = key;
     this.ttlNanos = ttlNanos;
@@ -82,27 +80,6 @@ final class LeaseRecord {
     return nowNanos < keptUntilNanos;
   }
 
-  long version() {
-    return history.version();
-  }
-
-  LeaseVersion nextVersion() {
-    return history.next();
-  }
-
-  List<LeaseVersion> history() {
-    return history.versions();
-  }
-
-  /** See {@link LeaseHistory#processes}. */
-  List<Pid> processes() {
-    return history.processes();
-  }
-
-  void advance(LeaseVersion version) {
-    history.advance(version);
-  }
-
   void prune(ProtocolLimits limits) {
     history.prune(
         term -> names.values().stream().anyMatch(it -> it.version().term().equals(term)), limits);
@@ -115,17 +92,9 @@ final class LeaseRecord {
 
   /** Counts a change that the holder has caused. */
   void changed(LeaseVersion version, long ofGeneration) {
-    advance(version);
+    history.advance(version);
     generation = Math.max(generation, ofGeneration);
     isChangedApart = true;
-  }
-
-  boolean includes(LeaseVersion version) {
-    return history.includes(version);
-  }
-
-  boolean includesChanges(List<LeaseVersion> other) {
-    return history.includesChanges(other);
   }
 
   /** Names of one term share its objects. */
@@ -138,7 +107,8 @@ final class LeaseRecord {
 
   /** Whether {@link #join} would change it. */
   boolean lacks(LeaseRecord other) {
-    return !includes(other.history().getLast()) || !includesChanges(other.history());
+    List<LeaseVersion> theirs = other.history.versions();
+    return !history.includes(theirs.getLast()) || !history.includesChanges(theirs);
   }
 
   /**
@@ -146,9 +116,9 @@ final class LeaseRecord {
    * grant and released it.
    */
   void join(LeaseRecord other) {
-    names.values().removeIf(mine -> other.includes(mine.version()) && !other.has(mine));
+    names.values().removeIf(mine -> other.history.includes(mine.version()) && !other.has(mine));
     for (LeasedName theirs : other.names.values()) {
-      if (!includes(theirs.version())) {
+      if (!history.includes(theirs.version())) {
         names.merge(
             theirs.name(),
             theirs,
@@ -165,18 +135,21 @@ final class LeaseRecord {
     return own != null && own.version().equals(name.version());
   }
 
-  /** No longer counts the later changes of this term as known. */
-  void rewind(LeaseVersion version) {
-    history.rewind(version);
-  }
-
   Copy header(boolean isHosted) {
     return new Copy(
-        key, ttlNanos, promised, history(), generation, lost, isHosted, -1, Optional.of(origin));
+        key,
+        ttlNanos,
+        promised,
+        history.versions(),
+        generation,
+        lost,
+        isHosted,
+        -1,
+        Optional.of(origin));
   }
 
   LeaseSummary summary() {
-    var processes = Stream.concat(processes().stream(), Stream.of(promised.process()));
+    var processes = Stream.concat(history.processes().stream(), Stream.of(promised.process()));
     return new LeaseSummary(key, origin, ttlNanos, term().node(), processes.distinct().toList());
   }
 }

@@ -112,7 +112,7 @@ final class LeaseRecords {
     live.put(record.key, record);
     record.prune(peers.limits);
     tell(record.term().process(), Standing.HOST);
-    retireFormer(record, record.processes());
+    retireFormer(record, record.history.processes());
     reserveAll(record);
     listener.changed(record);
   }
@@ -121,10 +121,10 @@ final class LeaseRecords {
   void update(LeaseRecord record, Runnable change) {
     var before = List.copyOf(record.names.values());
     Pid process = record.term().process();
-    List<Pid> earlier = record.processes();
+    List<Pid> earlier = record.history.processes();
     change.run();
     record.prune(peers.limits);
-    List<Pid> later = record.processes();
+    List<Pid> later = record.history.processes();
     retireFormer(record, List.of(process));
     retireFormer(record, later.stream().filter(it -> !earlier.contains(it)).toList());
     reserveAll(record);
@@ -215,7 +215,7 @@ final class LeaseRecords {
     LeaseRecord record = live.remove(end.key());
     var retired = new LinkedHashSet<>(new LeaseHistory(end.history()).processes());
     if (record != null) {
-      retired.addAll(record.processes());
+      retired.addAll(record.history.processes());
     }
     retired.forEach(it -> tell(it, Standing.RETIRED));
     if (record != null) {
@@ -231,7 +231,7 @@ final class LeaseRecords {
 
   /** Ends a lease, which this node need not know, and tells the others. */
   void end(LeaseKey key, EndCause cause, String reason, boolean isFinal) {
-    var history = live(key).map(LeaseRecord::history).or(() -> ended(key).map(End::history));
+    var history = live(key).map(it -> it.history.versions()).or(() -> ended(key).map(End::history));
     var end = new End(key, reason, isFinal, history.orElse(List.of()), Optional.of(cause));
     apply(end);
     peers.broadcast(end);

@@ -159,7 +159,7 @@ final class LeaseReplication {
   private Optional<LeaseRecord> accepting(LeaseKey key, LeaseVersion version) {
     return records
         .live(key)
-        .filter(it -> !it.promised.isAfter(version.term()) && !it.includes(version));
+        .filter(it -> !it.promised.isAfter(version.term()) && !it.history.includes(version));
   }
 
   void promised(NodeId from, LeaseKey key, LeaseTerm term) {
@@ -238,7 +238,7 @@ final class LeaseReplication {
    * An end with changes that the host lacks must stay until the host has it, which ends the lease.
    */
   private static boolean undoes(LeaseRecord hosted, End end) {
-    return !end.isFinal() && hosted.includesChanges(end.history());
+    return !end.isFinal() && hosted.history.includesChanges(end.history());
   }
 
   private boolean hasSynced(NodeId node) {
@@ -292,7 +292,7 @@ final class LeaseReplication {
       }
       records.apply(end);
     } else if (isHosted.test(end.key())) {
-      if (!record.get().includesChanges(end.history())) {
+      if (!record.get().history.includesChanges(end.history())) {
         String reason = ReleasedTexts.EXPIRED + " on the other side of a split";
         records.end(end.key(), EndCause.EXPIRED, reason, true);
       }

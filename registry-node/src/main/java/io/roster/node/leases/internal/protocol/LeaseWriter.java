@@ -65,22 +65,22 @@ final class LeaseWriter {
   }
 
   void begin() {
-    confirmedVersion = record.version();
+    confirmedVersion = record.history.version();
     records.update(
         record,
         () -> {
           if (record.term().vacated().equals(predecessor)) {
             // It says that the last host has resigned, which lets the history drop its term.
-            record.advance(new LeaseVersion(record.term().vacated(), confirmedVersion));
+            record.history.advance(new LeaseVersion(record.term().vacated(), confirmedVersion));
           }
-          record.advance(new LeaseVersion(term, confirmedVersion));
+          record.history.advance(new LeaseVersion(term, confirmedVersion));
         });
     records.send(record, true, peers.channels());
   }
 
   /** A grant that the holder learns of when it is confirmed. */
   void grant(ProcessName name, long token, long since, Map<String, String> metadata) {
-    var granted = new LeasedName(name, token, since, metadata, record.nextVersion());
+    var granted = new LeasedName(name, token, since, metadata, record.history.next());
     tentative.add(new Tentative(granted, Optional.ofNullable(record.names.get(name))));
     put(granted);
   }
@@ -109,13 +109,13 @@ final class LeaseWriter {
   }
 
   void drop(ProcessName name, boolean isLost) {
-    var drop = new Drop(record.key, record.generation, name, record.nextVersion(), isLost);
+    var drop = new Drop(record.key, record.generation, name, record.history.next(), isLost);
     records.apply(record, drop);
     peers.broadcast(drop);
   }
 
   void touch() {
-    var touch = new Touch(record.key, record.generation, record.nextVersion());
+    var touch = new Touch(record.key, record.generation, record.history.next());
     record.changed(touch.version(), touch.generation());
     peers.broadcast(touch);
   }
@@ -148,7 +148,7 @@ final class LeaseWriter {
 
   /** The round fails if the term is over by its end, or the node has paused. */
   void confirm(Consumer<LeaseRounds.Outcome> then) {
-    long version = record.version();
+    long version = record.history.version();
     int pausesBefore = pauses;
     unconfirmed++;
     rounds.confirm(
@@ -210,7 +210,7 @@ final class LeaseWriter {
    * not get a grant that the holder never learned of, and may have released since.
    */
   void yieldToSuccessor() {
-    if (record.includes(new LeaseVersion(term, 0))) {
+    if (record.history.includes(new LeaseVersion(term, 0))) {
       records.update(record, this::retract);
       records.send(record, false, peers.channels());
     }
@@ -223,6 +223,6 @@ final class LeaseWriter {
         grant.before.ifPresent(record::put);
       }
     }
-    record.rewind(new LeaseVersion(term, confirmedVersion));
+    record.history.rewind(new LeaseVersion(term, confirmedVersion));
   }
 }

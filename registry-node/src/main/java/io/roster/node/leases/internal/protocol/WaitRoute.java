@@ -28,7 +28,7 @@ final class WaitRoute implements NameWaits.Route {
   @Override
   public void attempt(Acquire request, BooleanSupplier isWanted, Consumer<RegistryReply> reply) {
     if (since == LeaseRouter.ALWAYS) {
-      since = records.live(key).map(LeaseRecord::version).orElse(since);
+      since = records.live(key).map(it -> it.history.version()).orElse(since);
     }
     router.route(request, since, isWanted, reply);
   }

@@ -56,7 +56,9 @@ class LeaseAgeTest {
                       isOrderly ? node("new" + i) : new NodeId(new NodeName("n" + i % 2), i + 1),
                       isOrderly);
                   return List.of(
-                      inputs, record.history().size(), record.summary().processes().size());
+                      inputs,
+                      record.history.versions().size(),
+                      record.summary().processes().size());
                 })
             .toList();
 
@@ -151,7 +153,7 @@ class LeaseAgeTest {
   }
 
   private void drop(LeaseRecord record, ProcessName name) {
-    records.apply(record, new LeaseMessage.Drop(record.key, 0, name, record.nextVersion(), false));
+    records.apply(record, new LeaseMessage.Drop(record.key, 0, name, record.history.next(), false));
   }
 
   private LeaseRecords records() {
@@ -180,7 +182,7 @@ class LeaseAgeTest {
   }
 
   private void grant(LeaseRecord record, ProcessName name) {
-    var granted = new LeasedName(name, 1, 1, Map.of(), record.nextVersion());
+    var granted = new LeasedName(name, 1, 1, Map.of(), record.history.next());
     records.apply(record, new LeaseMessage.Grant(record.key, 0, granted));
   }
 
@@ -189,10 +191,12 @@ class LeaseAgeTest {
         record,
         () -> {
           if (isOrderly) {
-            record.advance(new LeaseVersion(record.term().vacated(), record.version()));
+            record.history.advance(
+                new LeaseVersion(record.term().vacated(), record.history.version()));
           }
-          record.advance(
-              new LeaseVersion(record.term().next(new Pid(to, ++serial)), record.version()));
+          record.history.advance(
+              new LeaseVersion(
+                  record.term().next(new Pid(to, ++serial)), record.history.version()));
         });
   }
 

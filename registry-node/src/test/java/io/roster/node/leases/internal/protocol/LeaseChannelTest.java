@@ -159,9 +159,9 @@ class LeaseChannelTest {
             1,
             1,
             Map.of("k", "x".repeat(1_000)),
-            record.nextVersion());
+            record.history.next());
     record.put(name);
-    record.advance(name.version());
+    record.history.advance(name.version());
     return name;
   }
 

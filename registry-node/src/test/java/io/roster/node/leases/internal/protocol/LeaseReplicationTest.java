@@ -74,7 +74,7 @@ class LeaseReplicationTest {
   }
 
   private static End expiryOnRival(LeaseRecord record) {
-    var history = List.of(record.history().getFirst(), new LeaseVersion(RIVAL, 0));
+    var history = List.of(record.history.versions().getFirst(), new LeaseVersion(RIVAL, 0));
     return new End(record.key, "it has expired", false, history, Optional.empty());
   }
 
@@ -88,7 +88,7 @@ class LeaseReplicationTest {
   void a_host_undoes_an_expiry_only_if_it_has_all_changes() {
     var hosted =
         new LeaseRecord(LeaseKey.of("id"), 60_000_000_000L, new LeaseTerm(0, new Pid(HOST, 1)));
-    LeaseVersion change = hosted.nextVersion();
+    LeaseVersion change = hosted.history.next();
     records.apply(
         new LeaseMessage.End(
             hosted.key, "it has expired", false, List.of(change), Optional.empty()));
@@ -96,7 +96,7 @@ class LeaseReplicationTest {
     replication.copied(HOST, hosted.header(true), List.of());
     assertThat(records.ended(hosted.key)).isPresent();
 
-    hosted.advance(change);
+    hosted.history.advance(change);
     replication.copied(HOST, hosted.header(true), List.of());
     assertThat(records.live(hosted.key)).isPresent();
   }
