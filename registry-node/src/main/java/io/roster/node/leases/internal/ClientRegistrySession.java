@@ -16,9 +16,11 @@ import io.roster.net.wire.RegistryWire;
 import io.roster.net.wire.WireException;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The registry for one connection of a Java client. Thread-safe and non-blocking. */
 public final class ClientRegistrySession implements RegistrySession {
@@ -55,24 +57,10 @@ public final class ClientRegistrySession implements RegistrySession {
 
   private void dispatch(RegistryRequest request, Consumer<RegistryReply> reply) {
     switch (request) {
-      case RegistryRequest.Group(String name) -> {
-        var _ =
-            registry
-                .directory()
-                .membersAsync(name)
-                .<RegistryReply>thenApply(RegistryReply.Members::new)
-                .exceptionally(ClientRegistrySession::failureOf)
-                .thenAccept(reply);
-      }
-      case RegistryRequest.FindCurrent(String name) -> {
-        var _ =
-            registry
-                .directory()
-                .currentNameAsync(name)
-                .<RegistryReply>thenApply(RegistryReply.Found::new)
-                .exceptionally(ClientRegistrySession::failureOf)
-                .thenAccept(reply);
-      }
+      case RegistryRequest.Group(String name) ->
+          answer(registry.directory().membersAsync(name), RegistryReply.Members::new, reply);
+      case RegistryRequest.FindCurrent(String name) ->
+          answer(registry.directory().currentNameAsync(name), RegistryReply.Found::new, reply);
       case RegistryRequest.Poll poll -> watches.poll(poll, reply);
       case RegistryRequest.PollAll poll -> watches.pollAll(poll, reply);
       case RegistryRequest.Unwatch(long watch) -> {
@@ -98,6 +86,14 @@ public final class ClientRegistrySession implements RegistrySession {
         var _ = result.thenAccept(reply);
       }
     }
+  }
+
+  private static <T> void answer(
+      CompletableFuture<T> lookup,
+      Function<T, RegistryReply> toReply,
+      Consumer<RegistryReply> reply) {
+    var _ =
+        lookup.thenApply(toReply).exceptionally(ClientRegistrySession::failureOf).thenAccept(reply);
   }
 
   private static Failed failureOf(Throwable thrown) {

@@ -145,14 +145,10 @@ public final class NameDirectory {
   /** Like {@link #currentName}, but does not block. */
   public CompletableFuture<Optional<RegistryReply.Entry>> currentNameAsync(String name) {
     var _ = votersEngine();
-    return waiting
-        .take(0)
-        .<CompletableFuture<Optional<RegistryReply.Entry>>>map(
-            full -> CompletableFuture.failedFuture(new CannotKnowException(full)))
-        .orElseGet(
-            () ->
-                CompletableFuture.supplyAsync(() -> currentName(name), Thread::startVirtualThread)
-                    .whenComplete((_, _) -> waiting.giveBack(0)));
+    Optional<Failed> full = waiting.take(0);
+    return full.isPresent()
+        ? CompletableFuture.failedFuture(new CannotKnowException(full.get()))
+        : startWaiting(() -> currentName(name));
   }
 
   private NameEngine votersEngine() {
@@ -308,8 +304,12 @@ public final class NameDirectory {
     if (!certainty.hasQuorum() || waiting.take(0).isPresent()) {
       return CompletableFuture.failedFuture(new CannotKnowException(certainty.refusal()));
     }
-    return CompletableFuture.supplyAsync(
-            () -> certainty.read(table, isDoubted), Thread::startVirtualThread)
+    return startWaiting(() -> certainty.read(table, isDoubted));
+  }
+
+  /** The caller has taken one of {@link #waiting}. */
+  private <T> CompletableFuture<T> startWaiting(Supplier<T> lookup) {
+    return CompletableFuture.supplyAsync(lookup, Thread::startVirtualThread)
         .whenComplete((_, _) -> waiting.giveBack(0));
   }
 
