@@ -76,7 +76,6 @@ final class LeaseHomes {
         .queue()
         .submit(
             command,
-            parts.queue().usualDeadline(),
             decision -> {
               if (decision instanceof Done) {
                 stopUnlessHome(key);

@@ -183,7 +183,7 @@ final class LoggedLeases implements LeaseEngine {
   }
 
   private void submit(RegistryCommand command, Consumer<RegistryReply> reply) {
-    parts.queue().submit(command, parts.queue().usualDeadline(), it -> reply.accept(replyOf(it)));
+    parts.queue().submit(command, it -> reply.accept(replyOf(it)));
   }
 
   private Consumer<RegistryReply> replyTo(long ticket) {

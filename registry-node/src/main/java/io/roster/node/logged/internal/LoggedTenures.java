@@ -89,7 +89,6 @@ final class LoggedTenures {
           .queue()
           .submit(
               new Vouch(holders),
-              parts.queue().usualDeadline(),
               it -> vouchAfterNanos = it instanceof Done ? Long.MAX_VALUE : vouchAfterNanos);
     }
   }

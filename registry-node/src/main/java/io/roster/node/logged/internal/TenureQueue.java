@@ -124,8 +124,8 @@ final class TenureQueue {
     return thread.nowNanos() + TIMEOUT.toNanos();
   }
 
-  void submit(RegistryCommand command, long deadlineNanos, Consumer<RegistryDecision> then) {
-    submit(command, deadlineNanos, false, then);
+  void submit(RegistryCommand command, Consumer<RegistryDecision> then) {
+    submit(command, usualDeadline(), false, then);
   }
 
   /**

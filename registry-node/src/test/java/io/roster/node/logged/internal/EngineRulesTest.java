@@ -215,7 +215,7 @@ class EngineRulesTest {
   void commands_wait_in_a_limited_queue_until_their_deadline_and_renewals_pass_them() {
     var refusals = new ArrayList<RegistryDecision>();
     for (int i = 0; i <= TenureQueue.SENT_MAX + TenureQueue.QUEUED_MAX; i++) {
-      rig.queue.submit(new Drain(), 1, refusals::add);
+      rig.queue.submit(new Drain(), 1, false, refusals::add);
     }
     assertThat(refusals).hasSize(1);
     var renewals = new RenewalBatches(rig.parts);
@@ -232,7 +232,7 @@ class EngineRulesTest {
   void a_deferred_command_goes_ahead_of_the_next_one_or_after_its_time() {
     rig.queue.submit(new Drain(), SECOND.toNanos(), true, _ -> {});
     assertThat(rig.proposed).isEmpty();
-    rig.queue.submit(new Exit(LOCAL), SECOND.toNanos(), _ -> {});
+    rig.queue.submit(new Exit(LOCAL), SECOND.toNanos(), false, _ -> {});
     rig.queue.submit(new Exit(REMOTE), SECOND.toNanos(), true, _ -> {});
     assertThat(rig.proposed)
         .extracting(EngineRig.Proposed::command)
@@ -248,7 +248,7 @@ class EngineRulesTest {
     var large = new Register(NAME, LOCAL, metadata, IfTaken.FAIL, Optional.empty(), 0);
     var decisions = new ArrayList<RegistryDecision>();
     for (int i = 0; i < 300; i++) {
-      rig.queue.submit(large, 1, decisions::add);
+      rig.queue.submit(large, 1, false, decisions::add);
     }
 
     assertThat(rig.proposed.size()).isLessThan(TenureQueue.SENT_BYTES / 1_000);
