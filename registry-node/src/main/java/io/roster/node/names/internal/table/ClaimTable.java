@@ -1,6 +1,5 @@
 package io.roster.node.names.internal.table;
 
-import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Iterators;
 import com.google.common.collect.Multiset;
@@ -238,19 +237,10 @@ public final class ClaimTable implements RowTable {
     return rowsOf(Iterators.concat(sortedLocks.frozen(), sortedNames.frozen()), rows.frozen());
   }
 
+  /** Skips the names that have no row. */
   private static Iterator<ClaimRow> rowsOf(Iterator<String> names, RowMap rows) {
-    return new AbstractIterator<>() {
-      @Override
-      protected @Nullable ClaimRow computeNext() {
-        while (names.hasNext()) {
-          ClaimRow row = rows.row(names.next());
-          if (row != null) {
-            return row;
-          }
-        }
-        return endOfData();
-      }
-    };
+    return Iterators.filter(
+        Iterators.<String, @Nullable ClaimRow>transform(names, rows::row), ClaimRow.class);
   }
 
   @Override
