@@ -92,11 +92,6 @@ public final class RecordedNames extends AbstractMap<ProcessName, LeasedName> {
   }
 
   @Override
-  public void clear() {
-    sorted.clear();
-  }
-
-  @Override
   public Set<Map.Entry<ProcessName, LeasedName>> entrySet() {
     return new AbstractSet<>() {
       @Override
