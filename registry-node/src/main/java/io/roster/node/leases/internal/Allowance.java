@@ -3,7 +3,7 @@ package io.roster.node.leases.internal;
 import io.roster.core.internal.budget.Backlog;
 import io.roster.core.internal.budget.ByteBudget;
 import io.roster.net.wire.RegistryReply.Failed;
-import io.roster.net.wire.RegistryReply.Problem;
+import io.roster.node.leases.internal.protocol.LeaseReplies;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
@@ -24,13 +24,11 @@ final class Allowance {
   /** Counts one more, or returns the refusal. */
   Optional<Failed> take(long bytes) {
     if (!free.tryAcquire()) {
-      return Optional.of(
-          new Failed(Problem.FULL, "the limit of %d %s is reached".formatted(countMax, things)));
+      return Optional.of(LeaseReplies.limit(countMax, things));
     }
     if (bytes > 0 && !backlog.tryAdd(bytes)) {
       free.release();
-      return Optional.of(
-          new Failed(Problem.FULL, "the node's budget has no room for more " + things));
+      return Optional.of(LeaseReplies.noRoom("the node's budget has no room for more " + things));
     }
     return Optional.empty();
   }

@@ -177,9 +177,7 @@ final class LeaseWriter {
 
   /** Rule CONFIRM: a holder learns only of what a round has spread, so an adopter finds it. */
   void replyWhenConfirmed(RegistryReply result, Consumer<RegistryReply> reply) {
-    confirm(
-        outcome ->
-            reply.accept(outcome == LeaseRounds.Outcome.FAILED ? LeaseReplies.NOT_HERE : result));
+    confirm(LeaseReplies.afterRound(result, LeaseReplies.NOT_HERE, reply));
   }
 
   void replyGranted(long token, Consumer<RegistryReply> reply) {
