@@ -42,20 +42,15 @@ import io.roster.node.logged.internal.format.RegistryDecision.Taken;
 import io.roster.node.logged.internal.format.RegistryDecision.TooEarly;
 import io.roster.node.logged.internal.format.RegistryDecision.Unknown;
 import io.roster.node.logged.internal.state.RegistryData.LiveLease;
-import io.roster.node.names.claim.Claim;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.names.internal.turns.LineInput;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Turns the requests of holders into commands. Any node with the quorum serves any lease. */
 final class LoggedLeases implements LeaseEngine {
-
-  /** For the list of locks. */
-  private static final Map<String, String> LOCK_OWNER = Map.of("owner", "lease");
 
   /** A waiter behind this many is in no hurry with its first attempt. */
   private static final int LONG_LINE = 4;
@@ -217,11 +212,7 @@ final class LoggedLeases implements LeaseEngine {
   }
 
   void ended(RegistryChange.LeaseEnded end) {
-    ports
-        .observer()
-        .ended(
-            new LeaseMessage.End(
-                end.key(), end.reason(), true, List.of(), Optional.of(end.cause())));
+    ports.observer().ended(LeaseMessage.End.bare(end.key(), end.cause(), end.reason()));
     homes.stop(end.key(), new ExitReason.Shutdown(end.reason()));
     waits.ended(end.key());
   }
@@ -244,10 +235,7 @@ final class LoggedLeases implements LeaseEngine {
     @Override
     public void attempt(Acquire request, BooleanSupplier isWanted, Consumer<RegistryReply> reply) {
       ProcessName name = LeasedName.of(request);
-      var metadata =
-          Claim.checkedMetadata(
-              name,
-              request.isLock() && request.metadata().isEmpty() ? LOCK_OWNER : request.metadata());
+      var metadata = LeasedName.metadataOf(name, request);
       Optional<Pid> worker = parts.replica().workers.whereis(name);
       boolean isOutOfTurn = request.isOutOfTurn() || worker.isPresent();
       boolean isUpdate = holds(key, name);

@@ -62,6 +62,11 @@ public sealed interface LeaseMessage {
       List<LeaseVersion> history,
       Optional<EndCause> code)
       implements LeaseMessage {
+    /** A final end without a history. */
+    public static End bare(LeaseKey key, EndCause cause, String reason) {
+      return new End(key, reason, true, List.of(), Optional.of(cause));
+    }
+
     public EndCause cause() {
       return code.orElseGet(() -> ReleasedTexts.causeOf(reason));
     }

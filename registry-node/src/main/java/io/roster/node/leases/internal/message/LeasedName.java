@@ -5,6 +5,7 @@ import static com.google.common.base.Preconditions.checkArgument;
 import io.roster.core.identity.Pid;
 import io.roster.core.identity.ProcessName;
 import io.roster.net.codec.internal.collection.PackedMetadata;
+import io.roster.net.wire.RegistryRequest.Acquire;
 import io.roster.net.wire.RegistryRequest.Change;
 import io.roster.node.names.claim.Claim;
 import io.roster.node.names.claim.RegistrationId;
@@ -19,6 +20,9 @@ import java.util.Optional;
  */
 public record LeasedName(
     ProcessName name, long token, long since, Map<String, String> metadata, LeaseVersion version) {
+  /** For the list of locks. */
+  private static final Map<String, String> LOCK_OWNER = Map.of("owner", "lease");
+
   public LeasedName {
     checkArgument(token > 0, "expected a token above zero, got: %s", token);
     metadata = Claim.checkedMetadata(name, metadata);
@@ -31,6 +35,14 @@ public record LeasedName(
 
   public static ProcessName of(String name, boolean isLock) {
     return new ProcessName(isLock ? Claim.LOCK_PREFIX + name : name);
+  }
+
+  /**
+   * The metadata that a request gives to {@code name}, packed so that claim and record share it.
+   */
+  public static Map<String, String> metadataOf(ProcessName name, Acquire request) {
+    boolean isPlainLock = request.isLock() && request.metadata().isEmpty();
+    return Claim.checkedMetadata(name, isPlainLock ? LOCK_OWNER : request.metadata());
   }
 
   /** Estimates the heap that a name needs in a message. */

@@ -81,8 +81,7 @@ final class LeaseEnds {
   }
 
   private static End bare(LeaseKey key) {
-    String reason = ReleasedTexts.EXPIRED + ", or was closed";
-    return new End(key, reason, true, List.of(), Optional.of(EndCause.EXPIRED));
+    return End.bare(key, EndCause.EXPIRED, ReleasedTexts.EXPIRED + ", or was closed");
   }
 
   /** Omits the bare keys. A node that has such a lease sends its record, and gets the end then. */

@@ -36,9 +36,6 @@ final class LeaseNames {
   static final int NAMES_MAX = 10_000;
   private static final int DEFERRED_MAX = 1_024;
 
-  /** For the list of locks. */
-  private static final Map<String, String> LOCK_OWNER = Map.of("owner", "lease");
-
   private final LeaseWriter writer;
   private final LeaseRecord record;
   private final Pid process;
@@ -167,13 +164,7 @@ final class LeaseNames {
         deferred++;
         waiting.add(() -> change(change, since, reply));
       } else if (change instanceof Acquire acquire) {
-        boolean isPlainLock = acquire.isLock() && acquire.metadata().isEmpty();
-        // Packed here, so that the claim and the record share it.
-        acquire(
-            name,
-            Claim.checkedMetadata(name, isPlainLock ? LOCK_OWNER : acquire.metadata()),
-            acquire.isOutOfTurn(),
-            reply);
+        acquire(name, LeasedName.metadataOf(name, acquire), acquire.isOutOfTurn(), reply);
       } else {
         release(name, false);
         writer.replyWhenConfirmed(LeaseReplies.DONE, reply);

@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -153,13 +152,7 @@ final class LeasesSwitch implements LeaseEngine.Front {
       if (imported.lease(it.key()).isEmpty()) {
         ports
             .observer()
-            .ended(
-                new LeaseMessage.End(
-                    it.key(),
-                    ReleasedTexts.ORPHANED,
-                    true,
-                    List.of(),
-                    Optional.of(EndCause.EXPIRED)));
+            .ended(LeaseMessage.End.bare(it.key(), EndCause.EXPIRED, ReleasedTexts.ORPHANED));
       }
     }
   }
