@@ -52,7 +52,7 @@ final class StandardRoutes {
         request -> ready(view, request.number("voting", 0) == 0 ? Optional.empty() : log.get()));
     routes.get(
         "/members",
-        request -> ListedMember.page(view.members(), peerCommits.get(), log.get(), request));
+        request -> ListedMembers.page(view.members(), peerCommits.get(), log.get(), request));
     routes.get("/verdict", _ -> view.verdict());
     routes.get("/names/{name}", byName(view::name, "no such name: "));
     routes.get("/names/{name}/process", byName(view::process, "no process of this node is named "));

@@ -23,17 +23,29 @@ import java.util.stream.Stream;
  * Filters a list and cuts it into pages. It holds only the rows of one page. A page continues after
  * a key, so rows that come and go meanwhile do not move the others.
  *
- * @param type a record whose components are the columns, or {@code String} for the column "name"
+ * @param columns the JSON keys of a row
  * @param name the value that a prefix applies to
  * @param key orders the rows
  */
-public record ListPager<R>(Class<R> type, Function<R, String> name, Function<R, String> key) {
+public record ListPager<R>(
+    List<String> columns, Function<R, String> name, Function<R, String> key) {
 
   /** Much shorter than the time after which a read of the store counts as an outage. */
   static final Duration SEARCH_MAX = Duration.ofSeconds(1);
 
   public ListPager(Class<R> type, Function<R, String> name) {
     this(type, name, name);
+  }
+
+  public ListPager(Class<R> type, Function<R, String> name, Function<R, String> key) {
+    this(columnsOf(type), name, key);
+  }
+
+  /** The components of a record, or the column "name" for {@code String}. */
+  public static List<String> columnsOf(Class<?> type) {
+    return type.isRecord()
+        ? Stream.of(type.getRecordComponents()).map(RecordComponent::getName).toList()
+        : List.of("name");
   }
 
   /** A request without list parameters gets all rows, in the order of the stream. */
@@ -120,22 +132,18 @@ public record ListPager<R>(Class<R> type, Function<R, String> name, Function<R, 
   }
 
   private Predicate<R> filterOf(ListQuery query) {
-    List<String> columns =
-        type.isRecord()
-            ? Stream.of(type.getRecordComponents()).map(RecordComponent::getName).toList()
-            : List.of("name");
     for (String column : query.where().keySet()) {
       checkArgument(
           columns.contains(column), "expected one of the columns %s, got: %s", columns, column);
     }
     return row ->
         name.apply(row).startsWith(query.prefix())
-            && (!query.readsValues() || query.matches(columnsOf(row)));
+            && (!query.readsValues() || query.matches(json(row)));
   }
 
-  private JsonObject columnsOf(R row) {
+  private JsonObject json(R row) {
     return AdminGson.COMPACT
-        .toJsonTree(type.isRecord() ? row : Map.of("name", row))
+        .toJsonTree(row instanceof String ? Map.of("name", row) : row)
         .getAsJsonObject();
   }
 }

@@ -1,5 +1,6 @@
 package io.roster.node.admin;
 
+import com.google.gson.JsonObject;
 import io.roster.core.identity.NodeId;
 import io.roster.node.admin.NodeView.MemberRow;
 import io.roster.node.admin.NodeView.Members;
@@ -12,32 +13,22 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * A row of {@code GET /members}: a {@link MemberRow}, which cannot gain a component, and its {@link
- * SourceCommit}. The components are JSON keys.
+ * The rows of {@code GET /members}: a {@link MemberRow}, which cannot gain a component, and its
+ * {@link SourceCommit}.
  */
-record ListedMember(
-    String name,
-    long incarnation,
-    String state,
-    long version,
-    long roundTripMicros,
-    String gossip,
-    String link,
-    boolean linked,
-    String arbiter,
-    boolean inArbiter,
-    boolean arbiterReady,
-    boolean leaving,
-    int weight,
-    List<String> roles,
-    int protocolOldest,
-    int protocolNewest,
-    String commit,
-    String commitDate) {
+final class ListedMembers {
 
-  static ListPage<ListedMember> page(
+  private static final List<String> COLUMNS =
+      Stream.concat(
+              ListPager.columnsOf(MemberRow.class).stream(), Stream.of("commit", "commitDate"))
+          .toList();
+
+  private ListedMembers() {}
+
+  static ListPage<JsonObject> page(
       Members all,
       Map<NodeId, SourceCommit> peerCommits,
       Optional<LogHealth> log,
@@ -45,7 +36,7 @@ record ListedMember(
     var commits = new HashMap<String, SourceCommit>();
     peerCommits.forEach((peer, it) -> commits.put(id(peer.name().value(), peer.incarnation()), it));
     commits.put(id(all.node(), all.incarnation()), SourceCommit.OWN);
-    return new ListPager<>(ListedMember.class, ListedMember::name, ListedMember::key)
+    return new ListPager<>(COLUMNS, ListedMembers::name, ListedMembers::key)
         .answer(request, all.members().stream().map(row -> of(row, commits)))
         .inside(
             rows -> {
@@ -56,32 +47,22 @@ record ListedMember(
             });
   }
 
-  private static ListedMember of(MemberRow row, Map<String, SourceCommit> commits) {
+  private static JsonObject of(MemberRow row, Map<String, SourceCommit> commits) {
     var commit = commits.getOrDefault(id(row.name(), row.incarnation()), SourceCommit.UNKNOWN);
-    return new ListedMember(
-        row.name(),
-        row.incarnation(),
-        row.state(),
-        row.version(),
-        row.roundTripMicros(),
-        row.gossip(),
-        row.link(),
-        row.linked(),
-        row.arbiter(),
-        row.inArbiter(),
-        row.arbiterReady(),
-        row.leaving(),
-        row.weight(),
-        row.roles(),
-        row.protocolOldest(),
-        row.protocolNewest(),
-        commit.hash(),
-        commit.date());
+    var json = AdminGson.COMPACT.toJsonTree(row).getAsJsonObject();
+    json.addProperty("commit", commit.hash());
+    json.addProperty("commitDate", commit.date());
+    return json;
+  }
+
+  private static String name(JsonObject row) {
+    return row.get("name").getAsString();
   }
 
   /** Hazelcast may still list an earlier incarnation of a member. */
-  private String key() {
-    return state.equals(MemberRow.UNKNOWN) ? id(name, incarnation) : name;
+  private static String key(JsonObject row) {
+    boolean isUnknown = row.get("state").getAsString().equals(MemberRow.UNKNOWN);
+    return isUnknown ? id(name(row), row.get("incarnation").getAsLong()) : name(row);
   }
 
   private static String id(String name, long incarnation) {
