@@ -10,7 +10,6 @@ import io.roster.node.admin.internal.health.NodeReadiness;
 import io.roster.node.admin.internal.metrics.GossipMetrics;
 import io.roster.node.admin.internal.metrics.NodeMetrics;
 import io.roster.node.admin.internal.metrics.SickMetrics;
-import io.roster.node.admin.internal.metrics.VoterMetrics;
 import io.roster.node.admin.internal.probe.NodeProbe;
 import io.roster.node.admin.internal.registry.ClusterHistory;
 import io.roster.node.admin.internal.registry.LeaseAdminRoutes;
@@ -93,7 +92,6 @@ public final class Admin implements AutoCloseable {
     metrics.install(parts.system()::stats);
     metrics.install(parts, scans);
     GossipMetrics.install(metrics.registry(), parts.membership()::stats, Ticker.SYSTEM);
-    VoterMetrics.install(metrics.registry(), parts.quorum().voters(), parts::log);
     SickMetrics.install(metrics.registry(), parts.sickNodes(), part);
     new OperatorRoutes(parts, parts.fleet(), parts.fleet().admin(), messages)
         .install(adapted, view, scans);

@@ -28,11 +28,13 @@ import io.roster.node.internal.metrics.WorkerCensus;
 import io.roster.node.internal.metrics.WorkerState;
 import io.roster.node.leases.internal.RegistryService;
 import io.roster.node.leases.internal.message.EndCause;
+import io.roster.node.log.internal.LogHealth;
 import io.roster.node.names.internal.budget.NameBudget;
 import io.roster.node.quorum.internal.QuorumHealth;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -127,6 +129,7 @@ public final class NodeMetrics implements AutoCloseable {
     if (parts.quorum().enabled()) {
       installQuorum(parts::quorum);
     }
+    parts.quorum().voters().forEach(voter -> installVoter(voter, parts::log));
     if (parts.hasDatabase()) {
       installStore(parts.fleet().admin());
     } else {
@@ -144,8 +147,7 @@ public final class NodeMetrics implements AutoCloseable {
     gauge(
         "roster.dead.letter.workers",
         "Workers of the cluster that have dead letters",
-        () ->
-            inspector.countDeadLetters().<Number>map(DeadLetterCount::workers).orElse(Double.NaN));
+        () -> orNaN(inspector.countDeadLetters().map(DeadLetterCount::workers)));
     var workers = "Running workers of this node; workers of the cluster in the other states";
     for (var state : WorkerState.values()) {
       gauge(
@@ -230,6 +232,27 @@ public final class NodeMetrics implements AutoCloseable {
         () -> quorum.get().reachable().size());
   }
 
+  /** One voter's part in the log, as this node sees it. An unknown value is NaN. */
+  private void installVoter(String voter, Supplier<Optional<LogHealth>> log) {
+    Supplier<Optional<LogHealth.Row>> row = () -> log.get().flatMap(it -> it.voter(voter));
+    String[] tag = {"voter", voter};
+    gauge(
+        "roster.quorum.leader",
+        "1 if the voter leads the log",
+        () -> orNaN(log.get().map(it -> it.leader().equals(voter) ? 1 : 0)),
+        tag);
+    gauge(
+        "roster.quorum.voter.lag",
+        "Committed entries that the voter lacks",
+        () -> orNaN(row.get().map(LogHealth.Row::lag)),
+        tag);
+    gauge(
+        "roster.quorum.voter.trouble",
+        "1 if the voter reports a fault of its disk or its log",
+        () -> orNaN(row.get().map(it -> it.trouble().isEmpty() ? 0 : 1)),
+        tag);
+  }
+
   private void installStore(FleetAdmin fleet) {
     gauge(
         "roster.store.up",
@@ -270,7 +293,11 @@ public final class NodeMetrics implements AutoCloseable {
   }
 
   private static Supplier<Number> of(NodeScans scans, Function<StoredStates, Number> figure) {
-    return () -> scans.states().map(figure).orElse(Double.NaN);
+    return () -> orNaN(scans.states().map(figure));
+  }
+
+  private static Number orNaN(Optional<Number> value) {
+    return value.orElse(Double.NaN);
   }
 
   private static long idleIds(NodeScans scans, WorkerCensus census) {
