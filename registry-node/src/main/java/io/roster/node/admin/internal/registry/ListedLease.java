@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * @param ageMs -1 if an older node has opened the lease
  * @param owned the number of its names and locks, of which the lists may have only the first
  */
-record ListedLease(
+public record ListedLease(
     String key,
     String holder,
     String label,

@@ -17,7 +17,7 @@ import java.util.List;
  * @param waiting how many wait for it
  * @param waiters the first of them, in order
  */
-record ListedLock(
+public record ListedLock(
     String lock,
     String node,
     String owner,
@@ -30,7 +30,7 @@ record ListedLock(
   private static final int WAITERS_MAX = 100;
 
   /** {@code holder} and {@code lease} are what the lock will show when it is this waiter's. */
-  record Waiter(String node, String holder, String lease) {
+  public record Waiter(String node, String holder, String lease) {
     static Waiter of(LinePlace place, LeaseDirectory leases) {
       String node = place.node().name().value();
       String who = place.waiter().who();

@@ -3,6 +3,8 @@ package io.roster.node.cli.internal.launch;
 import io.roster.node.admin.NodeView.ConflictRow;
 import io.roster.node.admin.NodeView.NameRow;
 import io.roster.node.admin.internal.list.ListQuery;
+import io.roster.node.admin.internal.registry.ListedLease;
+import io.roster.node.admin.internal.registry.ListedLock;
 import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.names.claim.Claim;
 import java.util.HashMap;
@@ -25,21 +27,17 @@ record NodeHoldings(
 
   static final NodeHoldings NONE = new NodeHoldings(0, Map.of(), Set.of(), List.of());
 
-  private record LockRow(String lock, String node, String token) {}
-
-  private record LeaseRow(String key, List<String> names, List<String> locks) {}
-
   static NodeHoldings read(String node, AdminClient admin) {
     var owned = new HashMap<String, String>();
     List<NameRow> names = admin.rows("/names", NameRow.class);
     names.stream()
         .filter(it -> it.node().equals(node))
         .forEach(it -> owned.put(it.name(), it.pid()));
-    admin.rows("/locks", LockRow.class).stream()
+    admin.rows("/locks", ListedLock.class).stream()
         .filter(it -> it.node().equals(node))
-        .forEach(it -> owned.put(Claim.LOCK_PREFIX + it.lock(), it.token()));
+        .forEach(it -> owned.put(Claim.LOCK_PREFIX + it.lock(), Long.toString(it.token())));
     var leased = new HashSet<String>();
-    for (LeaseRow lease : admin.rows("/leases?limit=" + ListQuery.NO_LIMIT, LeaseRow.class)) {
+    for (var lease : admin.rows("/leases?limit=" + ListQuery.NO_LIMIT, ListedLease.class)) {
       Stream.concat(lease.names().stream(), lease.locks().stream().map(Claim.LOCK_PREFIX::concat))
           .forEach(
               name -> {

@@ -4,6 +4,7 @@ import static io.roster.node.cli.internal.console.AdminClient.segment;
 
 import com.google.gson.JsonArray;
 import io.roster.node.admin.Json;
+import io.roster.node.admin.internal.registry.ListedLease;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.Table;
 import io.roster.node.cli.internal.console.AdminConsole;
@@ -25,16 +26,6 @@ public final class LeasesCommand implements RosterCommand {
   @Mixin private AdminConsole admin;
   @Mixin private ListOptions options;
 
-  record Row(
-      String key,
-      String holder,
-      String address,
-      String node,
-      long ageMs,
-      long ttlMs,
-      List<String> names,
-      List<String> locks) {}
-
   @Override
   public Integer call() {
     return admin.list("leases", options.select(admin.client(), "/leases"), this::printTable);
@@ -43,16 +34,16 @@ public final class LeasesCommand implements RosterCommand {
   private void printTable(JsonArray leases) {
     var table = new Table("key", "holder", "address", "node", "age", "ttl", "names", "locks");
     for (var json : leases) {
-      Row row = Json.read(json, Row.class);
+      var row = Json.read(json, ListedLease.class);
       table.row(
-          row.key,
-          orDash(row.holder),
-          orDash(row.address),
-          row.node,
-          time(row.ageMs),
-          time(row.ttlMs),
-          first(row.names),
-          first(row.locks));
+          row.key(),
+          orDash(row.holder()),
+          orDash(row.address()),
+          row.node(),
+          time(row.ageMs()),
+          time(row.ttlMs()),
+          first(row.names()),
+          first(row.locks()));
     }
     table.print(admin.out());
   }
