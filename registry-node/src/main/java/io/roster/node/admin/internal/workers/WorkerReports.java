@@ -43,7 +43,7 @@ public record WorkerReports(WorkerInspector inspector, JsonMessages messages) {
    * @param expiresMs zero for never, and while it has messages
    * @param notes what is missing or cut, and why
    */
-  record Report(
+  public record Report(
       String name,
       String type,
       boolean deleted,
@@ -60,7 +60,7 @@ public record WorkerReports(WorkerInspector inspector, JsonMessages messages) {
       List<String> notes) {}
 
   /** The first {@code rows} of {@code count}. */
-  record Listing<T>(int count, List<T> rows) {}
+  public record Listing<T>(int count, List<T> rows) {}
 
   /**
    * A timer.
@@ -68,7 +68,7 @@ public record WorkerReports(WorkerInspector inspector, JsonMessages messages) {
    * @param periodMs zero unless it repeats with a period
    * @param cron empty, like {@code zone}, unless it is a calendar timer
    */
-  record TimerRow(
+  public record TimerRow(
       String key,
       long dueMs,
       long periodMs,
@@ -78,7 +78,7 @@ public record WorkerReports(WorkerInspector inspector, JsonMessages messages) {
       int failures,
       Content message) {}
 
-  record SendRow(String id, String to, long sentMs, Content message) {}
+  public record SendRow(String id, String to, long sentMs, Content message) {}
 
   /**
    * A dead letter.
@@ -87,7 +87,7 @@ public record WorkerReports(WorkerInspector inspector, JsonMessages messages) {
    * @param atMs the time of the last attempt
    * @param retrying whether a retry has been accepted, and has yet to run
    */
-  record LetterRow(
+  public record LetterRow(
       String worker,
       String id,
       String from,
@@ -99,7 +99,7 @@ public record WorkerReports(WorkerInspector inspector, JsonMessages messages) {
       Content message) {}
 
   /** A message. If {@code value} is null, {@code problem} gives the reason. */
-  record Content(String type, int bytes, JsonElement value, String problem) {}
+  public record Content(String type, int bytes, JsonElement value, String problem) {}
 
   Report report(StoredWorker worker) {
     var notes = new ArrayList<>(worker.problems());
