@@ -6,7 +6,9 @@ import com.google.gson.JsonParser;
 import com.google.gson.JsonSyntaxException;
 import io.roster.net.tls.Certificates;
 import io.roster.node.admin.Json;
+import io.roster.node.admin.TokenFile;
 import io.roster.node.cli.CommandFailure;
+import io.roster.node.config.HostPort;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -43,6 +45,13 @@ public record AdminClient(AdminAddress address, String token, Optional<Certifica
    * @param hasFilters whether the route knows the filters of lists
    */
   record Response(JsonElement body, String link, boolean hasFilters) {}
+
+  /** A client for a node on this machine, with the token in its file if it has one. */
+  public static AdminClient local(HostPort admin) {
+    var address = new AdminAddress(false, admin);
+    String token = address.resolved().flatMap(TokenFile::find).orElse("");
+    return new AdminClient(address, token, Optional.empty());
+  }
 
   public JsonElement get(String path) {
     return getPage(path).body();

@@ -3,14 +3,12 @@ package io.roster.node.cli.internal.console;
 import com.google.gson.JsonObject;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.NodeView.Members;
-import io.roster.node.admin.TokenFile;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.config.HostPort;
 import io.roster.node.config.internal.IpAddresses;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /** Finds out what listens on a port of this machine. */
 public class LocalPorts {
@@ -24,11 +22,9 @@ public class LocalPorts {
    * The link ports of a node's members. Empty unless it replies, and is this user's or open to all.
    */
   List<Integer> linksKnownAt(HostPort admin) {
-    var address = new AdminAddress(false, admin);
-    String token = address.resolved().flatMap(TokenFile::find).orElse("");
     try {
       var reply =
-          new AdminClient(address, token, Optional.empty())
+          AdminClient.local(admin)
               .request("GET", "/members", "", Duration.ofMillis(TIMEOUT_MILLIS));
       return reply instanceof JsonObject json && json.has("viewsAgree")
           ? Json.read(json, Members.class).members().stream()

@@ -4,10 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
-import io.roster.net.internal.detour.Detour;
-import io.roster.node.admin.TokenFile;
 import io.roster.node.cli.CommandFailure;
-import io.roster.node.cli.internal.console.AdminAddress;
 import io.roster.node.cli.internal.console.AdminClient;
 import io.roster.node.cli.internal.console.DefaultCluster;
 import io.roster.node.cli.internal.network.RelayNetwork;
@@ -15,7 +12,6 @@ import io.roster.node.config.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The names and ports of the nodes of {@code roster cluster} and {@code roster drill app}. */
@@ -78,9 +74,7 @@ public record ClusterLayout(int size, int firstPort, boolean hasQuorum) {
 
   public static AdminClient client(int port) {
     // An application may give its node a secret.
-    String token = TokenFile.find(Detour.local(port)).orElse("");
-    return new AdminClient(
-        new AdminAddress(false, new HostPort(HOST, port)), token, Optional.empty());
+    return AdminClient.local(new HostPort(HOST, port));
   }
 
   public String addresses(Port port) {
