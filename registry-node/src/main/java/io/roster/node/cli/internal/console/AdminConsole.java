@@ -3,6 +3,7 @@ package io.roster.node.cli.internal.console;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.roster.net.internal.input.Quantities;
 import io.roster.net.internal.input.Secrets;
 import io.roster.net.internal.input.UserText;
 import io.roster.net.internal.input.UserValues;
@@ -15,6 +16,7 @@ import io.roster.node.cli.Table;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -113,6 +115,19 @@ public final class AdminConsole {
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usage("option " + name + ": " + e.getMessage());
     }
+  }
+
+  /** The value of a flag, in seconds unless it has a unit. */
+  public static Duration duration(String flag, String text) {
+    return option(flag, () -> Quantities.duration(text, ChronoUnit.SECONDS));
+  }
+
+  public static Duration zeroOrMore(String flag, String text) {
+    Duration time = duration(flag, text);
+    if (time.isNegative()) {
+      throw CommandFailure.usage("option " + flag + ": expected 0 or more, got: " + text);
+    }
+    return time;
   }
 
   public boolean isJson() {

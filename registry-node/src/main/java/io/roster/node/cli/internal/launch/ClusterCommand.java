@@ -1,10 +1,7 @@
 package io.roster.node.cli.internal.launch;
 
-import static com.google.common.base.Preconditions.checkArgument;
-
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
-import io.roster.net.internal.input.Quantities;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.JsonOption;
 import io.roster.node.cli.RosterCommand;
@@ -25,7 +22,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +84,7 @@ public final class ClusterCommand implements RosterCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     var layout = new ClusterLayout(nodes, port, !lacksQuorum);
-    Duration delay = AdminConsole.option("--restart-after", this::restartDelay);
+    Duration delay = AdminConsole.zeroOrMore("--restart-after", restartAfter);
     EmbeddedLaunch.check(nodeCommand, modules);
     layout.nodes().forEach(ClusterCommand::requireFreePorts);
     var output =
@@ -166,12 +162,6 @@ public final class ClusterCommand implements RosterCommand {
     return nodeCommand == null
         ? ChildNode.start(network.jvmOption(node.name()), flags, log)
         : EmbeddedLaunch.start(nodeCommand, flags, network.detourOf(node.name()), log);
-  }
-
-  private Duration restartDelay() {
-    Duration delay = Quantities.duration(restartAfter, ChronoUnit.SECONDS);
-    checkArgument(!delay.isNegative(), "expected 0 or more, got: %s", restartAfter);
-    return delay;
   }
 
   /** Before any node starts, because it would join the nodes that have these ports. */

@@ -2,7 +2,6 @@ package io.roster.node.cli.internal.launch;
 
 import com.google.common.base.Throwables;
 import io.roster.net.internal.input.OptionNames;
-import io.roster.net.internal.input.Quantities;
 import io.roster.node.NodeStartException;
 import io.roster.node.RosterNode;
 import io.roster.node.admin.Json;
@@ -19,7 +18,6 @@ import io.roster.node.quorum.internal.Tenure;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -90,9 +88,7 @@ public final class NodeCommand implements RosterCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    Duration limit =
-        AdminConsole.option(
-            "--ready-within", () -> Quantities.duration(readyWithin, ChronoUnit.SECONDS));
+    Duration limit = AdminConsole.duration("--ready-within", readyWithin);
     warnOfSystemProperties();
     var options =
         OptionsReader.layered(config, System.getenv(), NodeFlags.values(spec, port)).node();

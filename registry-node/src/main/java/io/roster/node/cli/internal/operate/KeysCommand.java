@@ -1,12 +1,13 @@
 package io.roster.node.cli.internal.operate;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.gson.JsonElement;
 import io.roster.net.internal.input.Secrets;
 import io.roster.net.internal.input.UserValues;
 import io.roster.net.membership.internal.crypto.GossipKey;
 import io.roster.node.admin.Json;
 import io.roster.node.admin.KeyListing;
-import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.Table;
 import io.roster.node.cli.internal.console.AdminConsole;
@@ -60,7 +61,8 @@ public final class KeysCommand implements RosterCommand {
               paramLabel = "FILE",
               description = "File with 32 bytes in Base64. Needs a local node or HTTPS.")
           @Nullable Path file) {
-    return change(admin, "/keys", file == null ? "" : read(admin, file), "installed");
+    String key = file == null ? "" : AdminConsole.option("--key-file", () -> read(admin, file));
+    return change(admin, "/keys", key, "installed");
   }
 
   @Command(description = "Makes all nodes encrypt with an installed key.")
@@ -94,20 +96,10 @@ public final class KeysCommand implements RosterCommand {
   /** Refuses to send a key to another machine without encryption. */
   private static String read(AdminConsole admin, Path file) {
     var node = admin.client().address();
-    try {
-      if (!node.isPrivate()) {
-        throw CommandFailure.usage(
-            "option --key-file: expected a node on this machine or https://, got: " + node);
-      }
-      var key = UserValues.unquoted(Secrets.lines(file).stream().findFirst().orElse(""));
-      if (key.isEmpty()) {
-        throw CommandFailure.usage(
-            "option --key-file: expected a key in the first line, got: nothing");
-      }
-      return GossipKey.parse(key).encoded();
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage("option --key-file: " + e.getMessage());
-    }
+    checkArgument(node.isPrivate(), "expected a node on this machine or https://, got: %s", node);
+    var key = UserValues.unquoted(Secrets.lines(file).stream().findFirst().orElse(""));
+    checkArgument(!key.isEmpty(), "expected a key in the first line, got: nothing");
+    return GossipKey.parse(key).encoded();
   }
 
   private static int show(

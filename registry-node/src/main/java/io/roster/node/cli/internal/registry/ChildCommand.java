@@ -1,11 +1,9 @@
 package io.roster.node.cli.internal.registry;
 
 import com.google.common.collect.Range;
-import io.roster.net.internal.input.Quantities;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.internal.console.AdminConsole;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -74,20 +72,11 @@ public final class ChildCommand {
   }
 
   Duration stopGrace() {
-    return zeroOrMore("--stop-grace", stopGrace);
-  }
-
-  static Duration zeroOrMore(String flag, String text) {
-    Duration time = AdminConsole.option(flag, () -> Quantities.duration(text, ChronoUnit.SECONDS));
-    if (time.isNegative()) {
-      throw CommandFailure.usage("option " + flag + ": expected 0 or more, got: " + text);
-    }
-    return time;
+    return AdminConsole.zeroOrMore("--stop-grace", stopGrace);
   }
 
   Duration timeToLive() {
-    Duration time =
-        AdminConsole.option("--ttl", () -> Quantities.duration(ttl, ChronoUnit.SECONDS));
+    Duration time = AdminConsole.duration("--ttl", ttl);
     if (!TTL.contains(time)) {
       throw CommandFailure.usage("option --ttl: expected 2s to 1h, got: " + ttl);
     }

@@ -3,7 +3,6 @@ package io.roster.node.cli.internal.registry;
 import com.google.gson.JsonElement;
 import io.roster.core.identity.ProcessName;
 import io.roster.node.admin.Json;
-import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
 import io.roster.node.cli.Table;
 import io.roster.node.cli.internal.console.AdminClient;
@@ -34,7 +33,8 @@ public final class HistoryCommand implements RosterCommand {
 
   @Override
   public Integer call() {
-    JsonElement json = admin.client().get("/history?name=" + AdminClient.segment(checkedName()));
+    JsonElement json =
+        admin.client().get("/history?name=" + AdminClient.segment(new ProcessName(name).value()));
     HistoryReport report = Json.read(json, HistoryReport.class);
     admin.show(json, _ -> print(report));
     if (report.owners().isEmpty()) {
@@ -42,14 +42,6 @@ public final class HistoryCommand implements RosterCommand {
       return FAILED;
     }
     return OK;
-  }
-
-  private String checkedName() {
-    try {
-      return new ProcessName(name).value();
-    } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage(String.valueOf(e.getMessage()));
-    }
   }
 
   private void print(HistoryReport report) {

@@ -7,6 +7,7 @@ import io.roster.net.client.Lease;
 import io.roster.net.client.RosterClient;
 import io.roster.node.cli.CommandFailure;
 import io.roster.node.cli.RosterCommand;
+import io.roster.node.cli.internal.console.AdminConsole;
 import io.roster.node.cli.internal.console.StopSignals;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -70,7 +71,7 @@ public final class LockCommand implements RosterCommand {
       throw CommandFailure.usage("expected -- and a command after the name, got: none");
     }
     Duration waitMax =
-        wait == null ? ChronoUnit.FOREVER.getDuration() : ChildCommand.zeroOrMore("--wait", wait);
+        wait == null ? ChronoUnit.FOREVER.getDuration() : AdminConsole.zeroOrMore("--wait", wait);
     var job = new Job(words, child.timeToLive(), waitMax, child.stopGrace());
     return console.run(StopSignals.FORCED, client -> lockAndRun(client, job));
   }
