@@ -71,11 +71,8 @@ final class ConfigFile {
     }
     if ((hasExtension("ya?ml") && !LIKE_HOCON.matcher(text).find())
         || (LIKE_YAML.matcher(text).find() && !text.stripLeading().startsWith("{"))) {
-      try {
-        return YamlOptions.read(text, environment);
-      } catch (YamlOptions.Malformed e) {
-        throw malformed("YAML", e.line(), String.valueOf(e.getMessage()));
-      }
+      return YamlOptions.read(
+          text, environment, (line, problem) -> malformed("YAML", line, problem));
     }
     try {
       var values = new TreeMap<String, Object>();

@@ -3,6 +3,7 @@ package io.roster.node.config;
 import java.io.StringReader;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.yaml.snakeyaml.Yaml;
@@ -27,27 +28,37 @@ final class YamlOptions {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(\\w+)(?::-?([^{}]*))?}");
 
   private final Map<String, String> environment;
+  private final BiFunction<Integer, String, RuntimeException> errors;
   private final Map<String, Object> values = new LinkedHashMap<>();
 
-  private YamlOptions(Map<String, String> environment) {
+  private YamlOptions(
+      Map<String, String> environment, BiFunction<Integer, String, RuntimeException> errors) {
     this.environment = environment;
+    this.errors = errors;
   }
 
-  /** Strings and lists of strings, by dotted key. */
-  static Map<String, Object> read(String text, Map<String, String> environment) {
-    var options = new YamlOptions(environment);
+  /**
+   * Strings and lists of strings, by dotted key.
+   *
+   * @param errors gets the line of a problem, or 0 if that is unknown
+   */
+  static Map<String, Object> read(
+      String text,
+      Map<String, String> environment,
+      BiFunction<Integer, String, RuntimeException> errors) {
+    var options = new YamlOptions(environment, errors);
     try {
       for (Node document : new Yaml().composeAll(new StringReader(withPlainSpaces(text)))) {
         if (document instanceof MappingNode section) {
           options.addAll("", section, 0);
         } else if (!document.getTag().equals(Tag.NULL)) {
-          throw new Malformed(document, "expected lines of KEY: VALUE");
+          throw options.malformed(document, "expected lines of KEY: VALUE");
         }
       }
     } catch (MarkedYAMLException e) {
-      throw new Malformed(e.getProblemMark().getLine() + 1, e.getProblem());
+      throw errors.apply(e.getProblemMark().getLine() + 1, String.valueOf(e.getProblem()));
     } catch (YAMLException e) {
-      throw new Malformed(0, String.valueOf(e.getMessage()));
+      throw errors.apply(0, String.valueOf(e.getMessage()));
     }
     return options.values;
   }
@@ -60,7 +71,7 @@ final class YamlOptions {
 
   private void addAll(String prefix, MappingNode section, int depth) {
     if (depth > DEPTH_MAX) {
-      throw new Malformed(section, "expected at most " + DEPTH_MAX + " levels");
+      throw malformed(section, "expected at most " + DEPTH_MAX + " levels");
     }
     for (var entry : section.getValue()) {
       String key = prefix + text(entry.getKeyNode());
@@ -68,7 +79,7 @@ final class YamlOptions {
       if (node instanceof MappingNode inner) {
         addAll(key + ".", inner, depth + 1);
       } else if (!node.getTag().equals(Tag.NULL) && values.put(key, value(node)) != null) {
-        throw new Malformed(entry.getKeyNode(), key + " is set twice");
+        throw malformed(entry.getKeyNode(), key + " is set twice");
       }
     }
   }
@@ -81,10 +92,10 @@ final class YamlOptions {
 
   private String text(Node node) {
     if (!(node instanceof ScalarNode scalar)) {
-      throw new Malformed(node, "expected a plain value; put one with \": \" or [ ] in quotes");
+      throw malformed(node, "expected a plain value; put one with \": \" or [ ] in quotes");
     }
     if (!scalar.getTag().startsWith(Tag.PREFIX)) {
-      throw new Malformed(node, "expected quotes around a value that begins with !");
+      throw malformed(node, "expected quotes around a value that begins with !");
     }
     return PLACEHOLDER
         .matcher(scalar.getValue())
@@ -92,30 +103,13 @@ final class YamlOptions {
             found -> {
               String value = environment.getOrDefault(found.group(1), found.group(2));
               if (value == null) {
-                throw new Malformed(node, "the variable " + found.group(1) + " is not exported");
+                throw malformed(node, "the variable " + found.group(1) + " is not exported");
               }
               return Matcher.quoteReplacement(value);
             });
   }
 
-  /** An error in a line, or in line 0 if that is unknown. */
-  static final class Malformed extends RuntimeException {
-
-    private static final long serialVersionUID = 1L;
-
-    private final int line;
-
-    private Malformed(Node at, String problem) {
-      this(at.getStartMark().getLine() + 1, problem);
-    }
-
-    private Malformed(int line, String problem) {
-      super(problem);
-      this.line = line;
-    }
-
-    int line() {
-      return line;
-    }
+  private RuntimeException malformed(Node at, String problem) {
+    return errors.apply(at.getStartMark().getLine() + 1, problem);
   }
 }
