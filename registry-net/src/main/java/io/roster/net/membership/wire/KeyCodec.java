@@ -28,11 +28,11 @@ public final class KeyCodec {
     return StreamMessage.newBuilder()
         .setKeyReport(
             io.roster.proto.gossip.KeyReport.newBuilder()
-                .setFrom(Values.write(report.from()))
-                .addAllKeyIds(report.keyIds())
+                .setFrom(Values.write(report.node()))
+                .addAllKeyIds(report.keys())
                 .setKept(report.kept())
-                .addAllNextKeyIds(report.nextKeyIds())
-                .setRefusal(report.refusal()))
+                .addAllNextKeyIds(report.next())
+                .setRefusal(report.problem()))
         .build()
         .toByteArray();
   }

@@ -4,26 +4,25 @@ import io.roster.core.identity.NodeId;
 import java.util.List;
 
 /**
- * The reply to a {@link KeyOrder}.
+ * The keys of one member, which are its reply to a {@link KeyOrder}.
  *
- * @param keyIds primary key first
- * @param nextKeyIds the keys after a restart; empty if they cannot be read
- * @param refusal why the command failed, or empty
+ * @param keys the IDs, primary key first; empty if the member did not reply
+ * @param next the IDs after a restart; empty if unknown
+ * @param problem why the command failed, or empty
  */
-public record KeyReport(
-    NodeId from, List<Integer> keyIds, List<Integer> nextKeyIds, String refusal) {
+public record KeyReport(NodeId node, List<Integer> keys, List<Integer> next, String problem) {
 
   public KeyReport {
-    keyIds = List.copyOf(keyIds);
-    nextKeyIds = List.copyOf(nextKeyIds);
+    keys = List.copyOf(keys);
+    next = List.copyOf(next);
+  }
+
+  public boolean answered() {
+    return !keys.isEmpty();
   }
 
   /** Whether a restart keeps all keys and the primary key. */
   public boolean kept() {
-    return kept(keyIds, nextKeyIds);
-  }
-
-  public static boolean kept(List<Integer> keys, List<Integer> next) {
     return !keys.isEmpty()
         && !next.isEmpty()
         && next.getFirst().equals(keys.getFirst())

@@ -99,20 +99,20 @@ public final class KeyRotation {
     }
   }
 
-  private KeyTable.Row row(Member member, KeyOrder command) {
+  private KeyReport row(Member member, KeyOrder command) {
     try {
       var report =
           member.id().equals(membership.self().id())
               ? own.perform(command)
               : request(member, command);
-      var mismatch = report.from().equals(member.id()) ? "" : "replied as " + report.from();
-      return new KeyTable.Row(
+      var mismatch = report.node().equals(member.id()) ? "" : "replied as " + report.node();
+      return new KeyReport(
           member.id(),
-          report.keyIds(),
-          report.nextKeyIds(),
-          report.refusal().isEmpty() ? mismatch : report.refusal());
+          report.keys(),
+          report.next(),
+          report.problem().isEmpty() ? mismatch : report.problem());
     } catch (IOException | MalformedGossip e) {
-      return new KeyTable.Row(member.id(), List.of(), List.of(), String.valueOf(e.getMessage()));
+      return new KeyReport(member.id(), List.of(), List.of(), String.valueOf(e.getMessage()));
     }
   }
 
@@ -121,7 +121,7 @@ public final class KeyRotation {
         exchange.request(member.gossipAddress(), KeyCodec.encode(command), TIMEOUT));
   }
 
-  private static KeyTable.Row get(Future<KeyTable.Row> answer) {
+  private static KeyReport get(Future<KeyReport> answer) {
     try {
       return answer.get();
     } catch (InterruptedException e) {

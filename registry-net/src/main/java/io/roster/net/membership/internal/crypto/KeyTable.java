@@ -15,31 +15,7 @@ import java.util.stream.Collectors;
  * @param rows the members that are up, sorted by name
  * @param away the members that failed or left; they may return with old keys
  */
-public record KeyTable(List<Row> rows, List<NodeId> away) {
-
-  /**
-   * The keys of one member.
-   *
-   * @param keys the IDs, primary key first; empty if the member did not reply
-   * @param next the IDs after a restart; empty if unknown
-   * @param problem why the command failed, or empty
-   */
-  public record Row(NodeId node, List<Integer> keys, List<Integer> next, String problem) {
-
-    public Row {
-      keys = List.copyOf(keys);
-      next = List.copyOf(next);
-    }
-
-    public boolean answered() {
-      return !keys.isEmpty();
-    }
-
-    /** Whether a restart keeps all keys and the primary key. */
-    public boolean kept() {
-      return KeyReport.kept(keys, next);
-    }
-  }
+public record KeyTable(List<KeyReport> rows, List<NodeId> away) {
 
   public KeyTable {
     rows = List.copyOf(rows);
@@ -78,8 +54,8 @@ public record KeyTable(List<Row> rows, List<NodeId> away) {
         .or(() -> format(down, acceptedRisks.contains(Risk.AWAY) ? List.of() : away));
   }
 
-  private List<NodeId> nodes(Predicate<Row> filter) {
-    return rows.stream().filter(filter).map(Row::node).toList();
+  private List<NodeId> nodes(Predicate<KeyReport> filter) {
+    return rows.stream().filter(filter).map(KeyReport::node).toList();
   }
 
   private static Optional<String> format(String message, List<NodeId> nodes) {

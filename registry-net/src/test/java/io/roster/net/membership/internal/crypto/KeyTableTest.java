@@ -38,14 +38,14 @@ class KeyTableTest {
    * "1 2;1>3;-": a has keys 1 (primary) and 2; b has 1, but 3 after a restart; c does not reply.
    */
   private static KeyTable table(String words, NodeId... away) {
-    var rows = new ArrayList<KeyTable.Row>();
+    var rows = new ArrayList<KeyReport>();
     char name = 'a';
     for (var word : words.split(";", -1)) {
       boolean silent = word.equals("-");
       var now = word.split(">", -1)[0];
       var next = word.substring(word.indexOf('>') + 1);
       rows.add(
-          new KeyTable.Row(
+          new KeyReport(
               id(String.valueOf(name++)),
               silent ? List.of() : keys(now),
               silent ? List.of() : keys(next),
@@ -149,8 +149,8 @@ class KeyTableTest {
     keys.perform(new KeyOrder(KeyOrder.Verb.INSTALL, next.id(), next.secret()));
     given.set(Keyring.of(next));
 
-    assertThat(before.nextKeyIds()).isEqualTo(before.keyIds()).hasSize(1);
-    assertThat(keys.perform(list).nextKeyIds())
+    assertThat(before.next()).isEqualTo(before.keys()).hasSize(1);
+    assertThat(keys.perform(list).next())
         .isEqualTo(keys.ring().ids())
         .hasSize(2)
         .contains(next.id());
@@ -175,9 +175,9 @@ class KeyTableTest {
     var changed = keys.perform(list);
     given.set(Keyring.insecure());
 
-    assertThat(changed.nextKeyIds()).hasSize(2).startsWith(changed.keyIds().getFirst());
-    assertThat(keys.perform(list).nextKeyIds()).isEmpty();
-    assertThat(keys.perform(list).refusal()).isEmpty();
+    assertThat(changed.next()).hasSize(2).startsWith(changed.keys().getFirst());
+    assertThat(keys.perform(list).next()).isEmpty();
+    assertThat(keys.perform(list).problem()).isEmpty();
   }
 
   @Test
@@ -191,8 +191,8 @@ class KeyTableTest {
 
     var report = keys.perform(new KeyOrder(KeyOrder.Verb.INSTALL, next.id(), next.secret()));
 
-    assertThat(report.refusal()).contains("cannot write the keys");
-    assertThat(report.keyIds()).isEqualTo(old.ids());
+    assertThat(report.problem()).contains("cannot write the keys");
+    assertThat(report.keys()).isEqualTo(old.ids());
     assertThat(keys.ring()).isEqualTo(old);
   }
 
@@ -267,8 +267,8 @@ class KeyTableTest {
       var keeps = KeyCodec.encode(new KeyReport(AWAY, List.of(7, 9), List.of(7, 9), ""));
       var loses = KeyCodec.encode(new KeyReport(AWAY, List.of(7, 9), List.of(9), ""));
 
-      assertThat(KeyCodec.report(asBefore(keeps)).nextKeyIds()).containsExactly(7, 9);
-      assertThat(KeyCodec.report(asBefore(loses)).nextKeyIds()).isEmpty();
+      assertThat(KeyCodec.report(asBefore(keeps)).next()).containsExactly(7, 9);
+      assertThat(KeyCodec.report(asBefore(loses)).next()).isEmpty();
     }
 
     private static byte[] asBefore(byte[] report) throws Exception {

@@ -11,6 +11,7 @@ import io.roster.net.membership.internal.crypto.KeyRotation.Risk;
 import io.roster.net.membership.internal.crypto.KeyTable;
 import io.roster.net.membership.internal.crypto.Keyring;
 import io.roster.net.membership.internal.crypto.Rejection;
+import io.roster.net.membership.wire.KeyReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -197,7 +198,7 @@ class KeyRotationIT {
     done(at("a").use(next.id(), NOT_KEPT));
     var table = done(at("a").remove(GossipNodes.KEY.id(), NOT_KEPT));
 
-    assertThat(table.rows()).extracting(KeyTable.Row::kept).containsExactly(false, true);
+    assertThat(table.rows()).extracting(KeyReport::kept).containsExactly(false, true);
     assertThat(memory.keyring()).contains(Keyring.of(next));
     assertThat(
             PosixFilePermissions.toString(
