@@ -257,9 +257,7 @@ public final class GossipOptions implements Cloneable {
   }
 
   private static void requirePositive(String option, Object value, boolean isPositive) {
-    if (!isPositive) {
-      throw new IllegalArgumentException("expected a positive " + option + ", got: " + value);
-    }
+    checkArgument(isPositive, "expected a positive %s, got: %s", option, value);
   }
 
   private GossipOptions with(Consumer<GossipOptions> change) {

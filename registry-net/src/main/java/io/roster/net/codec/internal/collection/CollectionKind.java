@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -176,9 +177,7 @@ public enum CollectionKind {
   }
 
   static <C extends Collection<Object>> C add(C collection, Object[] items) {
-    for (Object item : items) {
-      collection.add(item);
-    }
+    Collections.addAll(collection, items);
     return collection;
   }
 

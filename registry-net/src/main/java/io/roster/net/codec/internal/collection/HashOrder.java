@@ -3,7 +3,6 @@ package io.roster.net.codec.internal.collection;
 import static io.roster.net.codec.internal.collection.CollectionKind.add;
 import static io.roster.net.codec.internal.collection.CollectionKind.put;
 
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -38,9 +37,7 @@ final class HashOrder {
   }
 
   static Set<Object> concurrentSet(Object[] items) {
-    var set = ConcurrentHashMap.newKeySet(concurrentSize(items, 1));
-    Collections.addAll(set, items);
-    return set;
+    return add(ConcurrentHashMap.newKeySet(concurrentSize(items, 1)), items);
   }
 
   static Map<Object, Object> concurrentMap(Object[] items) {

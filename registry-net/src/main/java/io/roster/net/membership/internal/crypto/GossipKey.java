@@ -2,8 +2,10 @@ package io.roster.net.membership.internal.crypto;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -142,13 +144,7 @@ public final class GossipKey {
   }
 
   private static int idOf(byte[] secret) {
-    try {
-      var digest = MessageDigest.getInstance("SHA-256");
-      digest.update("roster gossip key id".getBytes(StandardCharsets.US_ASCII));
-      byte[] hash = Arrays.copyOf(digest.digest(secret), 4);
-      return ByteBuffer.wrap(hash).getInt();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("expected SHA-256 in this JDK", e);
-    }
+    byte[] label = "roster gossip key id".getBytes(StandardCharsets.US_ASCII);
+    return Ints.fromByteArray(Hashing.sha256().hashBytes(Bytes.concat(label, secret)).asBytes());
   }
 }

@@ -1,5 +1,6 @@
 package io.roster.net.membership.internal.udp;
 
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -50,8 +51,7 @@ final class DatagramPort extends SimpleChannelInboundHandler<DatagramPacket> {
   @Override
   protected void channelRead0(ChannelHandlerContext ctx, DatagramPacket datagram) {
     var source = datagram.sender();
-    byte[] bytes = new byte[datagram.content().readableBytes()];
-    datagram.content().readBytes(bytes);
+    byte[] bytes = ByteBufUtil.getBytes(datagram.content());
     switch (decryptor.decrypt(bytes)) {
       case Decryptor.Message(byte[] message) -> {
         counters.datagramsReceived.increment();

@@ -1,5 +1,7 @@
 package io.roster.net.membership.internal.udp;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import io.roster.core.identity.NodeId;
 import io.roster.core.machine.Scheduler;
 import io.roster.net.membership.GossipOptions;
@@ -116,8 +118,6 @@ public final class GossipSettings {
   }
 
   private static void require(boolean condition, String expected, Object actual) {
-    if (!condition) {
-      throw new IllegalArgumentException("expected " + expected + ", got: " + actual);
-    }
+    checkArgument(condition, "expected %s, got: %s", expected, actual);
   }
 }

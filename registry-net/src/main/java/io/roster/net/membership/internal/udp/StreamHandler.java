@@ -1,6 +1,7 @@
 package io.roster.net.membership.internal.udp;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -106,8 +107,7 @@ final class StreamHandler extends SimpleChannelInboundHandler<ByteBuf> {
     if (ended) {
       return;
     }
-    byte[] bytes = new byte[frame.readableBytes()];
-    frame.readBytes(bytes);
+    byte[] bytes = ByteBufUtil.getBytes(frame);
     var current = decryptor;
     if (current == null) {
       challenged(ctx, bytes);
