@@ -5,7 +5,6 @@ import io.roster.net.codec.CodecException;
 import io.roster.net.codec.internal.CollectionShape;
 import io.roster.net.codec.internal.Copier;
 import io.roster.net.codec.internal.Shape;
-import io.roster.net.codec.internal.Slots;
 import io.roster.net.codec.internal.ValueCodec;
 import io.roster.net.codec.internal.WireReader;
 import io.roster.net.codec.internal.WireWriter;
@@ -19,18 +18,17 @@ import java.util.Optional;
 public final class ArrayCodec implements ValueCodec {
 
   private final ValueCodec elements;
-  private final Slots list;
+  private final WrapperCodec list;
   private final Object[] empty;
 
   ArrayCodec(Class<?> component, ValueCodec elements) {
     this.elements = elements;
-    list =
-        new Slots(List.of(new Slots.Slot("", 1, new CollectionShape(List.class, elements, null))));
+    list = new WrapperCodec(new CollectionShape(List.class, elements, null));
     empty = (Object[]) Array.newInstance(component, 0);
   }
 
   public Shape shape() {
-    return list.get(0).shape;
+    return list.shape();
   }
 
   @Override
@@ -50,10 +48,7 @@ public final class ArrayCodec implements ValueCodec {
 
   @Override
   public Object read(WireReader in) throws CodecException, IOException {
-    int start = in.begin();
-    var read = (List<?>) list.read(in)[0];
-    in.end(start);
-    return read.toArray(empty);
+    return ((List<?>) list.read(in)).toArray(empty);
   }
 
   @Override
