@@ -3,7 +3,10 @@ package io.roster.core.supervisor;
 import io.roster.core.identity.Pid;
 import io.roster.core.process.StartResult;
 import io.roster.core.server.ReplyTo;
+import io.roster.core.signal.ExitReason;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The messages of a supervisor. A message whose {@code turn} differs from the child's is stale. */
 sealed interface Op {
@@ -26,13 +29,8 @@ sealed interface Op {
 
   record StartEnded(Child child, long turn, StartResult<?> result) implements Op {}
 
-  /** The restart back-off has expired. */
-  record TryAgain(Child child, long turn) implements Op {}
-
-  /** A standby child should check whether its name is free. */
-  record CheckName(Child child, long turn) implements Op {}
-
-  record CheckQuorum(Child child, long turn) implements Op {}
+  /** The next step of a child that waits for its back-off, its name or the quorum. */
+  record Retry(Child child, long turn, Supplier<Optional<ExitReason>> step) implements Op {}
 
   record TakeoverEnded() implements Op {}
 

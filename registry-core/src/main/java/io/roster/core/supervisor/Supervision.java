@@ -116,7 +116,7 @@ record Supervision(
     child.failedRestart().ifPresent(result -> startCompleted(child, child.turn(), result));
   }
 
-  Optional<ExitReason> checkName(Child child) {
+  private Optional<ExitReason> checkName(Child child) {
     var holder = child.name().holder(self.system());
     if (holder.isEmpty()) {
       return takeName(child);
@@ -482,7 +482,7 @@ record Supervision(
    * Restarts a child and, depending on the strategy, its siblings. {@code exit} is empty after a
    * failed start.
    */
-  Optional<ExitReason> restart(Child child, boolean counts, Optional<ExitReason> exit) {
+  private Optional<ExitReason> restart(Child child, boolean counts, Optional<ExitReason> exit) {
     if (counts && !children.mayRestart(child, self.system().ticker().nowNanos(), config.limit())) {
       self.system().report(new SupervisorReport.GaveUp(self.pid(), child.id(), config.limit()));
       DownSupervisors.of(self.system()).add(keyOf(child), kind, exit);
@@ -545,7 +545,11 @@ record Supervision(
       return;
     }
     Duration wait = config.limit().backoffAfter(child.failures());
-    var again = new Op.TryAgain(child, child.turn());
+    retryAfter(wait, child, () -> restart(child, true, Optional.empty()));
+  }
+
+  private void retryAfter(Duration wait, Child child, Supplier<Optional<ExitReason>> step) {
+    var again = new Op.Retry(child, child.turn(), step);
     if (wait.isZero()) {
       self.send(self.pid(), again);
     } else {
@@ -554,7 +558,7 @@ record Supervision(
   }
 
   /** The next attempt does not count, or each split would end the supervisor. */
-  Optional<ExitReason> checkQuorum(Child child) {
+  private Optional<ExitReason> checkQuorum(Child child) {
     if (NodeCondition.of(self.system()).obstacle().isEmpty()) {
       return restart(child, false, Optional.empty());
     }
@@ -563,7 +567,7 @@ record Supervision(
   }
 
   private void awaitQuorum(Child child) {
-    child.timed(self.sendAfter(STANDBY_POLL, self.pid(), new Op.CheckQuorum(child, child.turn())));
+    retryAfter(STANDBY_POLL, child, () -> checkQuorum(child));
   }
 
   static Optional<Pid> winner(ExitReason reason) {
@@ -596,6 +600,6 @@ record Supervision(
             self.demonitorAndFlush(monitor);
           });
     }
-    child.timed(self.sendAfter(STANDBY_POLL, self.pid(), new Op.CheckName(child, child.turn())));
+    retryAfter(STANDBY_POLL, child, () -> checkName(child));
   }
 }

@@ -86,19 +86,9 @@ final class SupervisorServer implements GenServer<Supervision, Op> {
       case Op.InitialChildren(var replyTo) -> replyTo.reply(specs);
       case Op.StartEnded(Child child, long turn, var result) ->
           end = state.startCompleted(child, turn, result);
-      case Op.TryAgain(Child child, long turn) -> {
+      case Op.Retry(Child child, long turn, var step) -> {
         if (child.turn() == turn && state.children().holds(child)) {
-          end = state.restart(child, true, Optional.empty());
-        }
-      }
-      case Op.CheckName(Child child, long turn) -> {
-        if (child.turn() == turn) {
-          end = state.checkName(child);
-        }
-      }
-      case Op.CheckQuorum(Child child, long turn) -> {
-        if (child.turn() == turn && state.children().holds(child)) {
-          end = state.checkQuorum(child);
+          end = step.get();
         }
       }
       case Op.CheckShutdown(Child child) -> {
