@@ -36,12 +36,10 @@ public interface Reactor {
   void end(ExitReason reason) throws Exception;
 
   /** Called after names are released and links and monitors have fired. Must not block. */
-  default void ended(ExitReason reason) {}
+  void ended(ExitReason reason);
 
   String label();
 
   /** The state for debugging. Called between two messages. */
-  default Object state() {
-    return label();
-  }
+  Object state();
 }

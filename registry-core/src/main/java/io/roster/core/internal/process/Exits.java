@@ -100,11 +100,9 @@ final class Exits {
   }
 
   private void finish(ProcessCell cell, ExitReason reason, Cascade pending) {
-    if (reason instanceof ExitReason.Moved(Pid to)) {
-      move(cell, to).ifPresent(relations -> release(cell, reason, relations, pending));
-    } else {
-      cell.die(reason).ifPresent(relations -> release(cell, reason, relations, pending));
-    }
+    Optional<Relations> died =
+        reason instanceof ExitReason.Moved(Pid to) ? move(cell, to) : cell.die(reason);
+    died.ifPresent(relations -> release(cell, reason, relations, pending));
   }
 
   /** Forwards the queued messages of a moved process before any later messages. */

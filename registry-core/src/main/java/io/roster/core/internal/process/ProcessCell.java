@@ -195,12 +195,10 @@ final class ProcessCell implements Schedulable {
     }
   }
 
-  /** Appends a user message unless the mailbox is full. */
-  Mailbox.Offer offerUser(Object body, boolean callerParks) {
-    return offerUser(body, callerParks, 0);
-  }
-
-  /** {@code encodedBytes} is zero for a local message. Never returns {@code UNWEIGHED}. */
+  /**
+   * Appends a user message unless the mailbox is full. {@code encodedBytes} is zero for a local
+   * message. Never returns {@code UNWEIGHED}.
+   */
   Mailbox.Offer offerUser(Object body, boolean callerParks, int encodedBytes) {
     Mailbox.Offer offer =
         encodedBytes >= ByteBudget.SMALL_BYTES
@@ -520,7 +518,7 @@ final class ProcessCell implements Schedulable {
           if (current == null || !(current.object() instanceof Named)) {
             return Optional.empty();
           }
-          var moved = new MonitorTarget(current.object(), to);
+          var moved = new MonitorTarget(current.object(), to, false);
           it.addMonitor(ref, moved);
           return Optional.of(moved);
         });

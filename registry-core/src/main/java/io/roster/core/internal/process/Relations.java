@@ -43,11 +43,7 @@ final class Relations {
    * The target of a monitor that this process created. {@code local} is null if it is remote.
    * {@code mayLag} says that it comes from a lookup that can show a former owner.
    */
-  record MonitorTarget(Destination object, @Nullable ProcessCell local, boolean mayLag) {
-    MonitorTarget(Destination object, @Nullable ProcessCell local) {
-      this(object, local, false);
-    }
-  }
+  record MonitorTarget(Destination object, @Nullable ProcessCell local, boolean mayLag) {}
 
   // Use the returned maps only to read and remove.
 

@@ -123,10 +123,6 @@ public final class Request extends PendingOutcome {
   /** Present if the request may go to another owner of its name. */
   private volatile @Nullable ByName byName;
 
-  private Request(ProcessRuntime system) {
-    this(system, system.liveCurrentCell(), system.tracing().current());
-  }
-
   private Request(ProcessRuntime system, @Nullable ProcessCell caller, String traceparent) {
     super(system, caller);
     this.traceparent = traceparent;
@@ -134,7 +130,8 @@ public final class Request extends PendingOutcome {
 
   /** Creates a request on behalf of the calling process, if any. */
   public static Request of(ProcessSystem system) {
-    return new Request(ProcessRuntime.of(system));
+    var runtime = ProcessRuntime.of(system);
+    return new Request(runtime, runtime.liveCurrentCell(), runtime.tracing().current());
   }
 
   /**
@@ -208,7 +205,10 @@ public final class Request extends PendingOutcome {
 
   /** Sends the request. Call it only once. */
   public Request send(Destination to, Object body) {
-    return mayLeave() ? resend(to, body) : this;
+    if (mayLeave()) {
+      deliver(to, body);
+    }
+    return this;
   }
 
   private boolean mayLeave() {
@@ -249,11 +249,6 @@ public final class Request extends PendingOutcome {
   /** The message as it is now, for a later send. */
   public Object isolated(Object message) {
     return SignalSender.isolate(callerBoundary(), message);
-  }
-
-  /** Sends a request that has been {@linkplain #prepare prepared} to a process. */
-  public void deliver(Pid to, Object message) {
-    var unused = resend(to, message);
   }
 
   /**
@@ -314,7 +309,8 @@ public final class Request extends PendingOutcome {
     return new Signal.Message(requireNonNull(body), deadlineNanos, null, traceparent);
   }
 
-  private Request resend(Destination to, Object body) {
+  /** Sends a request that has been {@linkplain #prepare prepared} or sent before. */
+  public void deliver(Destination to, Object body) {
     this.body = body;
     boundary = callerBoundary();
     if (boundary != null) {
@@ -322,12 +318,12 @@ public final class Request extends PendingOutcome {
     }
     if (!system.isHere(to)) {
       sendRemotely(to, body);
-      return this;
+      return;
     }
     ProcessCell local = system.receiver(to);
     if (local == null) {
       sendToMoved(to);
-      return this;
+      return;
     }
     if (boundary == null) {
       boundary = local.boundary();
@@ -336,7 +332,6 @@ public final class Request extends PendingOutcome {
       this.body = boundary.isolate(body);
     }
     sendLocally(local, to);
-    return this;
   }
 
   private @Nullable Boundary callerBoundary() {
@@ -362,7 +357,7 @@ public final class Request extends PendingOutcome {
     Object message = body;
     Optional<Pid> moved = system.movedTo(to);
     if (moved.isPresent() && message != null) {
-      resend(moved.get(), message);
+      deliver(moved.get(), message);
     } else {
       complete(new Outcome.ServerEnded(to, ExitReason.noProcess()));
     }
@@ -375,7 +370,7 @@ public final class Request extends PendingOutcome {
     }
     boolean callerParks =
         caller != null && caller.runsOn(Thread.currentThread()) && !maySpin(caller);
-    switch (cell.offerUser(this, callerParks)) {
+    switch (cell.offerUser(this, callerParks, 0)) {
       case TAKEN -> {}
       case FULL, UNWEIGHED -> complete(new Outcome.Refused(cell.refuse(to)));
       case CLOSED -> sendToMoved(to);
@@ -483,7 +478,7 @@ public final class Request extends PendingOutcome {
   void follow(Pid to) {
     Object message = body;
     if (message != null && !isDone()) {
-      resend(to, message);
+      deliver(to, message);
     }
   }
 

@@ -165,17 +165,14 @@ final class SignalSender {
 
   /** Sends a message that its sender can no longer change, or that needs no protection. */
   SendResult sendNow(Pid from, Destination to, Object message) {
-    return sendNow(from, to, message, false);
+    Carriers.step();
+    return sendAtOnce(from, to, message, false, 0);
   }
 
   /** Like {@link #sendNow}, but isolates the message if it crosses the receiver's boundary. */
   SendResult sendIsolated(Pid from, Destination to, Object message) {
-    return sendNow(from, to, message, true);
-  }
-
-  private SendResult sendNow(Pid from, Destination to, Object message, boolean isShared) {
     Carriers.step();
-    return sendAtOnce(from, to, message, isShared, 0);
+    return sendAtOnce(from, to, message, true, 0);
   }
 
   /** {@code encodedBytes} is zero unless the message came over the network. */

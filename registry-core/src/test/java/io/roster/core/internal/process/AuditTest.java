@@ -53,7 +53,8 @@ class AuditTest {
   @Test
   void finds_a_one_sided_monitor() {
     one.update(
-        it -> it.addMonitor(new Ref(system.node(), 1), new MonitorTarget(other.pid(), other)));
+        it ->
+            it.addMonitor(new Ref(system.node(), 1), new MonitorTarget(other.pid(), other, false)));
 
     finds("dangling monitor: " + new Ref(system.node(), 1));
   }
