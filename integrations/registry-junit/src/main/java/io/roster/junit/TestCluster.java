@@ -20,7 +20,6 @@ import io.roster.node.fleet.internal.NodeFleet;
 import io.roster.node.fleet.internal.side.Standing;
 import io.roster.node.internal.NodeServices;
 import io.roster.node.internal.StopThread;
-import io.roster.node.leases.internal.OwnSession;
 import io.roster.node.locks.internal.LockHolders;
 import io.roster.node.names.internal.start.StartGate;
 import io.roster.node.quorum.Quorum;
@@ -31,7 +30,6 @@ import io.roster.worker.Workers;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -90,8 +88,7 @@ public final class TestCluster implements AutoCloseable {
   private final IdleWait idle;
   private final TestClients clients;
   private final Map<TestNode, RosterNode> handles = new ConcurrentHashMap<>();
-  private final Map<TestNode, NodeFleet> fleets = new ConcurrentHashMap<>();
-  private final List<OwnSession> sessions = new ArrayList<>();
+  private final Map<TestNode, NodeServices> started = new ConcurrentHashMap<>();
   private final Set<NodeName> usedNames = new HashSet<>();
   final Map<NodeName, SimFolder> disks = new HashMap<>();
   private long incarnations;
@@ -283,8 +280,7 @@ public final class TestCluster implements AutoCloseable {
           RosterNode.withoutPorts(
               options, services, () -> drainAndLeave(node, services), () -> crash(node));
       handles.put(node, handle);
-      sessions.add(services.ownSession());
-      fleets.put(node, services.fleet());
+      started.put(node, services);
       topology.add(node);
       return node;
     } catch (Exception e) {
@@ -466,7 +462,7 @@ public final class TestCluster implements AutoCloseable {
       boolean hasLeases =
           hasQuorum()
               || running().anyMatch(node -> node.clientPort.mayBeRenewing())
-              || sessions.stream().anyMatch(OwnSession::mayBeRenewing);
+              || started.values().stream().anyMatch(it -> it.ownSession().mayBeRenewing());
       long step = loop.testTime.untilNext(hasLeases ? first : remaining);
       if (step > first) {
         loop.protocolTime.advance(step - first);
@@ -549,7 +545,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private Optional<String> unsettled(TestNode node) {
-    NodeFleet fleet = requireNonNull(fleets.get(node));
+    NodeFleet fleet = requireNonNull(started.get(node)).fleet();
     if (standing(node) != Standing.WORKING) {
       return Optional.of("node %s to join the working side".formatted(node.name()))
           .filter(_ -> standing(node) == Standing.JOINING);
@@ -567,9 +563,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   private Standing standing(TestNode node) {
-    return Optional.ofNullable(fleets.get(node))
-        .map(it -> it.admin().standing())
-        .orElse(Standing.WORKING);
+    return requireNonNull(started.get(node)).fleet().admin().standing();
   }
 
   private boolean isSettled(WorkerView worker, TestNode observer) {
