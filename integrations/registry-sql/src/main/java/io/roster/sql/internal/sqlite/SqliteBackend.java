@@ -1,5 +1,6 @@
 package io.roster.sql.internal.sqlite;
 
+import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.roster.node.config.internal.StoreUrl;
 import io.roster.node.fleet.internal.store.StoreException;
@@ -16,6 +17,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +35,7 @@ public final class SqliteBackend implements Backend {
   private final String location;
   private final WriteTurns turns;
   private final TimeLimits limits;
-  private final Lane reads = new Lane();
-  private final Lane writes = new Lane();
-  private final Lane heartbeats = new Lane();
+  private final Map<Access, Lane> lanes = Maps.toMap(List.of(Access.values()), _ -> new Lane());
 
   /** A connection, which is opened when it is needed and closed after any failure. */
   private static final class Lane {
@@ -144,12 +144,7 @@ public final class SqliteBackend implements Backend {
   public <T> T call(Access access, Work<T> work) throws StoreException {
     Duration wait = limits.reply(access);
     long deadline = System.nanoTime() + wait.toNanos();
-    Lane lane =
-        switch (access) {
-          case READ -> reads;
-          case WRITE -> writes;
-          case HEARTBEAT -> heartbeats;
-        };
+    Lane lane = Objects.requireNonNull(lanes.get(access));
     if (!Uninterruptibles.tryLockUninterruptibly(lane.lock, wait)) {
       throw Failures.notSent(location, "earlier calls did not finish in time");
     }
@@ -238,7 +233,7 @@ public final class SqliteBackend implements Backend {
   @Override
   public void close() {
     turns.refuse();
-    for (Lane lane : List.of(reads, writes, heartbeats)) {
+    for (Lane lane : lanes.values()) {
       lane.lock.lock();
       try {
         lane.disconnect();
